@@ -116,6 +116,8 @@ channels:
         "$ref": "#/components/messages/drainRequested"
       moveRequested:
         "$ref": "#/components/messages/moveRequested"
+      placeRequested:
+        "$ref": "#/components/messages/placeRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -738,6 +740,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.moveRequested.v1.json"
+    placeRequested:
+      name: muster.placeRequested.v1
+      title: placeRequested
+      summary: "Start the moves that placement wants now."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.placeRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal

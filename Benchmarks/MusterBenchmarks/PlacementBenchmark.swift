@@ -73,7 +73,7 @@ package struct PlacementBenchmark {
                     cluster: state.id, source: .manager, content: .wake(.placement))
                 let events = state.decide(input, evidence: Evidence(), at: state.at)
                 if events.isEmpty { return }
-                moves += events.count
+                moves += events.count { if case .move = $0 { true } else { false } }
                 evolve(events)
             }
         }

@@ -97,7 +97,7 @@ struct DecisionCheck {
 
     private mutating func decide(_ input: Input) {
         func name(_ principal: Principal?) -> String { principal?.text ?? "nobody" }
-        let origin = input.origin(in: state)
+        let origin = input.origin(of: decision.events, in: state)
         if origin.principal != decision.principal {
             find(
                 "it names \(name(decision.principal)) as the one who asked, its input "
@@ -112,6 +112,9 @@ struct DecisionCheck {
         let events = state.decide(input, evidence: evidence, at: decision.at)
         if events != decision.events {
             if decision.events == input.shortDelayRefusal(state.requests) { return }
+            if isBeforeSeats && events.flatMap(\.essence) == decision.events.flatMap(\.essence) {
+                return
+            }
             find(
                 "decided again it is something else (it was decided by version "
                     + "\(decision.manager.version))", .decidedOtherwise, decided: events)
@@ -119,6 +122,50 @@ struct DecisionCheck {
             find("it decides nothing, and no manager writes such a record")
         }
     }
+
+    /// Whether a version has decided that keeps the steps of changes in their records.
+    private var isBeforeSeats: Bool {
+        decision.events.allSatisfy { if case .seats = $0 { false } else { true } }
+            && (state.hasRecordedSteps || decision.events.contains(where: \.hasRecordedSteps))
+    }
+}
+
+extension Event {
+    fileprivate var hasRecordedSteps: Bool {
+        switch self {
+        case .saga(.started(let saga, _)): saga.whole != nil || !saga.steps.isEmpty
+        case .move(.started(_, let move, _)): !move.change.steps.isEmpty
+        case .step(.started(_, nil, _)): true
+        default: false
+        }
+    }
+
+    /// The event without the way in which a version keeps track of steps. What is wanted, commanded,
+    /// proved and answered remains.
+    fileprivate var essence: [Event] {
+        switch self {
+        case .seats, .step: return []
+        case .saga(.started(var saga, let proofs)):
+            (saga.whole, saga.steps) = (nil, SortedMap())
+            if saga.kind == .transfer { saga.groups = .all }
+            return [.saga(.started(saga, proofs: proofs))]
+        case .move(.started(let group, var move, let proofs)):
+            move.change.steps = SortedMap()
+            return [.move(.started(group, move, proofs: proofs))]
+        // The id names the command. Its node was that of the change.
+        case .command(.reported(let id, _, let group)):
+            return [.command(.reported(id, Self.anybody, group))]
+        case .command(.inDoubt(let id, _, let group)):
+            return [.command(.inDoubt(id, Self.anybody, group))]
+        case .command(.doubtResolved(let id, _, let group, let effect)):
+            return [.command(.doubtResolved(id, Self.anybody, group, effect: effect))]
+        case .command(.failed(let id, _, let group, let failure, let notBefore)):
+            return [.command(.failed(id, Self.anybody, group, failure, notBefore: notBefore))]
+        default: return [self]
+        }
+    }
+
+    private static let anybody = NodeID(unchecked: "")
 }
 
 extension Input.Content {

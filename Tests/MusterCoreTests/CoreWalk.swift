@@ -85,7 +85,7 @@ struct CoreWalk {
             throw violation("the recorded evidence leads to other events")
         }
         decisionCount += 1
-        let origin = input.origin(in: state)
+        let origin = input.origin(of: events, in: state)
         let decision = Decision(
             at: now, cause: cause, considered: [], evidence: part, principal: origin.principal,
             correlation: origin.correlation,

@@ -13,7 +13,7 @@ struct InvariantTests {
         "commandIssued", "commandReported", "commandFailed", "commandInDoubt", "doubtResolved",
         "driftDetected", "frozen", "groupDeleted", "identityConflict", "joinRefused",
         "nodeJoined", "nodeRemoved", "removalBlocked", "removalCancelled", "removalRescheduled",
-        "removalScheduled", "sagaRollingBack", "sagaStalled", "sagaSuperseded", "thawed",
+        "removalScheduled", "seatsWanted", "sagaStalled", "sagaSuperseded", "thawed",
         "started: leave", "started: demote", "completed: demote", "started: transfer",
         "completed: transfer", "started: replace",
         "automationPaused", "automationResumed", "blinded", "sighted", "changeProposed",
@@ -103,6 +103,13 @@ struct InvariantTests {
             }
         ),
         (
+            "no change asks for the seat of v01 in g",
+            Damage {
+                remove(voter, from: &$0)
+                $0.sagas[voter] = nil
+            }
+        ),
+        (
             "g is open in the change",
             Damage {
                 remove(voter, from: &$0)
@@ -119,7 +126,7 @@ struct InvariantTests {
     private static func remove(_ node: NodeID, from state: inout ClusterState) {
         let identity = VotingGroup.identity(node)
         let leader = VotingGroup.name(0)
-        var saga = Saga(
+        let saga = Saga(
             kind: .remove, node: node, store: identity.store, reason: .policy, principal: nil,
             requests: [], role: .voter, groups: .all, overrides: [], began: state.at,
             correlation: "")
@@ -133,7 +140,7 @@ struct InvariantTests {
         var step = Step(name: .remove, since: state.at)
         let id = CommandID(sequence: SequenceNumber(0), index: 0, prefix: node.prefix)
         step.phase = .issued(Outstanding(id: id, command: command, issued: state.at))
-        saga.steps[group] = step
+        state.seats[node, group] = Seat(saga.own, in: group, .out, owner: .saga(node), step: step)
         state.sagas[node] = saga
         state.groups.update(group) { $0.closedAt = version }
     }

@@ -174,6 +174,8 @@ struct PlannedGroup: Hashable {
             state.sagas.update(node) {
                 $0.newcomer = Saga.Newcomer(node: node, store: Self.newStore)
             }
+            state.seats[node, VotingGroup.group]?.store = Self.newStore
+            state.seats[node, VotingGroup.group]?.instead = node
         }
     }
 
@@ -184,11 +186,13 @@ struct PlannedGroup: Hashable {
     private func begin(
         _ kind: Saga.Kind, _ node: NodeID, _ step: Step.Name, in state: inout ClusterState
     ) {
-        var saga = Saga(
+        let saga = Saga(
             kind: kind, node: node, store: VotingGroup.identity(node).store, reason: .request,
             principal: nil, requests: [], role: .voter, groups: .all, overrides: [],
             began: .zero, correlation: "")
-        saga.steps[VotingGroup.group] = Step(name: step, since: .zero)
+        state.seats[node, VotingGroup.group] = Seat(
+            saga.own, in: VotingGroup.group, kind.isRemoval ? .out : .voter, owner: .saga(node),
+            step: Step(name: step, since: .zero))
         state.sagas[node] = saga
     }
 

@@ -84,9 +84,7 @@ struct PlannedRun {
             now = now + Self.round
             observe()
             let isQuiet = !wake()
-            let isWaiting = state.sagas.contains { _, saga in
-                !saga.isStalled && saga.steps.contains { $0.value.notBefore > now }
-            }
+            let isWaiting = state.seats.all.contains { state.isOpen($0) && $0.step.notBefore > now }
             if isQuiet && awaited.isEmpty && delayed.isEmpty && !isWaiting
                 && state.outstandingCommands.isEmpty
             {
@@ -112,7 +110,7 @@ struct PlannedRun {
             for subject in state.subjects(heardOf: nil) {
                 switch subject {
                 case .liveness, .removal, .blindness: continue
-                case .saga, .step, .placement, .move:
+                case .saga, .seats, .step, .placement, .move:
                     if decide(.wake(subject), .timer(subject)) { isQuiet = false }
                 }
             }

@@ -61,11 +61,13 @@ struct RemovalTests {
     @Test func `a request turns a removal for silence into a removal by request`() {
         let group = VotingGroup(count: 5, healthy: 0b11111, desired: 3)
         var state = group.state
-        var saga = Saga(
+        let saga = Saga(
             kind: .remove, node: Self.node, store: VotingGroup.identity(Self.node).store,
             reason: .silence, principal: nil, requests: [], role: .voter, groups: .all,
             overrides: [], began: state.at, correlation: "")
-        saga.steps[VotingGroup.group] = Step(name: .remove, since: state.at)
+        state.seats[Self.node, VotingGroup.group] = Seat(
+            saga.own, in: VotingGroup.group, .out, owner: .saga(Self.node),
+            step: Step(name: .remove, since: state.at))
         state.sagas[Self.node] = saga
         let accepted = decide(request("r1"), &state, group.evidence)
         #expect(accepted.first == .request(.accepted(RequestID(unchecked: "r1"), nil)))

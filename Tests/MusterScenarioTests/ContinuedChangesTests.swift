@@ -52,11 +52,11 @@ import Testing
     private static func errors(of state: ClusterState) -> [String] {
         var world = ScriptWorld(continuing: state)
         world.wait(.seconds(900))
-        let waiting = world.state.sagas.flatMap { node, saga in
-            saga.isStalled || world.state.proposals.contains { $0.node == node }
+        let waiting = world.state.allChanges.flatMap { saga in
+            saga.isStalled || world.state.proposals.contains { $0.node == saga.node }
                 ? []
                 : saga.steps.filter { $0.value.name != .done && $0.value.blocked == nil }.map {
-                    "\(saga.kind) of \(node) waits in \($0.key) without a reason: \($0.value)"
+                    "\(saga.kind) of \(saga.node) waits in \($0.key) without a reason: \($0.value)"
                 }
         }
         let closed = world.state.groups.keys.filter { group in
@@ -64,7 +64,7 @@ import Testing
                 let version = known.configuration?.version
             else { return false }
             return version <= closed
-                && !world.state.sagas.contains { $0.value.steps[group]?.outstanding != nil }
+                && !world.state.seats.of(group).contains { $0.step.outstanding != nil }
         }.map { "\($0) is closed without a reason" }
         return closed + world.problems + world.output.filter { $0.hasPrefix("BROKEN") } + waiting
     }

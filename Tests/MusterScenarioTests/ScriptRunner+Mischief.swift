@@ -432,9 +432,9 @@ extension ScriptRunner {
         for (node, known) in world.state.nodes {
             if let why = known.removal?.blocked { lines.append("\(node): \(why.sentence)") }
         }
-        for (node, saga) in world.state.sagas {
+        for saga in world.state.changes {
             for (group, step) in saga.steps {
-                if let why = step.blocked { lines.append("\(node)/\(group): \(why.sentence)") }
+                if let why = step.blocked { lines.append("\(saga.node)/\(group): \(why.sentence)") }
             }
         }
         world.output += lines

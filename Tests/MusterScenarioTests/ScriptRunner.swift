@@ -363,6 +363,7 @@ struct ScriptRunner {
         switch words[0] {
         case "hold": return .hold(node: name, lasting: length ?? Interval.lengthDefault)
         case "release": return .release(node: name)
+        case "place": return .place
         case "drain": return .drain(node: name)
         case "move":
             // `request move g1 n1 n4`

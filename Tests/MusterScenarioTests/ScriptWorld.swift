@@ -113,7 +113,7 @@ struct ScriptWorld {
         if state.decide(input, evidence: part ?? Evidence(), at: at) != events {
             problems.append("the stored evidence leads to other events")
         }
-        let origin = input.origin(in: state)
+        let origin = input.origin(of: events, in: state)
         var decision = Decision(
             at: at, cause: cause, considered: [], evidence: part, principal: origin.principal,
             correlation: origin.correlation,

@@ -145,7 +145,7 @@ extension SagaStory {
 extension FleetRun {
     /// The sagas in progress, for failure messages.
     fileprivate var sagaSummary: String {
-        state.sagas.values.map { saga in
+        state.allChanges.map { saga in
             let steps = saga.steps.map { "\($0.key):\($0.value.name) \($0.value.phase)" }
             return "\(saga.kind) \(saga.node): \(steps.joined(separator: ", "))"
         }.joined(separator: "; ")
@@ -153,7 +153,8 @@ extension FleetRun {
 
     /// Whether all sagas are stalled without an outstanding command.
     fileprivate var isResting: Bool {
-        state.sagas.values.allSatisfy { $0.isStalled && $0.outstanding.isEmpty }
+        state.sagas.values.allSatisfy(\.isStalled) && state.outstandingCommands.isEmpty
+            && !state.seats.all.contains(where: state.isOpen)
     }
 
     /// Whether an event since the start says why a change was not made.
@@ -168,7 +169,7 @@ extension FleetRun {
 
     /// Whether no change is in progress in any group.
     var isCalmNow: Bool {
-        state.sagas.isEmpty && fleet.groups.allSatisfy { $0.value.pending == nil }
+        state.allChanges.isEmpty && fleet.groups.allSatisfy { $0.value.pending == nil }
             && tracker.laterCommands.isEmpty && tracker.laterFacts.isEmpty
     }
 }

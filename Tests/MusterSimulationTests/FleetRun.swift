@@ -190,7 +190,7 @@ final class FleetRun {
         let at = max(fleet.now, state.at)
         let (decided, seen) = state.answer(to: input, evidence: evidence, at: at)
         if decided.isEmpty { return false }
-        let origin = input.origin(in: state)
+        let origin = input.origin(of: events, in: state)
         let decision = Decision(
             at: at, cause: cause, considered: [], evidence: seen, principal: origin.principal,
             correlation: origin.correlation,

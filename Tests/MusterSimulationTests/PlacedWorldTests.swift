@@ -17,7 +17,7 @@ import Testing
         }
         #expect(summary.schedules == 60 + Self.kept.count)
         let events = summary.coverage.events
-        for name in ["moveStarted", "moveRollingBack", "moveEnded", "nodeDrained"] {
+        for name in ["moveStarted", "seatsWanted", "moveEnded", "nodeDrained"] {
             #expect(events[name, default: 0] > 0, "\(name)")
         }
     }

@@ -123,7 +123,7 @@ enum GoldenMessages {
             ("adoptRequested.least", .adopt(node: nil), false),
             ("forgetRequested", .forget(node: Sample.n3), true),
             ("forgetRequested.least", .forget(node: nil), false),
-            ("drainRequested", .drain(node: Sample.n3), true),
+            ("drainRequested", .drain(node: Sample.n3), true), ("placeRequested", .place, true),
             ("moveRequested", .move(group: Sample.g1, from: Sample.n1, to: Sample.n3), true),
         ]
         return requests.map { input($0.0, .request(Sample.request($0.1, full: $0.2))) }

@@ -41,6 +41,7 @@ extension ClusterState {
         case .proposal(let event): apply(event, id: id.sequence)
         case .removal(let event): nodes.update(event.node) { [at] in $0.apply(event, at: at) }
         case .saga(let event): apply(event)
+        case .seats(let event): apply(event)
         case .step(let event): apply(event)
         case .command(let event): apply(event, id: id)
         case .move(let event): apply(event)
@@ -82,7 +83,7 @@ extension ClusterState {
             // Nodes and groups end by their own events.
             (policy, engine, freeze, pause, blind) = (nil, nil, nil, nil, nil)
             (proposals, proposalsPast) = ([], [])
-            announced = SortedMap()
+            (announced, seats) = (SortedMap(), Seats())
             membershipVersion = membershipVersion.next
         }
     }

@@ -13,6 +13,7 @@ extension ClusterState {
         case .rollingBack(let group, let refusal):
             groups.update(group) { $0.move?.change.phase = .rollingBack(refusal) }
         case .ended(let group, let refusal):
+            release(.move(group))
             let until = at + (policy ?? Policy()).stallRetry
             groups.update(group) { state in
                 if let refusal, refusal.code.isOfAttempt, let node = state.move?.change.joiner.node

@@ -19,7 +19,7 @@ extension ClusterState {
             if forgotten.count == Self.forgottenMax { forgotten.removeFirst() }
             forgotten.append(node)
         case .joined(let node):
-            sagas[node] = nil
+            endSaga(of: node)
             if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
         case .removed(let node, let store, let reason): bury(node, store, reason)
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
@@ -33,9 +33,9 @@ extension ClusterState {
 
     /// The store of the node is removed for good.
     private mutating func bury(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) {
-        let saga = sagas[node]
+        let saga = progress(of: .saga(node))
         if let saga { takeRole(saga) }
-        sagas[node] = nil
+        endSaga(of: node)
         let stopped = saga?.whole?.name == .done || saga?.isInPlace ?? false
         tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
         nodes.update(node) {
@@ -119,6 +119,7 @@ extension ClusterState {
     /// again.
     private mutating func forget(_ group: GroupID) {
         groups[group] = nil
+        seats.removeAll(in: group)
         sagas.updateAll { $0.steps[group] = nil }
         nodes.updateAll { known in
             known.groups.removeAll { $0.group == group }

@@ -28,12 +28,17 @@ extension ClusterState {
         switch rule {
         case .removal, .replacement: nodes.update(node) { $0.removal?.blocked = nil }
         case .promotion:
+            seats.update(of: .saga(node)) { seat in
+                if seat.step.name == .promote { seat.step.blocked = withheld }
+                return true
+            }
             sagas.update(node) { saga in
                 saga.steps.updateAll { step in
                     if step.name == .promote { step.blocked = withheld }
                 }
             }
         case .join: nodes.update(node) { $0.refused = nil }
+        case .placement: break
         }
     }
 

@@ -6,6 +6,7 @@ internal import MusterModel
 extension ClusterState {
     /// The violated invariants as sentences; empty if there are none.
     package func checkInvariants() -> [String] {
+        if hasRecordedSteps { return seated.checkInvariants() }
         var found = Violations()
         checkCluster(&found)
         checkRequests(&found)
@@ -17,6 +18,7 @@ extension ClusterState {
             check(saga, &found)
             checkNewcomer(saga, &found)
         }
+        for seat in seats.all { check(seat, &found) }
         checkCommands(&found)
         return found.sentences
     }
@@ -72,7 +74,8 @@ extension ClusterState {
             let what = "proposal \(entry.id)"
             found.expect(entry.id <= head.sequence, "\(what) is not decided yet")
             found.expect(nodes[entry.node] != nil, "\(what) is about \(entry.node), which is not")
-            found.expect(entry.action.node == entry.node, "\(what) is about another node")
+            found.expect(
+                (entry.action.node ?? entry.node) == entry.node, "\(what) is about another node")
             let isTwice = proposals[..<index].contains {
                 $0.rule == entry.rule && $0.node == entry.node
             }
@@ -119,7 +122,7 @@ extension ClusterState {
         found.expect(
             state.leader != nil || state.term == Term(0), "\(group) has a term and no leader")
         if let move = state.move {
-            found.expect(move.change.steps.keys == [group], "the move of \(group) is elsewhere")
+            found.expect(!seats.of(.move(group)).isEmpty, "the move of \(group) has no seat")
             check(move.change, &found)
         }
         guard let configuration = state.configuration else { return }

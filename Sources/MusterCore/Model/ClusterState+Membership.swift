@@ -24,6 +24,23 @@ extension ClusterState {
         return tombstones[state.identity.store] == nil ? .known : .removed
     }
 
+    /// The node whose saga this node takes part in, as itself or as the newcomer; nil if there is
+    /// none.
+    package func owner(of node: NodeID) -> NodeID? {
+        if sagas[node] != nil { return node }
+        return sagas.first { $0.value.newcomer?.node == node }?.key
+    }
+
+    /// The same, but a stalled replacement does not hold a newcomer that is down, or a member on a
+    /// lost disk: it is to be removed, or has to replace itself first.
+    package func holder(of node: NodeID) -> NodeID? {
+        guard let owner = owner(of: node) else { return nil }
+        guard owner != node, let saga = sagas[owner], saga.isStalled,
+            let known = nodes[node], known.liveness == .down || hasLostItsSeat(known)
+        else { return owner }
+        return nil
+    }
+
     /// Whether the node is a member of any group, or may get replicas of groups.
     package func isMember(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.isAdmitted } ?? false || groups.hasValue { $0.has(node) }
@@ -50,8 +67,9 @@ extension ClusterState {
         groups.filter { $0.value.member(node) != nil }.map(\.key)
     }
 
-    /// The step of the node's saga in a group, or for the whole node; nil if there is none.
+    /// The current step of the node in a group, or for the whole node; nil if there is none.
     package func step(_ node: NodeID, _ group: GroupID?) -> Step? {
+        if let seat = seats[node, group] { return seat.step }
         guard let group else { return sagas[node]?.whole }
         if let move = groups[group]?.move, move.change.joins(node) { return move.step }
         return sagas[node]?.steps[group]
@@ -69,28 +87,23 @@ extension ClusterState {
 
     /// The number of voters without those whose replacements already vote.
     func lastingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
-        voters.count { !isReplaced($0, among: voters, of: group) }
+        voters.count { node in
+            guard let seat = seats[node, group], seat.want == .out, seat.owner != nil else {
+                return true
+            }
+            return seat.instead.map { $0 == node || !voters.contains($0) } ?? true
+        }
     }
 
     /// The number of voters that are to stay in the group. The others are being removed, demoted or
     /// replaced, or are down and have a deadline.
     func stayingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
-        voters.count { node in
-            if nodes[node]?.removal != nil { return false }
-            if let saga = sagas[node], saga.steps[group] != nil, !saga.isCancelled,
-                saga.kind.isRemoval || saga.kind == .demote
-            {
-                return false
-            }
-            return !isReplaced(node, among: voters, of: group)
+        let staying = voters.filter { node in
+            let seat = seats[node, group]
+            let goes = seat.map { $0.isExit && $0.owner != nil && $0.instead == nil } ?? false
+            return !goes && nodes[node]?.removal == nil
         }
-    }
-
-    private func isReplaced(_ node: NodeID, among voters: [NodeID], of group: GroupID) -> Bool {
-        guard let saga = sagas[node], saga.kind == .replace, saga.steps[group] != nil else {
-            return false
-        }
-        return !saga.isInPlace && voters.contains(saga.joiner.node)
+        return lastingVoters(staying, of: group)
     }
 
     /// All commands without an outcome, in id order.
@@ -99,9 +112,7 @@ extension ClusterState {
     }
 
     var outstanding: [Outstanding] {
-        var all = sagas.values.flatMap(\.outstanding)
-        groups.eachValue { if let move = $0.move { all += move.change.outstanding } }
-        return all.sorted { $0.id < $1.id }
+        seated.seats.all.compactMap(\.step.outstanding).sorted { $0.id < $1.id }
     }
 }
 

@@ -1,34 +1,13 @@
 internal import MusterModel
 
-// Invariants of sagas and of their commands. A group has at most one change in progress.
+// Invariants of changes, seats and commands. A group has at most one change in progress.
 
 extension ClusterState {
     func check(_ saga: Saga, _ found: inout Violations) {
-        let node = saga.node
-        found.expect(saga.began <= at, "the saga of \(node) begins later than now")
-        found.expectOrder(saga.steps.keys, "groups of the saga of \(node)")
-        if case .list(let names) = saga.groups {
-            for group in saga.steps.keys where !names.contains(group) {
-                found.add("the saga of \(node) is in \(group), which was not asked for")
-            }
-        }
-        for (group, step) in saga.steps {
-            found.expect(groups[group] != nil, "the saga of \(node) is in \(group), which is not")
-            found.expect(
-                step.name != .clear && step.name != .stop,
-                "\(node) has the step \(step.name) in \(group)")
-            check(step, group, saga, &found)
-        }
+        found.expect(saga.began <= at, "the saga of \(saga.node) begins later than now")
         found.expect(
             (saga.newcomer != nil) == (saga.kind == .replace),
             "the \(saga.kind) of \(saga.node) and its newcomer do not fit")
-        guard let whole = saga.whole else { return }
-        found.expect(
-            [.clear, .stop, .done].contains(whole.name), "\(node) has the step \(whole.name)")
-        found.expect(
-            whole.name != .clear || saga.kind == .join || saga.isOnOldStore,
-            "\(node) is cleared by a \(saga.kind)")
-        check(whole, nil, saga, &found)
     }
 
     /// A newcomer takes part in another change only while the replacement is stalled. Moves are
@@ -42,21 +21,22 @@ extension ClusterState {
         found.expect(!isElsewhere, "\(newcomer) takes part in two changes")
     }
 
-    private func check(
-        _ step: Step, _ group: GroupID?, _ saga: Saga, _ found: inout Violations
-    ) {
-        let place = group.map { "\(saga.node) in \($0)" } ?? "\(saga.node)"
+    func check(_ seat: Seat, _ found: inout Violations) {
+        let (group, step) = (seat.group, seat.step)
+        let place = group.map { "\(seat.node) in \($0)" } ?? "\(seat.node)"
+        found.expect(
+            group.map { groups.place(holding: $0) != nil } ?? true, "the group of \(place) is not")
+        found.expect(
+            seat.isDone || (group == nil) == (step.name == .clear || step.name == .stop),
+            "\(place) has the step \(step.name)")
+        let isAsked = change(seat.owner)?.joins(seat.node) ?? (seat.owner == nil)
+        found.expect(isAsked, "no change asks for the seat of \(place)")
         found.expect(step.attempt >= 1, "attempt 0 of \(step.name) of \(place)")
         found.expect(step.since <= at, "\(step.name) of \(place) begins later than now")
         guard let outstanding = step.outstanding else { return }
         let command = outstanding.command
         let name = command.action.name
-        let subject = saga.subject(of: step.name)
-        found.expect(
-            command.node == subject.node, "\(name) of \(place) is about \(command.node)")
-        let isLost = step.name == .remove && saga.isInPlace && command.store != saga.joiner.store
-        found.expect(
-            command.store == subject.store || isLost, "\(name) of \(place) is about another store")
+        found.expect(command.node == seat.node, "\(name) of \(place) is about \(command.node)")
         found.expect(command.group == group, "\(name) of \(place) is about another group")
         found.expect(command.attempt == step.attempt, "\(name) of \(place) is of another attempt")
         let issuing = step.name == .takeBack ? .remove : step.name
@@ -70,13 +50,13 @@ extension ClusterState {
         }
         if command.action.isOnOwnNode {
             found.expect(command.require == nil, "\(name) of \(place) requires a leader")
-            found.expect(command.executor.node == subject.node, "\(name) of \(place) is another's")
+            found.expect(command.executor.node == seat.node, "\(name) of \(place) is another's")
             return
         }
         found.expect(
             command.require?.leader == command.executor.node,
             "\(name) of \(place) is not for the leader that it requires")
-        if command.action == .removeMember, command.executor.node == subject.node {
+        if command.action == .removeMember, command.executor.node == seat.node {
             found.expect(removesLeader(of: group), "\(place) removes itself as leader")
         }
     }

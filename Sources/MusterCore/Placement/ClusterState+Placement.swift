@@ -19,26 +19,24 @@ extension ClusterState {
         groups.look(group) { replicas(of: $0) } ?? replicas
     }
 
-    /// The moves in progress, in group order.
-    package var moves: [Move] {
-        var moves: [Move] = []
-        groups.eachValue { if let move = $0.move { moves.append(move) } }
-        return moves
-    }
-
     /// The nodes with the replicas that their groups want, at a moment.
     package func placement(at moment: Timestamp) -> Placement {
+        if hasRecordedSteps { return seated.placement(at: moment) }
         var hosts = SortedMap<NodeID, Placement.Host>()
         for (node, known) in nodes where isMember(node) {
             _ = hosts.append(node, host(node, known, at: moment))
         }
         var placement = Placement(hosts: hosts)
-        for index in groups.keys.indices {
-            let (wanted, leader) = groups.look(at: index) {
-                ($0.wantedNodes, $0.move?.leaderAfter ?? $0.leader)
+        groups.eachValue { group in
+            for node in group.voters { placement.count(node, 1) }
+            placement.countLeader(group.leader)
+        }
+        for seat in seats.all {
+            guard let group = seat.group, isOpen(seat) else { continue }
+            placement.count(seat.node, gain(of: seat))
+            if seat.want == .leader, let old = groups.look(group, { $0.leader }) ?? nil {
+                placement.moveLeader(from: old, to: seat.node)
             }
-            for node in wanted { placement.count(node, 1) }
-            placement.countLeader(leader)
         }
         placement.settle()
         return placement
@@ -65,21 +63,18 @@ extension ClusterState {
 }
 
 extension ClusterState {
-    /// The moves that follow a decision, at most 64. The state does not contain the decision yet.
+    /// The moves that a decision starts, and the next 64 that follow it. The state does not contain
+    /// the decision yet.
     package func moves(after events: [Event], at moment: Timestamp) -> [(GroupID, Move)] {
         var next = self
         next.at = max(at, moment)
         let id = CommandID(sequence: head.sequence.next, index: 0, prefix: 0)
         for event in events { next.apply(event, id: id) }
-        return next.decider(Evidence(), at: next.at).decidePlacement().compactMap { event in
+        return (events + next.decider(Evidence(), at: next.at).decidePlacement()).compactMap {
+            event in
             if case .move(.started(let group, let move, _)) = event { (group, move) } else { nil }
         }
     }
-}
-
-extension Move {
-    /// The node that leads the group when the move is done; nil if the move does not change that.
-    fileprivate var leaderAfter: NodeID? { change.kind == .transfer ? change.node : nil }
 }
 
 extension NodeState {

@@ -1,73 +1,34 @@
 internal import MusterModel
 
-// The life of a move. Its step is carried out like the steps of other changes.
+// When a move begins its copy, and when it ends. Its seats are carried out like all others.
 
 extension Decider {
-    /// This decider with the group's move among the changes. The rules for steps know only those.
-    func moving(_ group: GroupID?) -> Decider {
-        guard let group, let change = (groups.look(group) { $0.move } ?? nil)?.change else {
-            return self
-        }
-        var changed = cluster
-        changed.sagas[change.node] = change
-        return Decider(cluster: changed, evidence: evidence, now: now)
-    }
-
-    func decideMove(of group: GroupID) -> [Event] {
-        guard let move = groups[group]?.move, let step = move.step else { return [] }
-        let change = move.change
-        if change.outstanding.isEmpty {
-            // Thousands of repairs may wait for their turn. Only then it matters whether they are still
-            // needed.
-            if !move.hasBegun && !move.why.isBalance && !hasTurn(group) { return [] }
-            if let over = whyOver(move, in: group) { return takeBack(move, in: group, over) }
-            if case .rollingBack(let refusal) = change.phase {
-                let isOver = step.name == .done || step.name == .takeBack && step.failure != nil
-                if isOver { return end(move, in: group, refusal) }
-            } else if step.name == .done {
-                return end(move, in: group, withoutEffect(move, in: group))
-            } else if let refusal = step.failure {
-                return takeBack(move, in: group, refusal)
-            }
-            if !move.hasBegun && !hasTurn(group) { return [] }
-        }
-        return StepMachine(moving(group), change.node, group)?.move() ?? []
-    }
-
-    /// Ends a move that failed or is not needed. What it has added is removed again.
-    private func takeBack(_ move: Move, in group: GroupID, _ refusal: Refusal) -> [Event] {
-        let isInside = groups[group]?.member(move.change.joiner.node)?.role == .learner
-        guard move.copies, move.step?.added ?? false, isInside else {
-            return end(move, in: group, refusal)
-        }
-        return [.move(.rollingBack(group, refusal))]
-    }
-
-    private func end(_ move: Move, in group: GroupID, _ refusal: Refusal?) -> [Event] {
-        [.move(.ended(group, refusal))]
-            + move.change.requests.map { .request(.completed($0, refusal)) }
-    }
-
-    /// The refusal if a move is done, but its new member is not in the group. The same move would not
-    /// help again.
-    private func withoutEffect(_ move: Move, in group: GroupID) -> Refusal? {
-        guard let new = move.newNode, groups[group]?.member(new) == nil,
-            evidence.group(group).view(of: new)?.view.members.isEmpty ?? true
-        else { return nil }
-        return .notMember(in: group, new)
+    /// The end of the group's move: it is done, has failed, or is not needed. Empty while it continues.
+    func endOfMove(in group: GroupID) -> [Event] {
+        guard let move = groups.look(group, { $0.move }) ?? nil else { return [] }
+        let own = seats.of(.move(group))
+        // The outcome of a command decides what the group needs.
+        if own.contains(where: { $0.step.outstanding?.command.require != nil }) { return [] }
+        // Thousands of repairs may wait for their turn. Only then it matters whether they are needed.
+        if !move.why.isBalance && !hasTurn(group) { return [] }
+        var failure = whyOver(move, in: group, own) ?? own.lazy.compactMap(\.step.failure).first
+        if case .rollingBack(let refusal) = move.change.phase { failure = refusal }
+        if failure == nil && !own.allSatisfy(\.isDone) { return [] }
+        return (failure == nil ? [] : want(givenUp(own), for: move.change))
+            + [.move(.ended(group, failure))] + answers(move.change, failure)
     }
 
     /// Why a move is not needed any more, or can never succeed; nil if it continues.
-    func whyOver(_ move: Move, in group: GroupID) -> Refusal? {
+    func whyOver(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
         let change = move.change
-        if change.isRollingBack { return nil }
+        let hasTakenOut = own.contains { $0.hasLeft }
         let replicas = cluster.replicas(of: group)
         if let new = move.newNode {
             if nodes[new]?.identity.store != change.joiner.store {
                 return .nodeReplaced(in: group, new)
             }
             // Another node takes the place of one that leaves or is gone.
-            let isInside = move.step?.added ?? false
+            let isInside = own.contains(where: \.step.added)
             let isUnable = nodes[new]?.isInTrouble ?? false || cluster.isHeld(new, at: now)
             if !placement.keeps(new) || !isInside && isUnable {
                 return .superseded(in: group, new)
@@ -83,25 +44,23 @@ extension Decider {
         {
             return .superseded(in: group, old)
         }
-        if !change.hasTakenOut, let urgent = moreUrgent(than: move, in: group) {
+        if !hasTakenOut, let urgent = moreUrgent(than: move, in: group) {
             return .superseded(in: group, urgent)
         }
         if !change.requests.isEmpty { return nil }
-        if move.step?.blocked?.code == .learnerSlot, let state = groups[group],
+        if own.contains(where: { $0.step.blocked?.code == .learnerSlot }),
+            let state = groups[group],
             let learner = state.strangers(placement).first
         {
             return .superseded(in: group, learner.node)
         }
         // A replica that has left does not come back by itself.
-        if change.hasTakenOut { return nil }
+        if hasTakenOut { return nil }
         let voters = groups[group]?.voters ?? []
         switch move.why {
         case .lost:
-            guard let old = move.oldNode, placement.keeps(old), !hasLostReplica(old, in: group)
-            else {
-                return nil
-            }
-            return .superseded(in: group, old)
+            let isKept = move.oldNode.flatMap { groups[group]?.member($0) }.map(placement.keeps)
+            return isKept == true ? .superseded(in: group, change.node) : nil
         case .missing where voters.count { $0 != move.newNode } >= replicas,
             .surplus where voters.count <= replicas && voters.contains(change.node):
             return .superseded(in: group, change.node)
@@ -119,51 +78,49 @@ extension Decider {
         }
         func votes(_ node: NodeID) -> Bool { state.member(node).map(placement.votes) ?? true }
         guard move.oldNode.map(votes) ?? move.why.isBalance else { return nil }
-        let repair = repairVoters(of: state, placementWithoutMove(of: state))
-        guard let old = repair?.old, old != move.oldNode, !votes(old) else { return nil }
-        return old
-    }
-
-    /// The placement as it will be when the group's move has ended early. Compared with the present one,
-    /// a move and the one that follows it could supersede each other forever.
-    private func placementWithoutMove(of state: GroupState) -> Placement {
-        var result = placement
-        for node in state.wantedNodes { result.count(node, -1) }
-        for node in state.voters { result.count(node, 1) }
-        return result
-    }
-
-    /// Whether the group has the node as a member on another disk than its present one.
-    private func hasLostReplica(_ node: NodeID, in group: GroupID) -> Bool {
-        guard let known = nodes[node], let state = groups[group] else { return false }
-        return cluster.isBoundElsewhere(state, known.identity)
+        // Judge as if the move had ended. Otherwise it and the next one could supersede each other forever.
+        var without = placement
+        for seat in seats.of(.move(group)) where cluster.isOpen(seat) {
+            without.count(seat.node, -cluster.gain(of: seat))
+        }
+        let old = repairVoters(of: state, without)?.old
+        return old != move.oldNode && old.map(votes) == false ? old : nil
     }
 
     // MARK: Turns
 
-    /// Whether a move that has not begun may begin: only some copies are made at the same time, and
-    /// groups that tolerate the fewest failures come first.
-    private func hasTurn(_ group: GroupID) -> Bool {
-        guard let move = groups[group]?.move, move.copies else { return true }
-        return turns[group] != nil
+    /// Whether the group's move may work: only some copies are made at the same time, and groups that
+    /// tolerate the fewest failures come first.
+    func hasTurn(_ group: GroupID) -> Bool { !isWaiting(group) || turns[group] != nil }
+
+    /// Whether the next step of the group's move begins a copy.
+    private func isWaiting(_ group: GroupID) -> Bool {
+        let own = seats.of(group).lazy.filter { $0.owner == .move(group) }
+        return own.contains { $0.want.isEntry && $0.step.name.isEntry }
+            && !own.contains {
+                $0.want.isEntry ? $0.step.hasBegun : $0.hasLeft || $0.step.outstanding != nil
+            }
     }
 
-    /// The groups whose moves may begin.
+    /// The waiting groups whose moves may begin.
     func nextTurns() -> SortedMap<GroupID, Bool> {
         var begun = 0
         var waiting: [(group: GroupID, spare: Int, isRepair: Bool)] = []
         var result = SortedMap<GroupID, Bool>()
-        for (index, group) in groups.keys.enumerated() {
-            guard let move = groups.look(at: index, { $0.move }), move.copies else { continue }
-            if move.hasBegun {
+        for seat in seats.all where seat.want.isEntry && seat.step.name.isEntry {
+            guard case .move(let group)? = seat.owner else { continue }
+            guard isWaiting(group),
+                let (voters, why) = groups.look(group, { ($0.voters, $0.move?.why) })
+            else {
                 begun += 1
                 continue
             }
-            let spare = spare(in: groups.look(at: index) { $0.voters })
+            let spare = spare(in: voters)
             // A group without a majority cannot begin, and a blocked move lets the others pass.
-            if spare < 0 || move.step?.blocked != nil { result[group] = true }
-            let isRepair = move.why == .missing || move.why == .lost
-            waiting.append((group, spare, isRepair))
+            if spare < 0 || seats.of(group).contains(where: { $0.step.blocked != nil }) {
+                result[group] = true
+            }
+            waiting.append((group, spare, why == .missing || why == .lost))
         }
         let free = Int(policy?.movesMax ?? 0) - begun
         if free <= 0 { return SortedMap() }

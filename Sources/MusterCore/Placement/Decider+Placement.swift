@@ -3,41 +3,77 @@ internal import MusterModel
 // Section 8: on which nodes the replicas of the groups are.
 
 extension Decider {
-    /// How many moves one decision may start.
+    typealias Moves = [(group: GroupID, move: Move)]
+
+    /// How many moves automation starts with one decision.
     private static let movesAtOnce = 64
 
     func decidePlacement() -> [Event] {
         guard let policy, cluster.isPlaced, !cluster.isUnseenSinceAcceptance else { return [] }
-        let isAutomatic =
-            policy.placement == .act && !cluster.isPaused(at: now) && cluster.guarded == nil
-        let repairs = repairs(onlyAsked: !isAutomatic)
-        if !isAutomatic || !repairs.isEmpty || !isHealthy { return repairs }
-        let limit = min(Int(policy.movesMax), Self.movesAtOnce)
-        let balance = balance(atMost: limit)
-        return balance.isEmpty ? leaderChanges(atMost: limit) : balance
+        let isFree = !cluster.isPaused(at: now) && cluster.guarded == nil
+        let moves =
+            isFree && policy.placement == .act
+            ? wantedMoves(atMost: Self.movesAtOnce)
+            : repairs(atMost: Self.movesAtOnce, onlyAsked: true)
+        guard moves.isEmpty, isFree, policy.placement == .propose,
+            !cluster.proposals.contains(where: { $0.rule == .placement }),
+            let node = wantedMoves(atMost: 1).first?.move.change.joiner.node, nodes[node] != nil
+        else { return moves.flatMap { start($1, in: $0) } }
+        return propose(.placement, node, .place, proofs: [])
     }
 
-    /// Starts a move in each group that has lost a replica, lacks one or has too many. Each sees those
-    /// before it.
+    /// The repairs that are due. Without any, and if all is well, the next moves for balance.
+    func wantedMoves(atMost most: Int) -> Moves {
+        guard let policy, cluster.isPlaced, !cluster.isUnseenSinceAcceptance else { return [] }
+        let repairs = repairs(atMost: most, onlyAsked: false)
+        if !repairs.isEmpty || !isHealthy { return repairs }
+        let limit = min(Int(policy.movesMax), most)
+        let balance = moves(atMost: limit) { state, placement in
+            placement.balance(
+                state.voters, of: cluster.replicas(of: state), without: state.failed(at: now))
+        }
+        if !balance.isEmpty { return balance }
+        return moves(atMost: limit) { state, placement in
+            guard let old = state.leader, state.failed(at: now) == nil else { return nil }
+            return placement.leader(of: state.voters, insteadOf: old).map {
+                .init(old: old, new: $0, why: .leaders)
+            }
+        }
+    }
+
+    /// A move in each group that has lost a replica, lacks one or has too many.
     ///
     /// - Parameter onlyAsked: whether only nodes are emptied that a person wants to be empty.
-    private func repairs(onlyAsked: Bool) -> [Event] {
+    private func repairs(atMost limit: Int, onlyAsked: Bool) -> Moves {
         if onlyAsked && !nodes.keys.contains(where: isToBeEmptied) { return [] }
-        var placement = placement
-        var events: [Event] = []
-        for index in groups.keys.indices where events.count < Self.movesAtOnce {
-            let isWhole = groups.look(at: index) {
-                $0.has(cluster.replicas(of: $0), as: placement)
+        return moves(atMost: limit) { state, placement in
+            if state.has(cluster.replicas(of: state), as: placement) { return nil }
+            let change = repair(of: state, placement)
+            return !onlyAsked || change?.old.map(isToBeEmptied) ?? false ? change : nil
+        }
+    }
+
+    /// A move in each group that needs a change, and that nobody else changes. Each sees those before it.
+    private func moves(
+        atMost limit: Int, _ needed: (borrowing GroupState, Placement) -> Placement.Change?
+    ) -> Moves {
+        var (placement, moves) = (placement, Moves())
+        for (index, group) in groups.keys.enumerated() where moves.count < limit {
+            let change = groups.look(at: index) {
+                $0.move == nil && $0.configuration != nil ? needed($0, placement) : nil
             }
-            guard !isWhole, let (group, state) = candidate(index) else { continue }
-            guard let change = repair(of: state, placement),
-                !onlyAsked || change.old.map(isToBeEmptied) ?? false,
+            guard let change, !seats.of(group).contains(where: isChanging),
+                change.why != .leaders || capabilities(of: group).transfer,
                 let move = move(change, in: group)
             else { continue }
-            events.append(.move(.started(group, move, proofs: [])))
+            moves.append((group, move))
             placement.count(change)
         }
-        return events
+        return moves
+    }
+
+    private func isChanging(_ seat: Seat) -> Bool {
+        cluster.isOpen(seat) || seat.step.outstanding?.command.require != nil
     }
 
     /// Whether a person has asked for the node to be emptied or removed. While removals are suspended,
@@ -84,53 +120,6 @@ extension Decider {
         return placement.repair(state.voters, to: replicas, with: learner)
     }
 
-    private func balance(atMost limit: Int) -> [Event] {
-        var placement = placement
-        var events: [Event] = []
-        for index in groups.keys.indices where events.count < limit {
-            let (voters, replicas, failed) = groups.look(at: index) {
-                ($0.voters, cluster.replicas(of: $0), $0.failed(at: now))
-            }
-            guard let change = placement.balance(voters, of: replicas, without: failed),
-                let (group, _) = candidate(index), let move = move(change, in: group)
-            else { continue }
-            events.append(.move(.started(group, move, proofs: [])))
-            placement.count(change)
-        }
-        return events
-    }
-
-    /// Moves leaderships to voters that lead fewer groups.
-    private func leaderChanges(atMost limit: Int) -> [Event] {
-        var placement = placement
-        var events: [Event] = []
-        for index in groups.keys.indices where events.count < limit {
-            let (voters, leader) = groups.look(at: index) {
-                ($0.voters, $0.failed(at: now) == nil ? $0.leader : nil)
-            }
-            guard let leader, let new = placement.leader(of: voters, insteadOf: leader),
-                let (group, _) = candidate(index), capabilities(of: group).transfer
-            else { continue }
-            let change = newSaga(.transfer, new, store(of: new), .voter, .policy)
-            guard let move = move(change, in: group, .leaders) else { continue }
-            events.append(.move(.started(group, move, proofs: [])))
-            placement.moveLeader(from: leader, to: new)
-        }
-        return events
-    }
-
-    /// A group that may get a move: it is known, and nobody else changes it.
-    private func candidate(_ index: Int) -> (group: GroupID, state: GroupState)? {
-        let (group, state) = (groups.keys[index], groups.values[index])
-        if state.move != nil || state.configuration == nil { return nil }
-        // A join that stalled before replicas were placed begins anew without steps.
-        let isChanging = sagas.contains { _, saga in
-            saga.steps[group] != nil
-                && !(saga.kind == .join && saga.isStalled && saga.outstanding.isEmpty)
-        }
-        return isChanging ? nil : (group, state)
-    }
-
     /// Whether nothing has to be repaired in the whole cluster. Balance waits for that.
     private var isHealthy: Bool {
         let isBad = nodes.hasValue { $0.isAdmitted && $0.liveness != .up || $0.removal != nil }
@@ -147,6 +136,8 @@ extension Decider {
         let seat = change.old.flatMap { groups[group]?.member($0)?.store }
         let saga: Saga
         switch (change.old, change.new) {
+        case (_, let new?) where change.why == .leaders:
+            saga = newSaga(.transfer, new, store(of: new), .voter, .policy)
         case (let old?, let new?):
             var replacement = newSaga(
                 .replace, old, seat ?? store(of: old), .voter, reason, request)
@@ -163,16 +154,18 @@ extension Decider {
             saga = removal
         case (nil, nil): return nil
         }
-        return move(saga, in: group, change.why)
+        let (move, wanted) = (Move(change: saga, why: change.why), seats(for: saga, in: group))
+        // It would end at once, and begin again.
+        let isOver = request == nil && whyOver(move, in: group, wanted) != nil
+        return isOver || wanted.allSatisfy(\.isDone) ? nil : move
     }
 
-    private func move(_ change: Saga, in group: GroupID, _ why: Move.Why) -> Move? {
-        var change = change
-        guard let first = firstStep(of: change, in: group) else { return nil }
-        change.steps[group] = first
-        let move = Move(change: change, why: why)
-        // It would end at once, and begin again.
-        return why != .request && whyOver(move, in: group) != nil ? nil : move
+    func start(_ move: Move, in group: GroupID, _ proofs: [Proof] = []) -> [Event] {
+        let wanted = seats(for: move.change, in: group, owner: .move(group))
+        return [
+            .move(.started(group, move, proofs: proofs)),
+            .seats(.wanted(wanted, of: move.change.node)),
+        ]
     }
 
     private func store(of node: NodeID) -> StoreID {

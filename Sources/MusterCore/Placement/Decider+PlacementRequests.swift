@@ -4,11 +4,22 @@ internal import MusterModel
 
 extension Decider {
     /// The refusal if every node is in every group.
-    private func unplaced(_ node: NodeID) -> Refusal? {
+    private func unplaced(_ node: NodeID?) -> Refusal? {
         cluster.isPlaced
             ? nil
             : Refusal.unsupported(
                 node, "every node is in every group; set the number of replicas first")
+    }
+
+    /// Starts the moves that automation would start now. The cluster lets only some copy at a time.
+    func place(_ request: Request) throws(Obstacle) -> [Event] {
+        try refuse(standalone ?? unplaced(nil) ?? cluster.guarded)
+        if let pause = cluster.pause, now < pause.until { throw Obstacle(.paused(pause.until)) }
+        return wantedMoves(atMost: 1024).flatMap { group, move in
+            var asked = move
+            asked.change.principal = request.principal
+            return start(asked, in: group)
+        }
     }
 
     /// Empties a node. It stays in the cluster.
@@ -33,16 +44,6 @@ extension Decider {
         }
     }
 
-    /// Starts the removal of a node that may have replicas. They move to other nodes first.
-    func planEmptying(_ saga: Saga, _ request: Request?) throws(Obstacle) -> [Event] {
-        if let request {
-            try refuse(noRoom(without: saga.node, request.overrides))
-            if !request.overrides.contains(.frozen) { try refuse(cluster.guarded) }
-        }
-        let accepted: [Event] = request.map { [.request(.accepted($0.id, nil))] } ?? []
-        return accepted + supersede(saga.node, by: saga.kind) + [.saga(.started(saga, proofs: []))]
-    }
-
     /// Moves one replica to another node.
     func moveReplica(
         _ request: Request, of group: GroupID, from old: NodeID, to new: NodeID
@@ -51,11 +52,9 @@ extension Decider {
         guard let state = groups[group] else {
             throw Obstacle(.unknownGroup(in: group))
         }
-        if let move = state.move {
-            throw Obstacle(.busy(move.change.node, with: move.change, group: group, at: now))
-        }
-        if let saga = sagas.values.first(where: { $0.steps[group] != nil }) {
-            throw Obstacle(.busy(saga.node, with: saga, group: group, at: now))
+        if let seat = seats.of(group).first(where: { state.move != nil || cluster.isOpen($0) }) {
+            let change = state.move?.change ?? cluster.record(of: seat)
+            throw Obstacle(.busy(change.node, with: change, group: group, at: now))
         }
         if state.member(old) == nil {
             throw Obstacle(.notMember(in: group, old))
@@ -74,8 +73,6 @@ extension Decider {
         guard let move = move(change, in: group, request) else { return [] }
         let proof = proveReplacement(move.change, in: group, request)
         if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
-        return [
-            .request(.accepted(request.id, nil)), .move(.started(group, move, proofs: [proof])),
-        ]
+        return [.request(.accepted(request.id, nil))] + start(move, in: group, [proof])
     }
 }

@@ -36,7 +36,7 @@ package struct Placement: Sendable {
         }
     }
 
-    /// One replica that moves, comes or goes.
+    /// One replica that moves, comes or goes, or a leadership that moves.
     package struct Change: Hashable, Sendable {
         /// The node that loses the replica; nil: the group gets one more.
         package var old: NodeID?
@@ -65,6 +65,9 @@ package struct Placement: Sendable {
 
     /// Counts a change that was decided.
     package mutating func count(_ change: Change) {
+        if change.why == .leaders, let old = change.old, let new = change.new {
+            return moveLeader(from: old, to: new)
+        }
         count(change.old, -1)
         count(change.new, 1)
         settle()

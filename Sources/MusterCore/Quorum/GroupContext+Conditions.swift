@@ -21,50 +21,46 @@ extension GroupContext {
             age: seen.map { max(.zero, now - $0.heard.appended) }, refusal: nil, overridden: [])
     }
 
-    /// The number of voters that must remain: the minimum size minus the places of successors.
+    /// Rule 4.3: the number of voters that must remain. It is the minimum size minus the places that
+    /// wanted voters will fill.
     private func floor(for change: Proof.Change, of node: NodeID, after: Quorum) -> Int {
         let floor = cluster.floor(of: group)
         if change.gain >= 0 { return floor }
-        let isReplaced = change == .replaceVoter && !hasPromotedNewcomer
-        var successors = self.successors
-        if isReplaced { successors.ready += 1 }
-        let vacancies = successors.vacancies(
-            in: after, isDead: isDead(node),
-            comeAfter: decider.capabilities(of: group).addNeedsAllVoters)
-        return max(0, floor - min(vacancies, max(isReplaced ? 1 : 0, floor - after.voters)))
-    }
-
-    /// Whether the newcomer of this replacement already votes.
-    private var hasPromotedNewcomer: Bool {
-        guard let newcomer = moving?.newcomer, newcomer.node != mover else { return false }
-        return isVoter(newcomer.node)
-    }
-
-    /// Other nodes that should vote in the group and do not vote yet. The newcomer of a replacement
-    /// counts if its predecessor has left, or is healthy and can stay.
-    private var successors: Successors {
-        var found = Successors()
-        for (owner, saga) in decider.sagas where owner != mover && saga.bringsInVoter {
-            let joiner = saga.joiner
-            guard let step = saga.steps[group], step.name != .done, step.failure == nil,
-                let known = nodes[joiner.node], known.liveness == .up,
-                known.identity.store == joiner.store, decider.identityBar(known) == nil
-            else { continue }
-            if saga.kind == .replace, let old = view(of: saga.node), old.member.role == .voter,
-                old.member.isOn(saga.store), !isHealthy(old)
-            {
-                continue
-            }
-            let seat = view(of: joiner.node)?.member
-            let isInside = seat?.isOn(joiner.store) ?? false
-            if isInside && seat?.role == .voter { continue }
-            if isInside && notCaughtUp(joiner.node) == nil {
-                found.ready += 1
-            } else {
-                found.coming += 1
-            }
+        // The step of a replacement has checked its own successor.
+        let successor = decider.seats[node, group]?.instead
+        let own = change == .replaceVoter && !(successor != node && isVoter(successor)) ? 1 : 0
+        let coming = seats.filter { $0.instead != node && $0.node != node && isComing($0) }
+        let ready = own + coming.count { view(of: $0.node) != nil && notCaughtUp($0.node) == nil }
+        var places = ready > 0 && after.canGrow ? 1 : 0
+        // A dead voter makes the group no stronger. It stays only while others can come in beside it.
+        if isDead(node) {
+            let mayGo = ready > 0 || decider.capabilities(of: group).addNeedsAllVoters
+            places = mayGo ? own + coming.count : 0
         }
-        return found
+        return max(0, floor - min(places, max(own, floor - after.voters)))
+    }
+
+    /// Whether a node is on its way to a vote, and not needed in place of a voter that has failed.
+    func isComing(_ seat: Seat) -> Bool {
+        guard seat.want == .voter, cluster.isOpen(seat), let known = nodes[seat.node],
+            known.liveness == .up, known.identity.store == seat.store,
+            decider.identityBar(known) == nil, !isVoter(seat.node)
+        else { return false }
+        return seat.instead.map { !isVoter($0) || healthyVoters.contains($0) } ?? true
+    }
+
+    /// The refusal if the voters that are wanted in the end would be fewer than the floor, because
+    /// others leave, too. The change could never finish.
+    func shortage(after proof: Proof) -> Refusal? {
+        guard proof.change == .removeVoter || proof.change == .demote else { return nil }
+        // A successor that does not vote yet may have lowered the floor, but it fills only one place.
+        let isLowered = proof.floor < cluster.floor(of: group)
+        let going = seats.filter { seat in
+            seat.node != proof.node && seat.isExit && cluster.isOpen(seat) && isVoter(seat.node)
+                && seat.instead.map { $0 != seat.node && (isLowered || isVoter($0)) } ?? true
+        }
+        guard Int(proof.votersAfter) - going.count < Int(proof.floor) else { return nil }
+        return going.first.map { .slotTaken($0.node) }
     }
 
     /// Why the change is not safe; nil if it is.
@@ -89,7 +85,7 @@ extension GroupContext {
                 ? refuseRemoval(node, proof) : Refusal.unsupported(in: group, nil, "demote")
         case .replaceVoter: return refuseReplacement(node, proof)
         case .transfer: return refuseTransfer(to: node)
-        case .removeLearner: return refuseLearnersRemoval(node)
+        case .removeLearner: return nil
         case .prepare, .start, .stop: return refuseOnNode(change, node)
         case .sync: return refuseCopy(to: node, proof)
         }
@@ -226,15 +222,7 @@ extension GroupContext {
         return view?.contactAge.map { $0 > policy.lease } ?? true
     }
 
-    /// The newcomer of a running replacement cannot be removed.
-    private func refuseLearnersRemoval(_ node: NodeID) -> Refusal? {
-        guard let owner = cluster.holder(of: node), owner != node, owner != mover,
-            let saga = decider.sagas[owner]
-        else { return nil }
-        return .busy(node, with: saga, group: group, at: now)
-    }
-
-    private func isVoter(_ node: NodeID) -> Bool { view(of: node)?.member.role == .voter }
+    func isVoter(_ node: NodeID?) -> Bool { node.flatMap(view)?.member.role == .voter }
 
     /// Rule 4.6: why the node cannot become leader; nil if it can.
     func refuseTransfer(to node: NodeID) -> Refusal? {
@@ -270,7 +258,6 @@ extension GroupContext {
         let loads = able.map { node in
             (node: node, load: decider.groups.values.count { $0.leader == node })
         }
-        return loads.sorted { $0.load == $1.load ? $0.node < $1.node : $0.load < $1.load }
-            .map(\.node)
+        return loads.sorted { ($0.load, $0.node) < ($1.load, $1.node) }.map(\.node)
     }
 }

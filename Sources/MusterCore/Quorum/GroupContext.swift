@@ -8,7 +8,7 @@ final class GroupContext {
     let policy: Policy
     let register: GroupState
     let seen: GroupEvidenceReader
-    /// The node of the saga that asks. Its own command in progress does not block it. Nil: no saga.
+    /// The node that asks. The command in progress for its seat does not block it.
     let mover: NodeID?
     /// The node that the proof is about. Held and damped nodes count only in proofs about
     /// themselves.
@@ -34,8 +34,8 @@ final class GroupContext {
     var nodes: SortedMap<NodeID, NodeState> { decider.nodes }
     var evidence: EvidenceReader { decider.evidence }
     var now: Timestamp { decider.now }
-    /// The saga that asks; nil: none.
-    var moving: Saga? { mover.flatMap { decider.sagas[$0] } }
+    /// The seats of the group.
+    var seats: ArraySlice<Seat> { decider.seats.of(group) }
 
     /// The newest view of a leader; nil before the first.
     private(set) lazy var observation = seen.view
@@ -155,25 +155,19 @@ final class GroupContext {
         return tooEarly
     }
 
-    /// The refusal if another change has a command in progress in this group.
+    /// The refusal if the command for another seat has no outcome yet.
     private var busy: Refusal? {
-        for (node, saga) in decider.sagas where node != mover {
-            if let busy = busy(with: saga) { return busy }
+        for seat in seats where seat.node != mover {
+            guard let outstanding = seat.step.outstanding, outstanding.command.require != nil else {
+                continue
+            }
+            let age = now - outstanding.issued
+            let what = "\(outstanding.command.action.name) \(seat.node)"
+            if case .inDoubt = seat.step.phase {
+                return .inDoubt(in: group, seat.node, age, "\(what) (\(outstanding.id))")
+            }
+            return .changeInFlight(in: group, seat.node, age, what)
         }
-        guard let change = register.move?.change, change.node != mover else { return nil }
-        return busy(with: change)
-    }
-
-    private func busy(with saga: Saga) -> Refusal? {
-        guard let step = saga.steps[group], let outstanding = step.outstanding,
-            outstanding.command.require != nil
-        else { return nil }
-        let node = saga.node
-        let age = now - outstanding.issued
-        let what = "\(outstanding.command.action.name) \(node)"
-        if case .inDoubt = step.phase {
-            return .inDoubt(in: group, node, age, "\(what) (\(outstanding.id))")
-        }
-        return .changeInFlight(in: group, node, age, what)
+        return nil
     }
 }

@@ -26,7 +26,7 @@ extension ClusterState {
     /// Whether a change of a group is allowed now, with the numbers that prove it.
     ///
     /// - Parameters:
-    ///   - mover: the node whose saga asks: its own command does not stand in its way.
+    ///   - mover: the node whose change asks: its own command does not stand in its way.
     ///   - overrides: the policies that a request knowingly sets aside.
     package func prove(
         _ change: Proof.Change, of node: NodeID, in group: GroupID, mover: NodeID,
@@ -43,19 +43,22 @@ extension ClusterState {
 
 extension Input {
     /// The principal and the correlation of the decision about it.
+    ///
+    /// - Parameter events: the events of the decision.
     package func origin(
-        in state: borrowing ClusterState
+        of events: [Event], in state: borrowing ClusterState
     ) -> (principal: Principal?, correlation: String) {
+        let owner: Seat.Owner?
         switch content {
         case .fact: return (nil, correlation)
         case .request(let request): return (request.principal, correlation)
-        case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement):
-            return (nil, "")
-        case .wake(.move(let group)):
-            let change = state.groups.look(group) { $0.move }??.change
-            return (change?.principal, change?.correlation ?? "")
-        case .wake(.saga(let node)), .wake(.step(let node, _)):
-            return state.sagas.look(node) { ($0.principal, $0.correlation) } ?? (nil, "")
+        case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement): owner = nil
+        case .wake(.move(let group)): owner = .move(group)
+        case .wake(.saga(let node)), .wake(.step(let node, _)): owner = .saga(node)
+        case .wake(.seats(let group)):
+            let node = events.lazy.compactMap(\.subject.node).first
+            owner = node.flatMap { state.seats[$0, group]?.owner } ?? .move(group)
         }
+        return state.change(owner).map { ($0.principal, $0.correlation) } ?? (nil, "")
     }
 }

@@ -8,42 +8,39 @@ extension ClusterState {
     ///
     /// - Parameter heard: the groups of the report; nil: evaluate everything.
     package func subjects(heardOf heard: [GroupID]?) -> [Subject] {
+        if hasRecordedSteps { return [.liveness] }
         var result: [Subject] = heard == nil ? [.liveness] : []
         if policy == nil { return result }
         let wanted = wantedChanges(heard)
+        var changes: [Subject] = []
         for index in nodes.keys.indices {
             let node = nodes.keys[index]
             let isDue = nodes.look(at: index) { $0.removal != nil }
-            if isDue && (heard == nil || isMember(node)) {
-                result.append(.removal(node))
-            }
-            if let saga = sagas[node] {
-                result += saga.subjects(in: heard)
-            } else if isCandidate(at: index, isWanted: wanted[index]) {
-                result.append(.saga(node))
+            if isDue && (heard == nil || isMember(node)) { result.append(.removal(node)) }
+            if sagas.place(holding: node) != nil || isCandidate(at: index, isWanted: wanted[index])
+            {
+                changes.append(.saga(node))
             }
         }
         // A member that was never heard has no node state. It can be removed, too.
-        for (node, saga) in sagas where nodes.place(holding: node) == nil {
-            result += saga.subjects(in: heard)
-        }
-        result += moving(heard).map { .move($0) }
+        let others =
+            sagas.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
+        for node in others where !changes.contains(.saga(node)) { changes.append(.saga(node)) }
+        result += busyGroups(heard) + changes
         if heard == nil && isPlaced { result.append(.placement) }
-        if heard == nil {
-            for entry in proposals where !result.contains(.saga(entry.node)) {
-                result.append(.saga(entry.node))
-            }
-        }
         return result
     }
 
-    /// The groups with a move.
-    private func moving(_ heard: [GroupID]?) -> [GroupID] {
-        func hasMove(_ group: borrowing GroupState) -> Bool { group.move != nil }
-        if let heard { return heard.filter { groups.look($0, hasMove) ?? false } }
-        return groups.keys.indices.compactMap { index in
-            groups.look(at: index, hasMove) ? groups.keys[index] : nil
+    /// The groups with a seat that is not reality yet, or with a move.
+    private func busyGroups(_ heard: [GroupID]?) -> [Subject] {
+        var result: [Subject] = []
+        for seat in heard.map({ $0.flatMap { seats.of($0) } }) ?? seats.all {
+            guard let group = seat.group, !seat.isDone || seat.owner == .move(group),
+                result.last != .seats(group)
+            else { continue }
+            result.append(.seats(group))
         }
+        return result
     }
 
     /// Whether a node without a saga may start one: it is up and no member, it wants to leave, its
@@ -113,37 +110,15 @@ extension ClusterState {
     /// If a cluster has only one change, and it has just started or issued a command, only the
     /// change itself can continue. Commands are waited for. Otherwise everything is evaluated.
     package func subjects(after events: [Event]) -> [Subject] {
-        (isPlaced ? nil : sagas.subjects(after: events)) ?? subjects(heardOf: nil)
-    }
-}
-
-extension SortedMap where Key == NodeID, Value == Saga {
-    /// Nil: everything.
-    fileprivate func subjects(after events: [Event]) -> [Subject]? {
-        guard count == 1 else { return nil }
+        guard !isPlaced, sagas.count == 1 else { return subjects(heardOf: nil) }
         var isWaiting = true
         for event in events {
             switch event {
             case .command(.issued): continue
-            case .saga(.started), .step(.started): isWaiting = false
-            default: return nil
+            case .saga(.started), .seats(.wanted), .step(.started): isWaiting = false
+            default: return subjects(heardOf: nil)
             }
         }
-        return isWaiting ? [] : values[0].subjects(in: nil)
-    }
-}
-
-extension Saga {
-    /// - Parameter heard: the groups to consider; nil: all.
-    fileprivate func subjects(in heard: [GroupID]?) -> [Subject] {
-        var result: [Subject] = []
-        // A change that stalled, and steps that are done, make no moves.
-        if !isStalled {
-            for (name, step) in steps where step.name != .done {
-                if heard?.contains(name) ?? true { result.append(.step(node, name)) }
-            }
-        }
-        result.append(.saga(node))
-        return result
+        return isWaiting ? [] : busyGroups(nil) + [.saga(sagas.keys[0])]
     }
 }

@@ -6,25 +6,16 @@ extension Decider {
         var next: Timestamp?
         func consider(_ due: Timestamp) { if due > now { next = min(next ?? due, due) } }
         livenessDeadlines(consider)
-        for (node, saga) in sagas {
-            if case .stalled(_, let retryAt) = saga.phase {
-                consider(retryAt)
-                continue
-            }
-            for (group, step) in saga.steps where step.name != .done {
-                StepMachine(self, node, group)?.deadlines(consider)
-            }
-            if saga.whole != nil { StepMachine(self, node, nil)?.deadlines(consider) }
+        sagas.eachValue { if case .stalled(_, let retryAt) = $0.phase { consider(retryAt) } }
+        for seat in seats.all where cluster.isWorking(seat) {
+            // Thousands of moves may wait for their turn.
+            if case .move(let group)? = seat.owner, !hasTurn(group) { continue }
+            StepMachine(self, seat).deadlines(consider)
         }
-        for index in groups.keys.indices {
-            let (move, setback) = groups.look(at: index) { ($0.move, $0.setback) }
-            if let setback {
-                consider(setback.again(policy ?? Policy()))
-                consider(setback.until)
-            }
-            guard let move, move.hasBegun else { continue }
-            let group = groups.keys[index]
-            StepMachine(moving(group), move.change.node, group)?.deadlines(consider)
+        groups.eachValue { group in
+            guard let setback = group.setback else { return }
+            consider(setback.again(policy ?? Policy()))
+            consider(setback.until)
         }
         return next
     }
@@ -40,15 +31,10 @@ extension StepMachine {
             }
             if let next = nextLook(outstanding) { consider(next) }
         }
-        guard case .ready = step.phase, step.name != .done else { return }
+        guard case .ready = step.phase else { return }
         consider(step.notBefore)
-        if let limit = newcomerLimit { consider(limit) }
-        if saga.kind == .transfer { consider(saga.began + Policy.transferRequestMax) }
-        if step.name == .promote, let code = step.blocked?.code,
-            code == .waitingForPartner || code == .notHealthy
-        {
-            consider(patience)
-        }
+        if let limit = successorLimit ?? transferLimit { consider(limit) }
+        if step.name == .promote { consider(patience) }
         guard step.name == .catchUp else { return }
         consider(catchUpLimit)
         if let since = context.seen.member(node)?.caughtUpSince {

@@ -128,7 +128,7 @@ extension Decider {
         // waited for the same manager.
         let isAnnounced = said >= known.started && said - known.started <= lease
         if isAnnounced || heard.map({ now - $0 <= lease }) ?? false, !known.stopAnnounced,
-            sagas[node]?.whole?.name != .clear
+            seats[node, nil]?.step.name != .clear
         {
             return conflict(known, with: up.identity.store)
         }
@@ -146,7 +146,7 @@ extension Decider {
         guard let saga = sagas[identity.node], saga.kind == .replace, saga.isInPlace,
             saga.store == identity.store
         else { return false }
-        return !isAlone && saga.steps.contains { $0.value.removed }
+        return !isAlone && seats.of(.saga(saga.node)).contains(where: \.step.removed)
     }
 
     /// Rule 1.6: another process or another disk uses the name of the node.
@@ -203,23 +203,6 @@ extension Decider {
 
     // MARK: Command outcomes
 
-    /// The saga and group of a command; nil if it is not outstanding.
-    private func place(of command: CommandID) -> (node: NodeID, group: GroupID?)? {
-        for index in groups.keys.indices {
-            let move = groups.look(at: index) { $0.move }
-            if let move, move.step?.outstanding?.id == command {
-                return (move.change.node, groups.keys[index])
-            }
-        }
-        for (node, saga) in sagas {
-            if saga.whole?.outstanding?.id == command { return (node, nil) }
-            for (group, step) in saga.steps where step.outstanding?.id == command {
-                return (node, group)
-            }
-        }
-        return nil
-    }
-
     /// What follows from an agent's report about a command.
     ///
     /// - Parameters:
@@ -229,17 +212,17 @@ extension Decider {
     private func decideOutcome(
         _ report: CommandReport, failure: CommandFailure?, isKnown: Bool = true
     ) -> [Event] {
-        guard let (node, group) = place(of: report.command),
-            let machine = StepMachine(moving(group), node, group),
-            let outstanding = machine.step.outstanding, outstanding.succeeded == nil,
+        guard let seat = seats.all.first(where: { $0.step.outstanding?.id == report.command }),
+            let outstanding = seat.step.outstanding, outstanding.succeeded == nil,
             outstanding.command.executor == report.executor
         else { return [] }
+        let (node, group) = (seat.node, seat.group)
         let isOver = Event.command(.reported(report.command, node, group))
         // After the deadline, only an observation shows whether the change had an effect.
-        if case .inDoubt = machine.step.phase { return [isOver] }
+        if case .inDoubt = seat.step.phase { return [isOver] }
         if !isKnown && outstanding.command.require != nil {
             return [.command(.inDoubt(report.command, node, group)), isOver]
         }
-        return failure.map { machine.failed(outstanding, $0) } ?? [isOver]
+        return failure.map { StepMachine(self, seat).failed(outstanding, $0) } ?? [isOver]
     }
 }

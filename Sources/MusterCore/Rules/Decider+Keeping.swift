@@ -11,11 +11,8 @@ extension Decider {
             let new = patch.applied(to: policy ?? Policy())
             try refuse(new.invalidity)
             // Afterwards the nodes join all groups, also those of the moves.
-            if cluster.isPlaced, new.replicas == 0, let move = cluster.moves.first {
-                throw Obstacle(
-                    .busy(
-                        move.change.node, with: move.change, group: move.change.steps.keys.first,
-                        at: now))
+            if cluster.isPlaced, new.replicas == 0, let (group, move) = cluster.movesByGroup.first {
+                throw Obstacle(.busy(move.change.node, with: move.change, group: group, at: now))
             }
             return new == policy
                 ? [] : [.cluster(.policyConfigured(new))] + switchedOn(from: policy, to: new)
@@ -40,6 +37,7 @@ extension Decider {
                 throw Obstacle(.notHeld(node))
             }
             return [.node(.released(node, why: .request))] + restartedDeadline(of: node)
+        case .place: return try place(request)
         case .drain(let node): return try drain(node, request)
         case .pause(let length):
             try refuse(standalone)
@@ -110,15 +108,12 @@ extension Decider {
         // The overrides of the request count for the proofs of this attempt.
         var asked = saga
         asked.overrides += request.overrides.filter { !saga.overrides.contains($0) }
-        var changed = cluster
-        changed.sagas[node] = asked
-        let decider = Decider(cluster: changed, evidence: evidence, now: now)
-        for event in decider.retry(asked) {
+        for event in retry(asked) {
             switch event {
             case .saga(.started(var again, let proofs)):
                 again.principal = request.principal
                 again.requests.append(request.id)
-                again.overrides += request.overrides.filter { !again.overrides.contains($0) }
+
                 events += [
                     .request(.accepted(request.id, nil)), .saga(.started(again, proofs: proofs)),
                 ]

@@ -43,7 +43,7 @@ extension Decider {
         }
         if !isLarger { return [] }
         return groups.compactMap { group, state in
-            if sagas.contains(where: { $0.value.steps[group]?.outstanding != nil }) { return nil }
+            if seats.of(group).contains(where: { $0.step.outstanding != nil }) { return nil }
             let staying = cluster.stayingVoters(state.voters, of: group)
             return staying > Int(state.desired)
                 ? .group(.desiredChanged(group, UInt32(staying))) : nil

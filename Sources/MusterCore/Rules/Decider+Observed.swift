@@ -38,14 +38,14 @@ extension Decider {
         guard entry.term == known.term, let leader = known.leader else {
             return .group(.leaderObserved(entry.group, leader: claimed, term: entry.term))
         }
-        // A leader that nobody knows comes from a damaged record.
-        if entry.state == .leader && nodes[leader] == nil {
-            return .group(.leaderObserved(entry.group, leader: observer, term: entry.term))
-        }
         if entry.state == .leader && leader != observer {
-            // An agent that watched the server of another node has claimed the leadership for its own,
-            // and knows better now. Nobody else can lead in the same term.
-            if let own = evidence.group(entry.group).own(leader), own.state != .leader {
+            // A leader that nobody knows comes from a damaged record. An agent that watched the server
+            // of another node has claimed the leadership for its own: its node has no vote, or it knows
+            // better now. Nobody else can lead in the same term.
+            if nodes[leader] == nil
+                || !known.voters.contains(leader) && known.voters.contains(observer)
+                || evidence.group(entry.group).own(leader).map({ $0.state != .leader }) ?? false
+            {
                 return .group(.leaderObserved(entry.group, leader: observer, term: entry.term))
             }
             let refusal = Refusal.twoLeaders(in: entry.group, [leader, observer], entry.term)
@@ -87,11 +87,10 @@ extension Decider {
         {
             return []
         }
-        // A move explains differences, as other changes do.
-        return [observed] + moving(group).drift(group, known, from: old.members, to: members)
+        return [observed] + drift(group, known, from: old.members, to: members)
     }
 
-    /// Rule 2.5: differences that no saga explains are adopted and reported.
+    /// Rule 2.5: differences that no command explains are adopted and reported.
     private func drift(_ group: GroupID, _ known: GroupState, from old: [Member], to new: [Member])
         -> [Event]
     {
@@ -126,7 +125,7 @@ extension Decider {
         return events
     }
 
-    /// Whether a saga caused the change of a member. With another disk it is another member: one
+    /// Whether Muster caused the change of a member. With another disk it is another member: one
     /// vanished and one appeared.
     private func isExplained(_ member: Member, _ group: GroupID, after before: Member) -> Bool {
         if let old = before.store, let new = member.store, old != new {
@@ -137,25 +136,26 @@ extension Decider {
 
     private enum Difference { case appeared, vanished, changed }
 
-    /// Whether a command of a saga may have caused the difference, or the store was removed before.
+    /// Whether a command for its seat may have caused the difference, or the store was removed before.
     private func isExplained(_ member: Member, _ group: GroupID, _ difference: Difference) -> Bool {
         if difference == .vanished, let store = member.store, tombstones[store] != nil,
             sagas[member.node]?.kind != .join
         {
             return true
         }
-        guard let owner = cluster.owner(of: member.node), let saga = sagas[owner],
-            let step = saga.steps[group]
+        // A member on another disk than the seat's only leaves.
+        guard let seat = seats[member.node, group],
+            member.isOn(seat.store) || difference == .vanished
         else { return false }
-        // In place, the saga also removes a member on another lost disk.
-        let isOld = difference == .vanished && saga.isOnLostDisk(member)
-        if let store = member.store, store != saga.store, store != saga.joiner.store, !isOld {
-            return false
+        // A replacement that has emptied a place decides what becomes of its two nodes.
+        if let other = seat.instead, seat.step.removed || seats[other, group]?.step.removed == true
+        {
+            return true
         }
-        if saga.kind == .replace && step.removed { return true }
+        let step = seat.step
         let isCommanded = step.outstanding != nil || step.attempt > 1
         switch difference {
-        case .appeared: return step.added
+        case .appeared: return step.added && !seat.isDone
         case .vanished: return isCommanded && [.remove, .takeBack].contains(step.name)
         case .changed: return isCommanded && [.promote, .demote].contains(step.name)
         }

@@ -60,9 +60,12 @@ extension Decider {
         guard let known = nodes[node] else { return .unknownNode(node) }
         switch entry.rule {
         case .join: return whyNotJoining(node, known)
+        case .placement:
+            return policy?.placement == .propose && !wantedMoves(atMost: 1).isEmpty
+                ? nil : .superseded(node)
         case .promotion:
             guard let saga = sagas[node], saga.requests.isEmpty, case .active = saga.phase,
-                saga.steps.contains(where: { $0.value.name == .promote })
+                seats.of(.saga(node)).contains(where: { $0.step.name == .promote })
             else { return .superseded(node) }
             return nil
         case .replacement where isOfLostDisk(entry, known):
@@ -104,7 +107,7 @@ extension Decider {
         if let refusal = inadmissible(known) { return refusal }
         let selection: GroupSelection =
             cluster.isMember(node) ? .list(cluster.groups(of: node)) : .all
-        let join = newJoin(known, known.role, selection, .policy)
-        return isNeedless(join) ? Refusal.alreadyMember(node) : nil
+        return isNeedless(newJoin(known, known.role, selection, .policy))
+            ? Refusal.alreadyMember(node) : nil
     }
 }

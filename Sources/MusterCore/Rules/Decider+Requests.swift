@@ -28,7 +28,7 @@ extension Decider {
         case .approve(let proposal): return try approve(request, proposal)
         case .move(let group, let old, let new):
             return try moveReplica(request, of: group, from: old, to: new)
-        case .configure, .cancel, .extend, .hold, .release, .drain, .pause, .resume, .adopt,
+        case .configure, .cancel, .extend, .hold, .release, .drain, .place, .pause, .resume, .adopt,
             .forget:
             return try settle(request) + [.request(.completed(request.id, nil))]
         }
@@ -123,22 +123,15 @@ extension Decider {
         if groups.isEmpty { throw Obstacle(.noLeader(Term(0))) }
         var saga = newJoin(known, role, selection, .request, request)
         if isNeedless(saga) { return [.request(.completed(request.id, nil))] }
-        if let wipe {
-            let store = known.identity.store
-            if wipe != store {
-                throw Obstacle(.otherStore(node, "\(store)"))
-            }
-            saga.wipes = true
-            // A store with data is cleared first, but only if the request names it. A node that was
-            // announced as blank may have got data since then.
-            if !(known.blank && known.groups.isEmpty) && !cluster.isMember(node) {
-                saga.whole = Step(name: .clear, since: now)
-            }
-        }
-        return [.request(.accepted(request.id, nil)), .saga(.started(saga, proofs: []))]
+        if let wipe, wipe != saga.store { throw Obstacle(.otherStore(node, "\(saga.store)")) }
+        saga.wipes = wipe != nil
+        // A store with data is cleared first, but only if the request names it. A node that was
+        // announced as blank may have got data since then.
+        let clears = saga.wipes && !(known.blank && known.groups.isEmpty)
+        return [.request(.accepted(request.id, nil))] + startJoin(saga, clears: clears)
     }
 
-    // MARK: Remove and cancel
+    // MARK: Remove
 
     private func remove(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
         try refuse(standalone ?? absent(node))
@@ -173,55 +166,7 @@ extension Decider {
             again.reason = .request
             again.principal = request.principal
         }
-        return [.request(.accepted(request.id, nil)), .saga(.started(again, proofs: []))]
-    }
-
-    /// Cancels the saga of the node, or its pending removal.
-    func cancel(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
-        try refuse(absent(node))
-        let kept = Event.removal(.cancelled(node, why: .request))
-        guard let saga = sagas[node] else {
-            if nodes[node]?.removal == nil { throw Obstacle(nothingPending(of: node)) }
-            return [kept]
-        }
-        let reason = Refusal.supersededBy(node, request.id.text)
-        // While the node stays silent, no other removal or replacement starts.
-        let after = nodes[node]?.liveness == .down && saga.kind != .join ? [kept] : []
-        switch saga.kind {
-        case .promote, .demote, .transfer: return cancelRoleChange(saga, reason)
-        // The newcomer votes in one group, and automation would not add it to the others again.
-        case .replace where cluster.hasReplaced(saga) && saga.steps.contains { $1.name.isEntry },
-            .replace where saga.hasTakenOut:
-            throw Obstacle(.tooLate(node))
-        case .join, .replace:
-            return (saga.isStalled ? end(saga, reason) : [.saga(.rollingBack(node, reason))])
-                + after
-        case .remove, .leave: break
-        }
-        if saga.isCancelled { return [] }
-        let steps = saga.steps.values
-        let isCommanded = steps.contains {
-            $0.name == .done || $0.outstanding?.command.action == .removeMember
-        }
-        let isToEnd = !isCommanded && saga.whole == nil
-        // A command of the change that this one superseded keeps the group closed until its outcome
-        // is known.
-        let isClosing = steps.contains { $0.outstanding?.command.action.changesMembers ?? false }
-        if isToEnd && !isClosing { return end(saga, reason) + after }
-        let isUntouched = steps.contains { $0.outstanding == nil && $0.name != .done }
-        // The only voter of a group cannot leave it, so its removal would never end.
-        let isOnlyVoter = saga.steps.contains { group, step in
-            step.name != .done && groups[group]?.voters == [node]
-        }
-        guard isToEnd || isUntouched && (saga.reason == .silence || isOnlyVoter) else {
-            throw Obstacle(.tooLate(node))
-        }
-        var cancelled = saga
-        cancelled.groups = .list(saga.steps.keys)
-        // A stalled removal is not retried. It only has to end, and has answered its requests.
-        if saga.isStalled { cancelled.requests = [] }
-        cancelled.phase = .active
-        return [.saga(.started(cancelled, proofs: []))] + after
+        return [.request(.accepted(request.id, nil))] + start(again, seats.of(.saga(saga.node)))
     }
 
     /// Why no pending removal can be cancelled or extended.

@@ -6,6 +6,9 @@ internal import MusterModel
 /// It is a class, because the rules pass it on, and a copy of the state takes time.
 final class Decider {
     let cluster: ClusterState
+    /// The event that has given the changes of an earlier version their seats in `cluster`; nil if
+    /// there were none. It precedes the events of the decision.
+    let handover: Event?
     let evidence: EvidenceReader
     /// The time of the decision, in the log's time.
     let now: Timestamp
@@ -17,6 +20,8 @@ final class Decider {
     private(set) lazy var turns = nextTurns()
 
     init(cluster: consuming ClusterState, evidence: EvidenceReader, now: Timestamp) {
+        handover = cluster.handover
+        if case .seats(let event)? = handover { cluster.apply(event) }
         self.cluster = cluster
         self.evidence = evidence
         self.now = now
@@ -25,6 +30,7 @@ final class Decider {
     var nodes: SortedMap<NodeID, NodeState> { cluster.nodes }
     var groups: SortedMap<GroupID, GroupState> { cluster.groups }
     var sagas: SortedMap<NodeID, Saga> { cluster.sagas }
+    var seats: Seats { cluster.seats }
     var tombstones: SortedMap<StoreID, Tombstone> { cluster.tombstones }
     var policy: Policy? { cluster.policy }
 
@@ -35,23 +41,28 @@ final class Decider {
             return []
         }
         switch input.content {
-        case .fact(let fact): return decideFact(fact, said: input.said ?? now)
+        case .fact(let fact): return handingOver(decideFact(fact, said: input.said ?? now))
         case .request(let request):
             correlation = input.correlation
-            return decideRequest(request, said: input.said)
+            return handingOver(decideRequest(request, said: input.said))
         case .wake(let subject): return decideWake(subject)
         }
     }
 
     func decideWake(_ subject: Subject) -> [Event] {
         switch subject {
-        case .blindness(let blindness): return decideBlindness(blindness)
-        case .liveness: return decideLiveness()
-        case .removal(let node): return decidePendingRemoval(of: node)
-        case .saga(let node): return decideSaga(of: node)
-        case .step(let node, let group): return StepMachine(self, node, group)?.move() ?? []
-        case .placement: return decidePlacement()
-        case .move(let group): return decideMove(of: group)
+        case .blindness(let blindness): handingOver(decideBlindness(blindness))
+        case .liveness: handover.map { [$0] + decideLiveness() } ?? decideLiveness()
+        case .removal(let node): handingOver(decidePendingRemoval(of: node))
+        case .saga(let node): handingOver(decideChange(of: node))
+        case .placement: handingOver(decidePlacement())
+        case .seats(let group), .step(_, let group), .move(let group):
+            handingOver(decideSeats(of: group))
         }
+    }
+
+    private func handingOver(_ events: [Event]) -> [Event] {
+        guard let handover, !events.isEmpty else { return events }
+        return [handover] + events
     }
 }

@@ -62,7 +62,7 @@ package struct StoryLine: Sendable {
             return (node.text, "its removal is blocked: \(refusal.sentence)")
         case .request(.rejected(_, let refusal, _)):
             return ("request", "refused: \(refusal.sentence)")
-        default: return sagaWords(event)
+        default: return sagaWords(event, state)
         }
     }
 
@@ -75,11 +75,12 @@ package struct StoryLine: Sendable {
         }
     }
 
-    private static func sagaWords(_ event: Event) -> (String, String)? {
+    private static func sagaWords(_ event: Event, _ state: ClusterState) -> (String, String)? {
         switch event {
         case .saga(.started(let saga, _)) where saga.isCancelled:
             return (saga.node.text, "its removal is cancelled after it has begun")
-        case .saga(.started(let saga, _)): return (saga.node.text, beginning(of: saga))
+        case .saga(.started(let saga, _)):
+            return (saga.node.text, beginning(of: saga.showing(state.seats.of(.saga(saga.node)))))
         case .command(.issued(let command, _)):
             let group = command.group.map { " in \($0)" } ?? ""
             return (

@@ -194,7 +194,7 @@ extension ManagerLoop {
                 next = answer.place + 1
                 let subject = subjects[answer.place]
                 let at = max(time, newest(index).at)
-                if asksAgainTooSoon(answer.events, subject, at: at, index) { continue }
+                if asksAgainTooSoon(answer.events, at: at, index) { continue }
                 current = nil
                 let input = Input(
                     cluster: reader.clusters.span[index].state.id, source: .manager,
@@ -249,11 +249,11 @@ extension ManagerLoop {
     /// outcome. The time between two such decisions doubles, so that the journal hardly grows
     /// however long the outcome stays unknown.
     private func asksAgainTooSoon(
-        _ events: [Event], _ subject: Subject, at: Timestamp, _ index: Int
+        _ events: [Event], at: Timestamp, _ index: Int
     ) -> Bool {
-        guard case .step(let node, let group) = subject, events.count == 1,
-            case .command(.observationAsked) = events[0],
-            let outstanding = look(ahead: index, { $0.step(node, group)?.outstanding }),
+        guard events.count == 1, case .command(.observationAsked(let command)) = events[0],
+            let outstanding = look(
+                ahead: index, { $0.step(command.node, command.group)?.outstanding }),
             let asked = outstanding.observeAsked
         else { return false }
         return at - asked < asked - outstanding.issued
@@ -268,7 +268,7 @@ extension ManagerLoop {
         _ events: [Event], _ read: Evidence?, to input: Input, _ cause: Decision.Cause,
         at: Timestamp, _ index: Int
     ) -> UInt64? {
-        let origin = look(ahead: index) { input.origin(in: $0) }
+        let origin = look(ahead: index) { input.origin(of: events, in: $0) }
         let decision = Decision(
             at: at, cause: cause, considered: consideredBeyond(index), evidence: read,
             principal: origin.principal, correlation: origin.correlation,

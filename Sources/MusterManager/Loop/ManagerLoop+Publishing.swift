@@ -109,7 +109,9 @@ extension ManagerLoop {
             where !DeliberateBug.outstandingCommandsForgotten.isOn {
                 let record = CommandRecord(
                     cluster: state.id, id: id, command: command,
-                    correlation: state.sagas[command.node]?.correlation ?? "")
+                    correlation: state.change(
+                        state.seats[command.node, command.group]?.owner ?? .saga(command.node))?
+                        .correlation ?? "")
                 publish(.command(NewRecord(record.outgoing(), partition)))
             }
             for node in state.nodes.keys {

@@ -11,6 +11,7 @@ package enum Event: Hashable, Sendable {
     case proposal(ProposalEvent)
     case removal(RemovalEvent)
     case saga(SagaEvent)
+    case seats(SeatEvent)
     case step(StepEvent)
     case command(CommandEvent)
     case move(MoveEvent)
@@ -34,6 +35,7 @@ extension Event {
         case .proposal(let event): (event.node, nil)
         case .removal(let event): (event.node, nil)
         case .saga(let event): (event.node, nil)
+        case .seats(let event): (event.node, nil)
         case .step(let event): event.subject
         case .command(let event): event.subject
         case .move(let event): event.subject

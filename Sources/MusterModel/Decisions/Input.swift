@@ -47,14 +47,15 @@ package enum Subject: Hashable, Sendable {
     case liveness
     /// The pending removal of a silent node.
     case removal(NodeID)
-    /// The parts of a node's saga that concern the whole node.
+    /// The change of a node, and what is wanted of its servers and its disk.
     case saga(NodeID)
-    /// A node's saga in one group.
-    case step(NodeID, GroupID)
     /// Why the manager may be blind; nil: it is not.
     case blindness(Blindness?)
     /// On which nodes the replicas of all groups should be.
     case placement
-    /// A group's move.
+    /// The wanted seats of a group.
+    case seats(GroupID)
+    /// A node's change in one group, and a group's move. Only journals of earlier versions name them.
+    case step(NodeID, GroupID)
     case move(GroupID)
 }

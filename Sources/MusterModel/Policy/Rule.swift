@@ -4,6 +4,7 @@ package enum Rule: String, CaseIterable, Hashable, Sendable {
     case promotion
     case removal
     case replacement
+    case placement
 }
 
 extension Policy {
@@ -14,6 +15,7 @@ extension Policy {
         case .promotion: promotion
         case .removal: removal
         case .replacement: replacement
+        case .placement: placement
         }
     }
 }

@@ -29,6 +29,8 @@ package struct ClusterState: Equatable, Sendable {
     package var groups = SortedMap<GroupID, GroupState>()
     /// At most one for each node.
     package var sagas = SortedMap<NodeID, Saga>()
+    /// Where the groups and the nodes should be other than they are.
+    package var seats = Seats()
     package var tombstones = SortedMap<StoreID, Tombstone>()
     /// The last requests with their outcome, oldest first; at most `requestsMax`.
     package var requests: [RequestRecord] = []

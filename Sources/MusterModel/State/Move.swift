@@ -1,7 +1,7 @@
 /// A change of one group's members in a cluster that places replicas: a replica comes, goes, or moves
 /// to another node, or the leadership does. A group has at most one at a time.
 package struct Move: Hashable, Sendable {
-    /// The change with its step in this group.
+    /// The record of the change.
     package var change: Saga
     package var why: Why
 
@@ -29,6 +29,30 @@ package struct Move: Hashable, Sendable {
     package init(change: Saga, why: Why) {
         self.change = change
         self.why = why
+    }
+}
+
+extension Move {
+    /// Its current step, in a move with its progress.
+    package var step: Step? { change.steps.values.first }
+
+    /// Whether it brings a replica to a node, which takes a copy of the data.
+    package var copies: Bool { change.kind == .join || change.kind == .replace }
+
+    /// Whether a command was issued for it, in a move with its progress.
+    package var hasBegun: Bool {
+        step.map { $0.hasBegun || $0.removed && !change.isInPlace } ?? false
+    }
+
+    /// The node that gets the replica; nil if none does.
+    package var newNode: NodeID? { copies ? change.joiner.node : nil }
+
+    /// The node that loses the replica; nil if none does.
+    package var oldNode: NodeID? {
+        switch change.kind {
+        case .remove, .replace: change.node
+        case .join, .leave, .promote, .demote, .transfer: nil
+        }
     }
 }
 

@@ -1,5 +1,5 @@
-/// A change of membership in progress: what is wanted, who wants it, and how far it is in each
-/// group. Each step is an event, so another manager can continue it.
+/// The record of a change in progress: who wants what, and which requests wait. Its seats carry it
+/// out.
 package struct Saga: Hashable, Sendable {
     package var kind: Kind
     package var node: NodeID
@@ -10,7 +10,7 @@ package struct Saga: Hashable, Sendable {
     package var requests: [RequestID]
     /// The desired role, for a join.
     package var role: Role
-    /// The groups of a join. A removal that lists groups was cancelled after it had started.
+    /// The groups of a join or a transfer. Earlier versions list those of a cancelled removal.
     package var groups: GroupSelection
     package var overrides: [Request.Override]
     package var began: Timestamp
@@ -19,9 +19,10 @@ package struct Saga: Hashable, Sendable {
     package var phase = Phase.active
     /// Whether a request allows to delete the data on the disk. Otherwise it is kept aside.
     package var wipes = false
-    /// The new member, for a replacement.
+    /// The successor that a replacement has named.
     @Boxed package var newcomer: Newcomer?
-    /// The step for the whole node; nil if there is none.
+    /// The progress for the whole node and in each group. It is computed from the seats for people to
+    /// read. Only journals of earlier versions record it here.
     @Boxed package var whole: Step?
     package var steps = SortedMap<GroupID, Step>()
 
@@ -52,7 +53,7 @@ package struct Saga: Hashable, Sendable {
     /// The state of the change.
     package indirect enum Phase: Hashable, Sendable {
         case active
-        /// The change failed. What it has added is removed again, and learners on lost disks.
+        /// The change failed, and what it has added is still there. Only earlier versions record this.
         case rollingBack(Refusal)
         /// The change waits for a request, a new start of the node, or `retryAt`.
         case stalled(Refusal, retryAt: Timestamp)
@@ -77,7 +78,7 @@ package struct Saga: Hashable, Sendable {
     }
 }
 
-/// The progress of a saga in one group, or for the whole node.
+/// The work on a seat.
 package struct Step: Hashable, Sendable {
     package var name: Name
     package var phase = Phase.ready
@@ -88,7 +89,7 @@ package struct Step: Hashable, Sendable {
     package var notBefore: Timestamp
     /// The last reported reason why the step is blocked; nil if there is none.
     @Boxed package var blocked: Refusal?
-    /// Whether this saga has added the member to the group. A rollback removes it again.
+    /// Whether Muster has added the member. If its seat is given up, it is removed again.
     package var added = false
     /// Whether the removed member was a voter.
     package var voter = false
@@ -102,7 +103,7 @@ package struct Step: Hashable, Sendable {
         case clear, seed, start, learner, catchUp, promote
         case transfer, remove, stop
         case demote
-        /// Rollback: removes a learner that this saga has added, or that is on a lost disk.
+        /// Removes a learner that nobody wants.
         case takeBack
         case done
     }

@@ -28,7 +28,7 @@ struct DecisionRules {
             check(command, proofs)
             checkFloor(command)
         case .saga(.started(let saga, _))
-        where saga.kind == .remove && saga.reason == .silence && !saga.isCancelled:
+        where saga.kind == .remove && saga.reason == .silence:
             checkSilence(saga.node)
         case .node(.started(let up, replaced: nil)): checkStart(up)
         case .group(.desiredChanged(let group, let count))
@@ -146,19 +146,14 @@ struct DecisionRules {
         else { return }
         let voters = members.filter { $0.role == .voter }
         guard voters.contains(where: { $0.node == command.node }) else { return }
-        let saga = known.move?.change ?? before.sagas[command.node]
-        let isWilled =
-            saga?.overrides.contains(.belowFloor) == true || saga?.kind == .replace
-            || saga.map { if case .rollingBack = $0.phase { true } else { false } } == true
+        let saga = before.change(before.seats[command.node, group]?.owner)
+        let isWilled = saga?.overrides.contains(.belowFloor) == true || saga?.kind == .replace
         let wanted = Int(known.desired)
         let least = max(min(Int(policy.votersMin), wanted), wanted / 2 + 1)
         // A node that is about to become a voter replaces one that leaves.
-        let coming = before.sagas.count { owner, saga in
-            guard owner != command.node, let step = saga.steps[group], step.name != .done else {
-                return false
-            }
-            return [.join, .promote, .replace].contains(saga.kind)
-                && !voters.contains { $0.node == saga.joiner.node && $0.store == saga.joiner.store }
+        let coming = before.seats.of(group).count { seat in
+            seat.want == .voter && before.isOpen(seat)
+                && !voters.contains { $0.node == seat.node && $0.store == seat.store }
         }
         if voters.count - 1 + coming < least, !isWilled {
             fail(
@@ -227,8 +222,8 @@ struct DecisionRules {
     }
 
     private func isSaid(_ refusal: Refusal, _ owner: NodeID, _ group: GroupID?) -> Bool {
-        guard decision.events.count == 1, let saga = before.sagas[owner] else { return false }
-        let old = (group.map { saga.steps[$0] } ?? saga.whole)?.blocked
+        guard decision.events.count == 1 else { return false }
+        let old = before.seats[owner, group]?.step.blocked
         // Somebody extended a hold or a pause, so its end is new information.
         let hasEnd = refusal.code == .held || refusal.code == .paused
         if hasEnd && old?.numbers != refusal.numbers { return false }

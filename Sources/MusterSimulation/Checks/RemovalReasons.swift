@@ -40,11 +40,12 @@ struct RemovalReasons {
         guard before.freeze != nil || before.blind != nil else { return [] }
         return decision.events.compactMap { event in
             guard case .command(.issued(let command, let proofs)) = event,
-                command.action == .removeMember, let saga = change(of: command)
+                command.action == .removeMember,
+                let seat = before.seats[command.node, command.group]
             else { return nil }
+            let saga = before.record(of: seat)
             // A change may remove a member that it added itself, and a person may request this.
-            let isTakenBack = command.group.map { saga.steps[$0]?.name == .takeBack } ?? false
-            if isTakenBack || saga.overrides.contains(.frozen) { return nil }
+            if seat.want == .givenUp || saga.overrides.contains(.frozen) { return nil }
             // A person may always remove a member that does not vote. So may the node itself, by
             // leaving or by announcing another disk.
             let isVoter = proofs.contains { $0.change != .removeLearner }
@@ -57,21 +58,17 @@ struct RemovalReasons {
     // MARK: A member leaves a group
 
     private func missing(_ command: Command, _ proofs: [Proof]) -> String? {
-        guard let group = command.group, let saga = change(of: command),
-            let step = saga.steps[group]
-        else { return "it is no step of a change" }
+        guard let group = command.group, let seat = before.seats[command.node, group] else {
+            return "it is no step of a seat"
+        }
+        let saga = before.record(of: seat)
         if let text = missingPolicy ?? missingProof(command, proofs, saga) { return text }
         if let text = missingView(group, command) { return text }
-        if before.groups[group]?.move != nil { return missingMove(group) }
-        guard step.name == .takeBack else { return missingBeginning(saga, journal.count) }
-        return missingReturn(saga, step) ?? missingBeginning(saga, journal.count)
-    }
-
-    private func change(of command: Command) -> Saga? {
-        guard let group = command.group else { return nil }
-        if let change = before.groups[group]?.move?.change { return change }
-        return before.sagas.lazy.map(\.value).first {
-            $0.steps[group] != nil && ($0.node == command.node || $0.newcomer?.node == command.node)
+        if seat.want == .givenUp { return missingReturn(seat, proofs) }
+        switch seat.owner {
+        case .move: return missingMove(group)
+        case .saga: return missingBeginning(saga, journal.count)
+        case nil: return "no change wants it"
         }
     }
 
@@ -120,20 +117,21 @@ struct RemovalReasons {
         return seen.leader.node == command.executor.node ? nil : "another leader was seen"
     }
 
-    /// Why a rollback must not remove the member; nil if it may. It may remove what the change has
-    /// added, and a learner on a disk that the newcomer has lost.
-    private func missingReturn(_ saga: Saga, _ step: Step) -> String? {
-        let isDecided = journal.decisions.contains {
-            $0.events.contains {
-                if case .saga(.rollingBack(saga.node, _)) = $0 { true } else { false }
+    /// Why the member of a seat that was given up must stay; nil if it may leave. It is a learner that
+    /// Muster has added, or one on a lost disk.
+    private func missingReturn(_ seat: Seat, _ proofs: [Proof]) -> String? {
+        if proofs.contains(where: { $0.change != .removeLearner }) {
+            return "it takes back a voter"
+        }
+        let isAdded = journal.commands.values.contains {
+            if case .addMember = $0.action {
+                $0.node == seat.node && $0.group == seat.group
+            } else {
+                false
             }
         }
-        if !isDecided { return "no rollback was decided" }
-        let isAdded = journal.commands.values.contains {
-            if case .addMember = $0.action { $0.node == saga.joiner.node } else { false }
-        }
-        let isLost = before.nodes[saga.joiner.node].map { $0.identity.store != saga.joiner.store }
-        return isAdded && step.added || saga.hasTakenOut && isLost ?? false
+        let isLost = before.nodes[seat.node].map { $0.identity.store != seat.store }
+        return isAdded && seat.step.added || isLost ?? false
             ? nil : "it did not add what it takes back"
     }
 
@@ -161,7 +159,7 @@ struct RemovalReasons {
     // MARK: A node is gone
 
     private func missing(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) -> String? {
-        guard let saga = before.sagas[node], saga.store == store else {
+        guard let saga = before.progress(of: .saga(node)), saga.store == store else {
             return "no change of it was under way"
         }
         let rest = before.groups.first { $0.value.member(node)?.store == store }

@@ -21,6 +21,7 @@ package enum EventNotation {
             case .proposal(let event): words(event)
             case .removal(let event): words(event)
             case .saga(let event): words(event)
+            case .seats(let event): words(event)
             case .step(let event): words(event)
             case .command(let event): words(event)
             case .move(let event): words(event)
@@ -120,8 +121,7 @@ package enum EventNotation {
         case .rollingBack(let node, let refusal), .stalled(let node, let refusal, _):
             "\(node) \(text(refusal))"
         case .started(let saga, let proofs):
-            "\(saga.kind.rawValue) \(saga.node) \(saga.reason.rawValue) "
-                + (saga.isCancelled ? "cancelled " : "") + steps(saga) + text(proofs)
+            "\(saga.kind.rawValue) \(saga.node) \(saga.reason.rawValue)" + text(proofs)
         case .superseded(let node, let by): "\(node) by \(by.rawValue)"
         case .ended(let node, let refusal):
             "\(node)" + (refusal.map { " " + text($0) } ?? "")
@@ -161,8 +161,8 @@ package enum EventNotation {
         case .started(let group, let move, let proofs):
             "\(group) \(move.why.rawValue) "
                 + (move.copies || move.oldNode != nil
-                    ? "\(move.oldNode?.text ?? "-")>\(move.newNode?.text ?? "-") "
-                    : "\(move.change.node) ") + "\(move.step?.name.rawValue ?? "")" + text(proofs)
+                    ? "\(move.oldNode?.text ?? "-")>\(move.newNode?.text ?? "-")"
+                    : "\(move.change.node)") + text(proofs)
         case .rollingBack(let group, let refusal): "\(group) \(text(refusal))"
         case .ended(let group, let refusal):
             "\(group)" + (refusal.map { " " + text($0) } ?? "")
@@ -200,8 +200,11 @@ package enum EventNotation {
         return "\(status.kind)"
     }
 
-    private static func steps(_ saga: Saga) -> String {
-        saga.steps.map { "\($0.key):\($0.value.name.rawValue)" }.joined(separator: " ")
+    private static func words(_ event: SeatEvent) -> String? {
+        event.seats.map {
+            "\(place($0.node, $0.group)) \($0.want.rawValue):\($0.step.name.rawValue)"
+        }
+        .joined(separator: ", ")
     }
 
     private static func warning(_ proof: Proof) -> String {

@@ -13,12 +13,14 @@ package enum WorldReach {
     package static let eventsOutside = [
         "clusterForgotten": "nobody begins a cluster of a world by mistake",
         "moveEnded": "only worlds with --placed have moves",
-        "moveRollingBack": "only worlds with --placed have moves",
+        "moveRollingBack": "only earlier versions write it",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
         "groupDeleted": "the groups of a world are there to its end",
         "nodeGroupsAdded": "the groups of a node fit into its announcement",
-        "sagaResumed": "only read from journals of old: what stood still begins with sagaStarted",
+        "sagaResumed": "only earlier versions write it",
+        "sagaRollingBack": "only earlier versions write it",
+        "seatsDerived": "no earlier version has decided in a world",
     ]
 
     /// Why a refusal cannot occur.

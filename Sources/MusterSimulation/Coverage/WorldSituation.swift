@@ -17,7 +17,7 @@ package enum WorldSituation: String, CaseIterable, Sendable {
 extension World {
     var situations: [WorldSituation] {
         var found: Set<WorldSituation> = []
-        for saga in reference.state.sagas.values {
+        for saga in reference.state.changes {
             switch saga.kind {
             case .join: found.insert(.joining)
             case .remove, .leave, .demote: found.insert(.removing)

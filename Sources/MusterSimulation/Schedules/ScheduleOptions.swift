@@ -38,6 +38,10 @@ package struct ScheduleOptions: Sendable {
     package var only: [Int]?
     /// The number of replicas of each group; 0: one on every node.
     package var replicas: UInt32 = 0
+    /// The zones of the nodes, in turn; empty: none. Nodes without a zone have the empty one.
+    package var zones: [String] = []
+    /// Whether a node is in the next zone after each start of its agent.
+    package var zonesChange = false
     /// The settings of rough schedules; without effect in others.
     package var rough = Roughness()
 
@@ -103,7 +107,13 @@ package struct ScheduleOptions: Sendable {
         ]
         if let interval = operatorInterval { parts.append("operators \(interval.milliseconds) ms") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
-        if replicas > 0 { parts.append("replicas \(replicas)") }
+        if replicas > 0 {
+            parts += [
+                "replicas \(replicas)", "zones \(zones)" + (zonesChange ? " change" : ""),
+                "learnersMax \(capabilities.learnersMax)",
+                "addNeedsAllVoters \(capabilities.addNeedsAllVoters)",
+            ]
+        }
         return parts.joined(separator: ", ")
     }
 
@@ -124,7 +134,7 @@ package struct ScheduleOptions: Sendable {
         checkpointInterval = rough.checkpointInterval
     }
 
-    /// More nodes and groups, and fewer replicas than nodes.
+    /// More nodes and groups with a number of replicas, zones, and three kinds of engine.
     mutating func makePlaced(_ seed: UInt64) {
         var dice = SeededGenerator(seed: seed ^ 0x91AC_ED00_0000_0047)
         replicas = dice.one(of: [1, 2, 3, 3, 3])
@@ -133,6 +143,16 @@ package struct ScheduleOptions: Sendable {
         nodes = max(nodes, more)
         groups = 2 + dice.pick(3)
         founders = dice.one(of: [1, 3, 3])
+        // Half of the schedules have the plain cluster.
+        if dice.happens(perMille: 500) { return }
+        if dice.happens(perMille: 200) { replicas = dice.one(of: [4, 7]) }
+        zones = dice.one(of: [[], ["a"], ["a", "b"], ["a", "b", "c"], ["a", "", "b"]])
+        zonesChange = dice.happens(perMille: 300)
+        switch dice.pick(3) {
+        case 0: capabilities.addNeedsAllVoters = true
+        case 1: (capabilities.learnersMax, capabilities.demote) = (0, false)
+        default: break
+        }
     }
 
     /// In one of five schedules, chooses the kinds of faults again and prefers those that were

@@ -59,6 +59,10 @@ extension World {
         nodes[index].durable = journal.length
         var settings = AgentSettings(cluster: Self.cluster)
         settings.address = "\(nodes[index].identity.node).example:4000"
+        if !options.zones.isEmpty {
+            let turn = index + (options.zonesChange ? Int(nodes[index].epoch) : 0)
+            settings.zone = options.zones[turn % options.zones.count]
+        }
         if options.rough.replicas.contains(index) { settings.role = .replica }
         settings.heartbeatInterval = paced(1500)
         settings.observationInterval = paced(1500)

@@ -190,7 +190,7 @@ extension World {
         for (group, model) in groups where drifted.contains(group) {
             for (node, seat) in model.members {
                 guard let index = place(of: node), nodes[index].identity.store == seat.store,
-                    let step = state.sagas[node]?.steps[group]?.name,
+                    let step = state.seats[node, group]?.step.name,
                     step == .catchUp || step == .promote
                 else { continue }
                 var server = nodes[index].servers[group] ?? .init(isRunning: false, log: nil)
@@ -208,7 +208,7 @@ extension World {
     /// Makes room for a node that joins as a voter, if learners that stay learners use all places:
     /// removes one of them, or promotes one that votes in another group.
     private mutating func makeRoom() -> Bool {
-        for (_, saga) in state.sagas {
+        for saga in state.changes {
             for (_, step) in saga.steps where step.blocked?.code == .learnerSlot {
                 let idle = step.blocked?.nodes.filter { state.holder(of: $0) == nil } ?? []
                 func votes(_ node: NodeID) -> Bool { groups.values.contains { $0.hasVoter(node) } }
@@ -228,8 +228,8 @@ extension World {
     /// Cancels a removal that the minimum size forbids now, or continues it explicitly if it has
     /// begun.
     private mutating func decideBlocked() -> Bool {
-        for (node, saga) in state.sagas
-        where saga.kind.takesOut && saga.reason == .request {
+        for saga in state.changes where saga.kind.takesOut && saga.reason == .request {
+            let node = saga.node
             let codes = saga.steps.compactMap { $0.value.blocked?.code }
             if codes.contains(.quorumAfter) {
                 request(.cancel(node: node))
@@ -271,8 +271,8 @@ extension World {
 
     /// Admits a node whose store was removed if nobody else can replace a member that has left.
     private mutating func bringIn() -> Bool {
-        let isNeeded = state.sagas.values.contains {
-            $0.kind == .replace && $0.isStalled && $0.hasTakenOut
+        let isNeeded = state.changes.contains {
+            $0.kind == .replace && $0.isStalled && $0.steps.contains(where: \.value.removed)
         }
         guard isNeeded else { return false }
         for (node, known) in state.nodes where known.liveness == .up && !state.isMember(node) {
@@ -303,10 +303,10 @@ extension World {
             }
             if known.leader != leader { return "\(leader) leads \(group), not as projected" }
         }
-        for (_, saga) in state.sagas where !saga.waitsForOthers { return saga.told }
-        for (group, known) in state.groups {
-            if let move = known.move { return "\(group) moves (\(move.why)): \(move.change.told)" }
+        for (group, move) in state.movesByGroup {
+            return "\(group) moves (\(move.why)): \(move.change.told)"
         }
+        for saga in state.allChanges where !saga.waitsForOthers { return saga.told }
         if let text = misplaced { return text }
         for (node, known) in state.nodes where place(of: node) != nil {
             if known.liveness != .up { return "\(node) is \(known.liveness)" }

@@ -39,6 +39,7 @@ extension World {
         if options.replicas > 0 {
             patch.replicas = options.replicas
             patch.movesMax = 2
+            patch.placement = .act
         }
         return patch
     }
@@ -50,7 +51,9 @@ extension World {
         switch dice.pick(4) {
         case 0: patch.votersMin = UInt32(1 + dice.pick(3))
         case 1: patch.removalDelay = paced(dice.one(of: [9000, 12_000, 20_000]))
-        case 2: patch.setModes(dice.one(of: [.observe, .propose, .act]))
+        case 2:
+            patch.setModes(dice.one(of: [.observe, .propose, .act]))
+            if options.replicas > 0 { patch.placement = patch.join }
         default: patch.joinPolicy = dice.one(of: [.open, .listed])
         }
         request(.configure(patch))
@@ -115,7 +118,7 @@ extension World {
         let other = dice.one(of: nodes).identity.node
         switch dice.pick(4) {
         case 0: request(.drain(node: node))
-        case 1: request(.release(node: node))
+        case 1: request(other == node ? .place : .release(node: node))
         default: request(.move(group: dice.one(of: groups.keys), from: node, to: other))
         }
         if let interval = options.operatorInterval {

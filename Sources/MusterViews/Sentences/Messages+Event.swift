@@ -16,6 +16,7 @@ extension Messages {
         case .proposal(let event): sentence(event)
         case .removal(let event): sentence(event, policy)
         case .saga(let event): sentence(event)
+        case .seats(let event): sentence(event)
         case .step(let event): sentence(event)
         case .command(let event): sentence(event)
         case .move(let event): sentence(event)
@@ -136,6 +137,8 @@ extension Messages {
             "Muster does not \(asked(action)): \(sentence(refusal))"
         case .proposed(_, _, let action, _):
             "proposed: \(asked(action)); it waits for an approval"
+        case .ended(.placement, _, let why):
+            "the proposed moves were " + (why.map { "withdrawn: \(sentence($0))" } ?? "approved")
         case .ended(let rule, let node, nil):
             "the proposed \(rule.rawValue) of \(node.text) was approved"
         case .ended(let rule, let node, let why?):

@@ -10,6 +10,7 @@ extension Messages {
         }
         return switch prospect.rule {
         case .join: "\(node) joins immediately"
+        case .placement: "replicas move as soon as this is safe"
         case .promotion: "\(node) is promoted as soon as this is safe"
         case .removal: "\(node) is removed as soon as this is safe"
         case .replacement: "\(node) is replaced as soon as this is safe"

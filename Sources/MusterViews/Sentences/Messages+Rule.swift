@@ -19,6 +19,7 @@ extension Messages {
             case .saga(let event): rule(event, values)
             case .step(let event): rule(event, values)
             case .command(let event): rule(event, values)
+            case .seats(let event): rule(event)
             case .request, .move: nil
             }
         return own ?? event.refusal?.rule.map { words($0, values) }
@@ -166,6 +167,12 @@ extension Messages {
             "a rollback removes only members that this change has added and that are still learners"
         case .resumed, .superseded, .ended: nil
         }
+    }
+
+    private static func rule(_ event: SeatEvent) -> String? {
+        event.seats.contains { $0.want == .givenUp }
+            ? "a change that is given up takes back only members that it has added and that are "
+                + "still learners" : nil
     }
 
     private static func rule(_ event: StepEvent, _ values: Values) -> String? {

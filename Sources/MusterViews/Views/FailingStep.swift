@@ -14,10 +14,10 @@ package struct FailingStep {
 
     /// The failing steps of all changes that are not stalled.
     package static func all(in state: ClusterState) -> [FailingStep] {
-        state.sagas.filter { !$0.value.isStalled }.flatMap { node, saga in
+        state.changes.filter { !$0.isStalled }.flatMap { saga in
             GroupStep.all(of: saga).filter {
                 $0.step.attempt >= attemptsMin && $0.step.name != .done
-            }.map { FailingStep(node: node, step: $0, saga: saga) }
+            }.map { FailingStep(node: saga.node, step: $0, saga: saga) }
         }
     }
 

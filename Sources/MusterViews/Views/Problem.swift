@@ -92,7 +92,7 @@ private struct ProblemSearch {
         for id in state.nodes.keys { free.nodes.update(id) { $0.hold = nil } }
         let health = ClusterSnapshot(free, evidence, now: snapshot.now)
         for (id, group) in state.groups { check(id, group, health) }
-        for (id, saga) in state.sagas { check(id, saga) }
+        for saga in state.changes { check(saga.node, saga) }
         checkPauses()
         checkOpenTasks()
         checkManager()
@@ -325,7 +325,7 @@ private struct ProblemSearch {
         case .removal(let node): what = "the removal of \(node.text)"
         case .saga(let node): what = "the change of \(node.text)"
         // It concerns a single group, so it is always small.
-        case .step, .move: return
+        case .seats, .step, .move: return
         case .placement: what = "the nodes of all replicas"
         }
         let at = max(snapshot.now, state.at)

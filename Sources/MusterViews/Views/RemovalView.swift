@@ -58,7 +58,7 @@ extension RemovalView {
     /// Nil if the node is not being removed.
     package init?(_ snapshot: ClusterSnapshot, _ node: NodeID) {
         let (state, now) = (snapshot.state, snapshot.now)
-        if let saga = state.sagas[node], saga.kind.isRemoval {
+        if let saga = state.progress(of: .saga(node)), saga.kind.isRemoval {
             self.init(
                 cluster: state.id, node: node, cause: saga.reason,
                 phase: saga.isStalled ? .stalled : .running, store: saga.store, since: saga.began,

@@ -147,7 +147,8 @@ package struct RequestOutcome: ResultObject {
 
     private static func isStep(_ event: Event) -> Bool {
         switch event {
-        case .step(.started), .step(.done), .step(.blocked), .command(.issued), .command(.reported):
+        case .seats, .step(.started), .step(.done), .step(.blocked), .command(.issued),
+            .command(.reported):
             true
         // Warnings are shown once.
         case .saga(.started(_, let proofs)): proofs.allSatisfy { $0.warning == nil }

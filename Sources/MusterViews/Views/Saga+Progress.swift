@@ -63,13 +63,12 @@ extension ClusterState {
     ///
     /// - Parameter node: the node of the request. Another request may have started its change.
     package func change(for request: RequestID, of node: NodeID?) -> Saga? {
-        sagas.values.first { $0.requests.contains(request) }
-            ?? moves.first { $0.change.requests.contains(request) }?.change
+        allChanges.first { $0.requests.contains(request) }
             ?? node.flatMap { change(of: $0) }
     }
 
     /// The change of a node in progress: its own, or the one in which it replaces another node.
     package func change(of node: NodeID) -> Saga? {
-        sagas[node] ?? sagas.values.first { $0.newcomer?.node == node }
+        progress(of: owner(of: node).map { .saga($0) })
     }
 }

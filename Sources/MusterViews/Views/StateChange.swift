@@ -67,7 +67,7 @@ private struct StateProperties {
         }
         for (id, group) in state.groups { add(id.text, group, isBrief: isBrief) }
         if isBrief { return }
-        for saga in state.sagas.values { add(saga) }
+        for saga in state.changes { add(saga) }
         for proposal in state.proposals {
             let withheld = proposal.withheld.map { ", not done: \(Messages.sentence($0))" } ?? ""
             add(

@@ -33,7 +33,7 @@ extension Request.Action: WireUnion {
         .extend(node: .zero, by: .zero), .hold(node: .zero, lasting: Interval.lengthDefault),
         .release(node: .zero), .pause(lasting: Interval.lengthDefault), .resume,
         .retry(node: .zero), .approve(.zero), .adopt(node: nil), .forget(node: nil),
-        .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero),
+        .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -74,6 +74,8 @@ extension Request.Action: WireUnion {
                 "Pause the cluster's automation: it only observes until the time is over.")
             try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
             field.set(&self, to: .pause(lasting: duration))
+        case .place:
+            field.kind("muster.placeRequested.v1", "Start the moves that placement wants now.")
         case .resume:
             field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
         case .approve(var proposal):

@@ -126,7 +126,7 @@ extension Subject: WireUnion {
     package static let tag: StaticString? = "subject"
     package static let cases = JSONWords<Self>(cases: [
         .liveness, .removal(.zero), .saga(.zero), .step(.zero, .zero), .blindness(nil),
-        .placement, .move(.zero),
+        .placement, .move(.zero), .seats(.zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -150,6 +150,9 @@ extension Subject: WireUnion {
         case .move(var group):
             try field.kind("move", &group, "The move of a group's replica.")
             field.set(&self, to: .move(group))
+        case .seats(var group):
+            try field.kind("seats", &group, "The wanted seats of a group.")
+            field.set(&self, to: .seats(group))
         }
     }
 }

@@ -16,7 +16,8 @@ extension Event: WireUnion {
             + NodeEvent.all.map { .node($0) } + GroupEvent.all.map { .group($0) }
             + RemovalEvent.all.map { .removal($0) } + SagaEvent.all.map { .saga($0) }
             + StepEvent.all.map { .step($0) } + CommandEvent.all.map { .command($0) }
-            + ProposalEvent.all.map { .proposal($0) } + MoveEvent.all.map { .move($0) })
+            + ProposalEvent.all.map { .proposal($0) } + MoveEvent.all.map { .move($0) }
+            + SeatEvent.all.map { .seats($0) })
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -27,6 +28,7 @@ extension Event: WireUnion {
         case .proposal(var event): try field.part(&self, &event) { .proposal($0) }
         case .removal(var event): try field.part(&self, &event) { .removal($0) }
         case .saga(var event): try field.part(&self, &event) { .saga($0) }
+        case .seats(var event): try field.part(&self, &event) { .seats($0) }
         case .step(var event): try field.part(&self, &event) { .step($0) }
         case .command(var event): try field.part(&self, &event) { .command($0) }
         case .move(var event): try field.part(&self, &event) { .move($0) }

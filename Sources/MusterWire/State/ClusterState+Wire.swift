@@ -35,6 +35,7 @@ extension ClusterState: WireObject {
         try field("heard", &heard, "The append time of the newest heartbeat that a decision used.")
         try field("gapHandled", &gapHandled, "The end of the newest gap that was handled.")
         try field("trail", &trail, default: .zero, "The newest decisions about the whole cluster.")
+        try field("seats", &seats, since: 5, default: .zero, "The wanted seats, by group and node.")
     }
 }
 

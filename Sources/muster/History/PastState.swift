@@ -68,7 +68,7 @@ private struct PastCluster: ResultObject {
                 without: ["healthy", "spare", "observed", "unusable.code"])
         ) { GroupView.all($0.snapshot) },
         .init("changes", "the changes in progress, by node", .table("changes")) {
-            Array($0.state.sagas.values)
+            $0.state.changes
         },
         .init("removals", "the removals, by node", .table("removals", without: ["unreached"])) {
             RemovalView.all($0.snapshot)

@@ -248,7 +248,8 @@ struct WaitCondition {
         default:
             let removals = state.nodes.values.count { $0.removal != nil }
             return (
-                state.sagas.isEmpty && removals == 0,
+                state.sagas.isEmpty && !state.seats.all.contains { $0.owner == nil }
+                    && removals == 0,
                 [counted(state.sagas.count, "change"), counted(removals, "removal")]
             )
         }

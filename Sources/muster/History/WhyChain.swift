@@ -193,13 +193,18 @@ private struct WhySearch {
         case .timer(.removal(let subject)), .timer(.saga(let subject)),
             .timer(.step(let subject, _)):
             node = subject
+        case .timer(.seats):
+            guard let subject = entry.decision.events.first?.subject.node else { return nil }
+            node = subject
         default: return nil
         }
         return entries.last { earlier in
             earlier.sequence < entry.sequence
                 && earlier.decision.events.contains { event in
                     switch event {
-                    case .saga(.started(let saga, _)): saga.node == node
+                    case .saga(.started(let saga, _)): saga.node == node || saga.joiner.node == node
+                    case .move(.started(let group, _, _)):
+                        entry.decision.cause == .timer(.seats(group))
                     case .removal(.scheduled(node, _, _)): true
                     default: false
                     }

@@ -137,13 +137,22 @@ struct WhyOutcomes {
         for entry in entries {
             for id in entry.commands {
                 issued[id] = entry.decision.at
-                if case .timer(let subject) = entry.decision.cause { running[subject] = id }
+                if case .timer(let subject) = entry.decision.cause {
+                    running[Self.step(subject, entry)] = id
+                }
             }
             for event in entry.decision.events {
                 takeOutcome(event, entry, issued, running)
                 takeSaga(event, entry, &sagas)
             }
         }
+    }
+
+    /// The step that has issued the command of a decision.
+    private static func step(_ subject: Subject, _ entry: HistoryEntry) -> Subject {
+        guard case .seats(let group) = subject, let node = entry.decision.events.last?.subject.node
+        else { return subject }
+        return .step(node, group)
     }
 
     private mutating func takeOutcome(

@@ -91,7 +91,7 @@ enum ListCommands {
             empty: "no changes in progress")
     ) { call in
         try await Watching.list(call, withEvidence: false) { snapshot in
-            Array(snapshot.state.sagas.values) + snapshot.state.moves.map(\.change)
+            snapshot.state.allChanges
         }
     }
 
@@ -156,8 +156,7 @@ enum ListCommands {
     ) { call in
         try await Query.run(call) { query in
             let state = try query.cluster()
-            let changes = Array(state.sagas.values) + state.moves.map(\.change)
-            let all = changes.flatMap { saga in
+            let all = state.allChanges.flatMap { saga in
                 GroupStep.all(of: saga).compactMap { each in
                     each.step.outstanding.map {
                         OutstandingCommand(

@@ -143,11 +143,9 @@ struct MoveView: ResultObject {
     let copied: Double?
 
     static func all(_ snapshot: ClusterSnapshot) -> [MoveView] {
-        snapshot.state.groups.compactMap { group, state in
-            state.move.map {
-                MoveView(
-                    group: group, move: $0, now: snapshot.now, copied: copied(snapshot, group, $0))
-            }
+        snapshot.state.movesByGroup.map { group, move in
+            MoveView(
+                group: group, move: move, now: snapshot.now, copied: copied(snapshot, group, move))
         }
     }
 

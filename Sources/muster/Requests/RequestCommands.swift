@@ -8,7 +8,7 @@ import MusterViews
 enum RequestCommands {
     static let all = [
         configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, release,
-        drain, move, pause, resume, retry, approve, adopt, forget,
+        drain, move, place, pause, resume, retry, approve, adopt, forget,
     ]
 
     // MARK: Members
@@ -221,6 +221,19 @@ enum RequestCommands {
         }
         return [.move(group: try call.name(argument: "GROUP", "group"), from: old, to: new)]
     }
+
+    private static let place = command(
+        "place", "start the moves that placement wants now",
+        discussion: """
+            For clusters whose mode `--placement` is observe or propose. It starts the repairs \
+            that are due, or else the next moves for balance. `placement` shows the progress.
+            """,
+        examples: [
+            .init("place --dry-run", "show which replicas would move"),
+            .init("place --reason \"n3 is gone\"", "move them"),
+        ],
+        arguments: []
+    ) { _ in [.place] }
 
     private static let pause = command(
         "pause", "pause the automatic changes of a cluster",

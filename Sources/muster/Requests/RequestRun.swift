@@ -205,8 +205,11 @@ struct RequestRun {
     private func failure(_ entry: JournalFollower.Entry) -> String? {
         guard case .input = entry.decision.cause else { return nil }
         let isOurs = entry.decision.events.contains { event in
-            guard case .command(.failed(_, let owner, _, _, _)) = event else { return false }
-            return entry.before?.sagas[owner]?.requests.contains(request.id) ?? false
+            guard case .command(.failed(_, let node, let group, _, _)) = event,
+                let before = entry.before
+            else { return false }
+            let change = before.change(before.seats[node, group]?.owner ?? .saga(node))
+            return change?.requests.contains(request.id) ?? false
         }
         return isOurs ? CauseView(entry.decision, InputReader()).sentence : nil
     }

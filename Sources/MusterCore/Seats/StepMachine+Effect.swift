@@ -26,7 +26,8 @@ extension StepMachine {
         case .learner: return role != nil
         case .promote: return role == .voter
         case .demote: return role == .learner
-        case .remove: return role == nil
+        case .remove:
+            return role == nil
         case .takeBack: return role != .learner
         default: return hasTransferred(seen, outstanding)
         }
@@ -35,7 +36,9 @@ extension StepMachine {
     private func hasTransferred(
         _ seen: GroupEvidence.Observation, _ outstanding: Outstanding?
     ) -> Bool {
-        if saga.kind == .transfer { return seen.leader.node == node }
+        // A command in progress may be from an earlier wish.
+        let isTarget = outstanding.map { $0.command.action == .transferLeadership(to: node) }
+        if isTarget ?? (seat.want == .leader) { return seen.leader.node == node }
         guard seen.leader.node != node else { return false }
         return outstanding?.command.require.map { seen.term > $0.term } ?? true
     }
@@ -56,14 +59,14 @@ extension StepMachine {
     private func isRunning(since outstanding: Outstanding?) -> Bool {
         if outstanding?.succeeded != nil { return true }
         if outstanding == nil, decider.capabilities(of: context.group, for: node).sharesServer {
-            return cluster.isServing(saga.joiner)
+            return cluster.isServing(seat.who)
         }
         guard context.isRunning(node), let own = context.seen.own(node),
             let known = cluster.nodes[node]
         else { return false }
         // An older report may be from before the server was stopped, by an earlier attempt of this
         // change or by another one.
-        let isFirst = saga.kind != .join && step.since == saga.began
+        let isFirst = seat.instead != nil && step.since == saga.began
         let since = isFirst ? known.started : max(known.started, step.since)
         return own.heard.appended > (outstanding?.issued ?? since)
     }
@@ -85,10 +88,9 @@ extension StepMachine {
 
     /// Ends the step and starts the next one.
     func done() -> [Event] {
-        guard let group else { return [.step(.done(owner, nil, step.name, next: nil))] }
-        let next = plan(isStepDone: true).next
-        let event = Event.step(.done(owner, group, step.name, next: next == .done ? nil : next))
-        return [event] + desiredAfter(step.name, group)
+        let next = SeatPlan(seat, context, isStepDone: true).next
+        let event = Event.step(.done(node, group, step.name, next: next == .done ? nil : next))
+        return [event] + (group.map { desiredAfter(step.name, $0) } ?? [])
     }
 
     /// Rule 4.3: joins and promotions raise the wanted number of voters. Removals and demotions by
@@ -102,7 +104,7 @@ extension StepMachine {
             return count > desired ? [.group(.desiredChanged(group, count))] : []
         case .remove, .demote:
             let isByPerson = saga.reason == .request || saga.reason == .leave
-            let isVoter = step.voter && saga.kind.isRemoval || name == .demote
+            let isVoter = seat.isExit && (step.voter && saga.kind.isRemoval || name == .demote)
             let count = UInt32(cluster.lastingVoters(context.voters, of: group))
             guard isByPerson, isVoter, desired > max(1, count) else { return [] }
             // If the removal was only possible because of a successor, that voter is still wanted.

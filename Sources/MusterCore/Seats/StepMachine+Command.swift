@@ -8,21 +8,21 @@ extension StepMachine {
         case .clear: return try onWholeNode(.prepare, .prepareNode)
         case .seed: return try seed()
         case .start: return try start()
-        case .stop: return try onWholeNode(.stop, .stopMember)
+        case .stop: return try stop()
         case .learner: return try learner()
         case .catchUp: return try catchUp()
         case .promote: return try promote()
         case .transfer: return try transfer()
         case .remove: return try remove()
         case .takeBack: return try change(.removeLearner, .removeMember)
-        case .demote: return try demote()
+        case .demote: return try change(.demote, .demoteMember)
         case .done: return []
         }
     }
 
     /// The refusal if the identity of a newcomer is not valid. Steps that remove it continue.
     private var identityBar: Refusal? {
-        guard saga.kind == .join || saga.kind == .replace, step.name == .clear || step.name.isEntry,
+        guard saga.kind != .promote, step.name == .clear || step.name.isEntry,
             let known = cluster.nodes[node], known.identity.store == store
         else { return nil }
         return decider.identityBar(known)
@@ -33,7 +33,7 @@ extension StepMachine {
     /// The proof of a change that is allowed now.
     func prove(_ change: Proof.Change, of subject: NodeID) throws(Obstacle) -> Proof {
         let proof = decider.prove(
-            change, of: subject, in: context.group, mover: owner, overrides: saga.overrides)
+            change, of: subject, in: context.group, mover: node, overrides: saga.overrides)
         if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
         return proof
     }
@@ -65,7 +65,7 @@ extension StepMachine {
         throws(Obstacle) -> [Event]
     {
         let proofs = ownGroups.map {
-            decider.prove(change, of: node, in: $0, mover: owner, overrides: saga.overrides)
+            decider.prove(change, of: node, in: $0, mover: node, overrides: saga.overrides)
         }
         for proof in proofs {
             if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
@@ -79,22 +79,29 @@ extension StepMachine {
         let known = cluster.nodes[node]
         return cluster.groups.keys.enumerated().compactMap { index, name in
             let isOwn = cluster.groups.look(at: index) { $0.configuration == nil || $0.has(node) }
-            // A join has a step in every group that it will enter.
-            let wasOwn = saga.steps[name].map { saga.kind != .join || $0.added } ?? false
+            let wasOwn =
+                decider.seats[node, name].map { !$0.want.isEntry || $0.step.added } ?? false
             return isOwn || wasOwn || known?.listed(name) != nil ? name : nil
         }
     }
 
+    /// Rule 6.9. The server of a join that was given up is stopped when its learners have left. Nobody
+    /// waits for that, so it is not tried again if the node is a member or is silent.
+    private func stop() throws(Obstacle) -> [Event] {
+        if seat.owner == nil {
+            let isInside = decider.seats.all.contains {
+                $0.node == node && $0.want == .givenUp && cluster.isOpen($0)
+            }
+            if isInside { return [] }
+            if cluster.isMember(node) { return fail(.alreadyMember(node)) }
+            if !decider.canStop(seat.who) { return fail(.nodeDown(node)) }
+        }
+        return try onWholeNode(.stop, .stopMember)
+    }
+
     /// A command for the leader's agent, with the proof of its change.
     func change(_ change: Proof.Change, _ action: Command.Action) throws(Obstacle) -> [Event] {
-        let proof = try prove(change, of: node)
-        // The place of a dead voter is of no use to a replacement.
-        if !context.isDead(node),
-            let first = decider.crowding(owner, [proof], saga.overrides, isBegun: true)
-        {
-            throw Obstacle(first, [proof])
-        }
-        return try onLeader(action, policy.changeLimit, proof)
+        try onLeader(action, policy.changeLimit, prove(change, of: node))
     }
 
     func onLeader(_ action: Command.Action, _ limit: Duration, _ proof: Proof)
@@ -116,9 +123,9 @@ extension StepMachine {
     private func seed() throws(Obstacle) -> [Event] {
         let proof = try prove(.sync, of: node)
         guard let source = context.leader?.node else { return [] }
-        let copies = cluster.outstandingCommands.compactMap { _, command in
-            if case .syncGroup(let from, _) = command.action {
-                (node: command.node, source: from)
+        let copies = decider.seats.all.compactMap { seat in
+            if case .syncGroup(let from, _)? = seat.step.outstanding?.command.action {
+                (node: seat.node, source: from)
             } else {
                 nil
             }
@@ -139,8 +146,8 @@ extension StepMachine {
         let capabilities = decider.capabilities(of: context.group, for: node)
         // The start for another group is enough.
         if capabilities.sharesServer,
-            cluster.outstandingCommands.contains(where: {
-                $0.command.node == node && $0.command.action.name == "startMember"
+            decider.seats.all.contains(where: {
+                $0.node == node && $0.step.name == .start && $0.step.outstanding != nil
             })
         {
             return []
@@ -153,7 +160,7 @@ extension StepMachine {
             guard let seen = context.observation, seen.heard.appended > since else { return [] }
             if !bridges {
                 let misses = step.misses + 1
-                if misses < 3 { return [.step(.started(owner, group, .seed))] }
+                if misses < 3 { return [.step(.started(node, group, .seed))] }
                 let (end, first) = (dataIndex?.value ?? 0, seen.view.firstIndex?.value ?? 0)
                 return fail(
                     Refusal.logCompactedDuringSync(in: group, node, misses, end, first))
@@ -168,49 +175,14 @@ extension StepMachine {
 
     private func learner() throws(Obstacle) -> [Event] {
         // A node that is down would occupy a learner slot without making progress.
-        if saga.kind == .join, cluster.nodes[node]?.liveness == .down {
+        if cluster.nodes[node]?.liveness == .down {
             throw Obstacle(.nodeDown(in: group, node))
         }
         let capabilities = decider.capabilities(of: context.group, for: node)
         if capabilities.learnersMax == 0 { return try change(.addVoter, .addMember(as: .voter)) }
-        let proof = try prove(.addLearner, of: node)
-        if let earlier = earlierJoiner(), !hasSlotFor(2) {
-            let slots = decider.learnerSlots(of: context.group, for: node)
-            let refusal = Refusal.learnerQueue(in: group, earlier, slots)
-            throw Obstacle(refusal, [proof])
-        }
         // A learner that promotes itself would not wait for a proof.
-        let role: Command.AddedRole = capabilities.selfPromotes ? .nonVoter : .learner
-        return try onLeader(.addMember(as: role), policy.changeLimit, proof)
-    }
-
-    /// Joins get learner slots in the order in which they started. Nodes that cannot be added now
-    /// are skipped.
-    private func earlierJoiner() -> NodeID? {
-        for (other, saga) in cluster.sagas
-        where other != owner && (saga.kind == .join || saga.kind == .replace) {
-            guard let waiting = saga.steps[context.group], waiting.name == .learner,
-                !saga.isStalled, waiting.outstanding == nil, canBeAdded(saga)
-            else { continue }
-            if saga.began < self.saga.began || (saga.began == self.saga.began && other < owner) {
-                return saga.joiner.node
-            }
-        }
-        return nil
-    }
-
-    private func canBeAdded(_ saga: Saga) -> Bool {
-        let joiner = saga.joiner
-        guard let known = cluster.nodes[joiner.node], known.liveness != .down else { return false }
-        // Rule 4.5: a readonly node never gets the last slot.
-        return known.identity.store == joiner.store && known.role != .readonly
-            && decider.identityBar(known) == nil && decider.holding(of: joiner.node) == nil
-            && !(saga.isAutomatic && cluster.isPaused(at: now))
-    }
-
-    private func hasSlotFor(_ count: Int) -> Bool {
-        let slots = decider.learnerSlots(of: context.group, for: node)
-        return context.learners.count + count <= slots
+        return try change(
+            .addLearner, .addMember(as: capabilities.selfPromotes ? .nonVoter : .learner))
     }
 
     private func catchUp() throws(Obstacle) -> [Event] {
@@ -232,11 +204,10 @@ extension StepMachine {
 
     private func promote() throws(Obstacle) -> [Event] {
         let proof = try prove(.promote, of: node)
-        if saga.kind == .join, context.voters.count == 1, let partner = missingPartner() {
-            throw Obstacle(
-                Refusal.waitingForPartner(in: group, partner), [proof])
+        if saga.kind == .join, context.voters.count == 1, let third = thirdVoter {
+            throw Obstacle(.waitingForPartner(in: group, third), [proof])
         }
-        let isAsked = saga.kind != .join || !saga.requests.isEmpty
+        let isAsked = saga.kind != .join || !saga.requests.isEmpty || seat.owner != .saga(node)
         if !isAsked && decider.mode(.promotion, of: node) != .act {
             let request = Request.Action.add(
                 node: node, role: saga.role, groups: saga.groups, wipe: nil)
@@ -245,33 +216,25 @@ extension StepMachine {
         return try onLeader(.promoteMember, policy.changeLimit, proof)
     }
 
-    /// Until when a partner that restarts is waited for.
+    /// Until when a node that restarts is waited for.
     var patience: Timestamp { step.since + policy.catchUpTimeout }
 
-    /// Rule 6.5: two voters tolerate no failure, so a group of one voter waits until two new
-    /// members can be promoted immediately after each other. It does not wait for nodes that are
-    /// down, and only for a limited time for nodes that restart.
-    private func missingPartner() -> NodeID? {
-        var missing: NodeID?
-        for (other, saga) in cluster.sagas where other != node {
-            if now >= patience, cluster.nodes[other].map({ $0.started > step.since }) ?? false {
-                continue
-            }
-            guard saga.kind == .join, saga.role == .voter, case .active = saga.phase,
-                let step = saga.steps[context.group], step.name != .done,
-                cluster.nodes[other]?.liveness != .down
-            else { continue }
-            if step.name == .promote {
-                guard context.notCaughtUp(other) == nil, context.isHeard(other) else {
-                    continue
-                }
-                if !cluster.isReturning(other, at: now) { return nil }
-                missing = missing ?? other
-                continue
-            }
-            let inside = context.view(of: other) != nil
-            if missing == nil && (inside || hasSlotFor(1)) { missing = other }
+    /// Rule 6.5: two voters tolerate no failure, so a group of one that wants three waits until it can
+    /// promote two learners in a row. Nil if another one is ready, or none is on its way.
+    private var thirdVoter: NodeID? {
+        let isRoom = context.learners.count < decider.learnerSlots(of: context.group, for: node)
+        let coming = context.seats.filter { other in
+            guard other.node != node, other.want == .voter, other.instead == nil,
+                cluster.isOpen(other),
+                let known = cluster.nodes[other.node], known.liveness != .down,
+                now < patience || known.started <= step.since
+            else { return false }
+            if other.step.name != .promote { return isRoom || context.view(of: other.node) != nil }
+            return context.notCaughtUp(other.node) == nil && context.isHeard(other.node)
         }
-        return missing
+        let isReady = coming.contains {
+            $0.step.name == .promote && !cluster.isReturning($0.node, at: now)
+        }
+        return isReady ? nil : coming.first?.node
     }
 }

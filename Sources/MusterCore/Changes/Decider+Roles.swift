@@ -3,7 +3,6 @@ internal import MusterModel
 // Rule 6.11: promotions, demotions and transfers of leadership by request.
 
 extension Decider {
-    // MARK: The beginning
 
     func promote(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
         try refuse(barred(node, for: .promote))
@@ -35,7 +34,7 @@ extension Decider {
         try refuse(nodes[node].flatMap { cluster.boundElsewhere($0.identity) })
         let proofs = proofs(.demote, of: node, in: votes, request)
         if let refusal = proofs.compactMap(\.refusal).first
-            ?? crowding(node, proofs, request.overrides)
+            ?? shortage(after: proofs, request.overrides)
         {
             throw Obstacle(refusal, proofs)
         }
@@ -47,7 +46,7 @@ extension Decider {
     {
         try refuse(unknown(request.action) ?? barred(node, for: .transfer))
         if let saga = sagas[node], saga.kind == .transfer {
-            if saga.steps[group] != nil { return [.request(.accepted(request.id, node))] }
+            if seats[node, group] != nil { return [.request(.accepted(request.id, node))] }
             throw Obstacle(.busy(node, with: saga, at: now))
         }
         if let move = groups[group]?.move {
@@ -82,7 +81,7 @@ extension Decider {
             {
                 return [.request(.accepted(request.id, node))]
             }
-            let givesWay = saga.kind == .remove || saga.kind == .replace && !saga.hasTakenOut
+            let givesWay = saga.kind == .remove || saga.kind == .replace && !hasTakenOut(saga)
             if owner != node || !saga.isStalled || !givesWay {
                 throw Obstacle(.busy(node, with: saga, at: now))
             }
@@ -113,57 +112,10 @@ extension Decider {
     private func begin(
         _ kind: Saga.Kind, _ node: NodeID, _ request: Request, _ proofs: [Proof]
     ) -> [Event] {
-        var saga = newSaga(
+        let saga = newSaga(
             kind, node, nodes[node]?.identity.store ?? storeToRemove(node, nil),
-            kind == .demote ? .replica : nodes[node]?.role ?? .voter, .request, request)
-        for proof in proofs { saga.steps[proof.group] = firstStep(of: saga, in: proof.group) }
-        return [.request(.accepted(request.id, nil)), .saga(.started(saga, proofs: proofs))]
-    }
-
-    // MARK: On its way
-
-    /// A running promotion, demotion or transfer ends when all groups are done, or when a transfer
-    /// has failed.
-    func decideRoleChange(_ saga: Saga) -> [Event] {
-        if let known = nodes[saga.node], known.identity.store != saga.store,
-            saga.outstanding.isEmpty
-        {
-            return end(saga, Refusal.nodeReplaced(saga.node))
-        }
-        if let refusal = saga.failure {
-            return saga.kind == .transfer ? end(saga, refusal) : stallOnceQuiet(saga, refusal)
-        }
-        // The group has the member on its lost disk, which is replaced.
-        if saga.kind == .demote, saga.outstanding.isEmpty,
-            let refusal = nodes[saga.node].flatMap({ cluster.boundElsewhere($0.identity) })
-        {
-            return end(saga, refusal)
-        }
-        return saga.isDone ? end(saga) : []
-    }
-
-    /// Repeats a stalled promotion or demotion in the groups where it is not done.
-    func retryRoleChange(_ saga: Saga) -> [Event] {
-        let isPromotion = saga.kind == .promote
-        var again = saga
-        again.phase = .active
-        again.requests = []
-        again.steps = SortedMap()
-        for group in cluster.groups(of: saga.node)
-        where cluster.isVoter(saga.node, in: group) != isPromotion {
-            again.steps[group] = firstStep(of: again, in: group)
-        }
-        if again.steps.isEmpty { return end(saga) }
-        return [.saga(.started(again, proofs: []))]
-    }
-
-    /// Ends the change in the groups without a command in progress. In the others it ends with the
-    /// outcome, and nothing is tried again.
-    func cancelRoleChange(_ saga: Saga, _ reason: Refusal) -> [Event] {
-        if saga.outstanding.isEmpty { return end(saga, reason) }
-        var rest = saga
-        (rest.phase, rest.requests) = (.rollingBack(reason), [])
-        for (group, step) in saga.steps where step.outstanding == nil { rest.steps[group] = nil }
-        return [.saga(.started(rest, proofs: []))] + answers(saga, reason)
+            kind == .demote ? .replica : nodes[node]?.role ?? .voter, .request, request,
+            groups: kind == .transfer ? .list(proofs.map(\.group)) : .all)
+        return [.request(.accepted(request.id, nil))] + start(saga, seats(for: saga), proofs)
     }
 }

@@ -7,25 +7,26 @@ extension Decider {
     ///
     /// - Parameters:
     ///   - request: nil for silence and leave.
-    ///   - correlation: nil: that of the request.
+    ///   - earlier: the change that it continues or supersedes by itself.
     func planRemoval(
         of node: NodeID, _ reason: Saga.Reason, _ request: Request? = nil,
-        correlation: String? = nil
+        after earlier: Saga? = nil
     ) throws(Obstacle) -> [Event] {
-        let old = sagas[node]
         var saga = newSaga(
-            reason == .leave ? .leave : .remove, node, storeToRemove(node, old),
+            reason == .leave ? .leave : .remove, node, storeToRemove(node, sagas[node]),
             nodes[node]?.role ?? .voter, reason, request)
-        if let correlation { saga.correlation = correlation }
-        if cluster.isPlaced { return try planEmptying(saga, request) }
+        if let earlier { saga.correlation = earlier.correlation }
         // A retry keeps the overrides of the request.
-        if request == nil, let old, old.kind.isRemoval { saga.overrides = old.overrides }
+        if let earlier, earlier.kind.isRemoval { saga.overrides = earlier.overrides }
+        // Where replicas are placed, they move to other nodes first.
+        if cluster.isPlaced, let request {
+            try refuse(noRoom(without: node, request.overrides))
+            if !request.overrides.contains(.frozen) { try refuse(cluster.guarded) }
+        }
         var proofs: [Proof] = []
-        let before = old.flatMap { $0.kind.isSuperseded ? $0.steps : nil }
-        for (group, register) in groups {
-            saga.steps[group] = firstStep(of: saga, in: group, after: before?[group])
-            // After a command in progress, the next step has its own proof.
-            if saga.steps[group]?.outstanding != nil || !register.has(node) { continue }
+        // After a command in progress, the next step has its own proof.
+        for group in cluster.isPlaced ? [] : cluster.groups(of: node)
+        where seats[node, group]?.step.outstanding == nil {
             // The removal of a leader is proved as if it had already handed its leadership over.
             // The step that does so waits for a target.
             let member = GroupContext(self, group, mover: node).view(of: node)?.member
@@ -36,7 +37,7 @@ extension Decider {
         }
         let refusal =
             proofs.compactMap(\.refusal).first
-            ?? (request == nil && reason != .leave ? nil : crowding(node, proofs, saga.overrides))
+            ?? (request == nil && reason != .leave ? nil : shortage(after: proofs, saga.overrides))
         if refusal?.code == .floor || refusal == nil && needsSuccessor(proofs),
             let replaced = replaceInstead(node, reason)
         {
@@ -44,14 +45,22 @@ extension Decider {
         }
         if let refusal { throw Obstacle(refusal, proofs) }
         let accepted: [Event] = request.map { [.request(.accepted($0.id, nil))] } ?? []
-        return accepted + supersede(node, by: saga.kind) + [.saga(.started(saga, proofs: proofs))]
+        return accepted + supersede(node, by: saga.kind) + start(saga, seats(for: saga), proofs)
+    }
+
+    /// The refusal if a group cannot lose this voter and those that leave already.
+    func shortage(after proofs: [Proof], _ overrides: [Request.Override]) -> Refusal? {
+        if overrides.contains(.belowFloor) { return nil }
+        return proofs.compactMap { GroupContext(self, $0.group, mover: nil).shortage(after: $0) }
+            .first
     }
 
     /// The same by automation. The reason why the removal cannot start is reported if it is new.
-    func removeByItself(_ node: NodeID, _ reason: Saga.Reason, correlation: String = "") -> [Event]
+    func removeByItself(_ node: NodeID, _ reason: Saga.Reason, after earlier: Saga? = nil)
+        -> [Event]
     {
         do {
-            return try planRemoval(of: node, reason, correlation: correlation)
+            return try planRemoval(of: node, reason, after: earlier)
         } catch {
             let events = report(error, about: node)
             guard let known = nodes[node], known.leaving, known.removal == nil, !events.isEmpty

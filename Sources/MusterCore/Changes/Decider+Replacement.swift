@@ -3,7 +3,6 @@ internal import MusterModel
 // Rule 6.12: how a replacement starts, and which nodes can be newcomers.
 
 extension Decider {
-    // MARK: The beginning
 
     /// Starts the replacement of a node.
     ///
@@ -20,15 +19,13 @@ extension Decider {
             events.append(.saga(.superseded(saga.joiner.node, by: .replace)))
             events += join.isStalled ? [.saga(.ended(saga.joiner.node, nil))] : []
         }
-        return events + [.saga(.started(saga, proofs: proofs))]
+        return events + start(saga, seats(for: saga), proofs)
     }
 
     /// A replacement instead of a removal that the minimum size does not allow. Only for a silent
     /// node, and for one that leaves and has lost its disk. Nil if there is no newcomer.
     func replaceInstead(_ node: NodeID, _ reason: Saga.Reason) -> [Event]? {
-        // Commands in progress end first.
-        guard sagas[node]?.outstanding.isEmpty ?? true, let newcomer = bestNewcomer(for: node)
-        else { return nil }
+        guard let newcomer = bestNewcomer(for: node) else { return nil }
         switch reason {
         case .silence: return replaceByItself(node, with: nil, .silence)
         case .leave:
@@ -74,10 +71,6 @@ extension Decider {
         var saga = newSaga(.replace, node, store, role, reason, request)
         saga.newcomer = Saga.Newcomer(node: name, store: known.identity.store)
         if let join = sagas[name], !join.isStalled { saga.requests += join.requests }
-        let join = saga.isInPlace ? nil : sagas[name]
-        for (group, register) in groups where register.has(node, on: store) {
-            saga.steps[group] = firstStep(of: saga, in: group, after: join?.steps[group])
-        }
         let proofs = votes.map { proveReplacement(saga, in: $0, request) }
         if let refusal = proofs.compactMap(\.refusal).first { throw Obstacle(refusal, proofs) }
         return (saga, proofs)
@@ -88,8 +81,8 @@ extension Decider {
     func proveReplacement(_ saga: Saga, in group: GroupID, _ request: Request?) -> Proof {
         var (change, subject) = (Proof.Change.replaceVoter, saga.node)
         let canGrow = (policy ?? Policy()).votersMax > 1
-        if canGrow, groups[group]?.voters == [saga.node], let step = saga.steps[group]?.name,
-            step.isEntry
+        if canGrow, groups[group]?.voters == [saga.node], !saga.isInPlace,
+            let step = seats(for: saga, in: group).last?.step.name, step.isEntry
         {
             subject = saga.joiner.node
             let hasLearners = capabilities(of: group, for: subject).learnersMax > 0
@@ -148,10 +141,8 @@ extension Decider {
     private func groupsToFill(for node: NodeID) -> [GroupID] {
         groups.compactMap { group, state in
             if cluster.isVoter(node, in: group) { return group }
-            guard let saga = sagas[node], saga.kind == .replace, let step = saga.steps[group],
-                step.removed, state.voters.count < Int(state.desired)
-            else { return nil }
-            return group
+            let hasLeft = sagas[node]?.kind == .replace && seats[node, group]?.step.removed == true
+            return hasLeft && state.voters.count < Int(state.desired) ? group : nil
         }
     }
 
@@ -191,8 +182,9 @@ extension Decider {
         }
         let canTakeOver =
             saga.kind == .join && saga.store == known.identity.store
-            && (saga.whole == nil || saga.whole?.name == .done)
-            && saga.steps.allSatisfy { wanted.contains($0.key) } && !saga.isRollingBack
+            && seats.of(.saga(owner)).allSatisfy { seat in
+                seat.group.map { wanted.contains($0) && seat.want != .givenUp } ?? seat.isDone
+            }
         return canTakeOver ? nil : .busy(name, with: saga, at: now)
     }
 }

@@ -1,8 +1,6 @@
-package import MusterModel
-
 extension Command.Action {
     /// The step that issues the command; nil for an observation, which belongs to any step.
-    var step: Step.Name? {
+    package var step: Step.Name? {
         switch self {
         case .prepareNode: .clear
         case .syncGroup: .seed

@@ -2,15 +2,15 @@ import MusterCore
 import MusterModel
 import Testing
 
-/// Two removals in one cluster. Only a running command of one removal delays the other.
-@Suite struct RemovalSlotTests {
+/// Two removals in one cluster. Neither waits for the other in a group without a command.
+@Suite struct TwoRemovalsTests {
     private static let (first, second) = (VotingGroup.name(3), VotingGroup.name(4))
 
-    /// A state with a removal of the first node. Its command in another group is running or only
-    /// planned.
+    /// A state with a removal of the first node. It pauses before its next attempt in this group.
+    /// Its command in another group is running or only planned.
     private func state(_ group: VotingGroup, isRunning: Bool) -> ClusterState {
         var state = group.state
-        var saga = Saga(
+        let saga = Saga(
             kind: .remove, node: Self.first, store: VotingGroup.identity(Self.first).store,
             reason: .request, principal: nil, requests: [], role: .voter, groups: .all,
             overrides: [], began: VotingGroup.now, correlation: "")
@@ -25,8 +25,12 @@ import Testing
             let id = CommandID(sequence: SequenceNumber(1), index: 0, prefix: 1)
             step.phase = .issued(Outstanding(id: id, command: command, issued: VotingGroup.now))
         }
-        saga.steps[other] = step
-        saga.steps[VotingGroup.group] = Step(name: .remove, since: VotingGroup.now)
+        var later = Step(name: .remove, since: VotingGroup.now)
+        later.notBefore = VotingGroup.now + .seconds(5)
+        for (group, step) in [(other, step), (VotingGroup.group, later)] {
+            state.seats[Self.first, group] = Seat(
+                saga.own, in: group, .out, owner: .saga(Self.first), step: step)
+        }
         state.sagas[Self.first] = saga
         return state
     }
@@ -49,18 +53,17 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `a second removal starts, and waits only for a running command of the first`(
-        isRunning: Bool
-    ) {
+    func `a second removal goes on while the first one cannot`(isRunning: Bool) {
         let group = VotingGroup(count: 5, healthy: 0b11111, desired: 5)
         var state = state(group, isRunning: isRunning)
-        for case .saga(.started(let saga, _)) in ask(state, group) { state.sagas[saga.node] = saga }
-        #expect(state.sagas[Self.second] != nil)
-        let events = decide(.wake(.step(Self.second, VotingGroup.group)), state, group)
-        let commands = events.filter { if case .command(.issued) = $0 { true } else { false } }
-        #expect(commands.isEmpty == isRunning)
-        guard isRunning, case .step(.blocked(_, _, let refusal, _))? = events.first else { return }
-        #expect(refusal.code == .slotTaken && refusal.nodes == [Self.first])
+        for event in ask(state, group) {
+            if case .saga(.started(let saga, _)) = event { state.sagas[saga.node] = saga }
+            if case .seats(let event) = event { state.seats = Seats(state.seats.all + event.seats) }
+        }
+        let commands = decide(.wake(.seats(VotingGroup.group)), state, group).compactMap { event in
+            if case .command(.issued(let command, _)) = event { command } else { nil }
+        }
+        #expect(commands.map(\.action) == [.removeMember] && commands.first?.node == Self.second)
     }
 
     @Test func `a second removal is refused if both together would break the floor`() {

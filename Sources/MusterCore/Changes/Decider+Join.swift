@@ -7,7 +7,10 @@ extension Decider {
     /// of a removed store.
     func begin(_ node: NodeID) -> [Event] {
         guard let policy, let known = nodes[node], known.liveness == .up, known.conflict == nil,
-            cluster.holder(of: node) == nil, !cluster.isUnseenSinceAcceptance
+            cluster.holder(of: node) == nil, !cluster.isUnseenSinceAcceptance,
+            !seats.all.contains(where: {
+                $0.node == node && ($0.owner == nil || cluster.isOpen($0) && $0.isCleanup)
+            })
         else { return [] }
         if let foreign = foreignness(known) ?? earlierData(known) {
             return turnAway(known, foreign)
@@ -19,9 +22,9 @@ extension Decider {
         }
         if let tombstone = tombstones[known.identity.store] {
             if !tombstone.stopped && !cluster.isMemberAnywhere(known.identity) {
-                var order = newSaga(.remove, node, known.identity.store, known.role, .policy)
-                order.whole = Step(name: .stop, since: now)
-                return canStop(order.own) ? [.saga(.started(order, proofs: []))] : []
+                let order = newSaga(.remove, node, known.identity.store, known.role, .policy)
+                return canStop(order.own)
+                    ? start(order, [chore(.stopped, order.own, of: order)]) : []
             }
             if tombstone.reason != .silence {
                 return turnAway(
@@ -45,7 +48,7 @@ extension Decider {
         if let refusal = barred { return turnAway(known, refusal) }
         if noUsableView != nil { return [] }
         let saga = newJoin(known, known.role, selection, .policy)
-        if !isNeedless(saga) { return automatic([.saga(.started(saga, proofs: []))]) }
+        if !isNeedless(saga) { return automatic(startJoin(saga)) }
         if cluster.isMember(node) { return [] }
         // Somebody removed it from all groups by hand, one after the other.
         return turnAway(
@@ -75,7 +78,7 @@ extension Decider {
 
     /// Whether a join has nothing to do. Where replicas are placed, the node only has to be admitted.
     func isNeedless(_ join: Saga) -> Bool {
-        guard cluster.isPlaced else { return join.steps.isEmpty }
+        guard cluster.isPlaced else { return seats(for: join).isEmpty }
         return nodes[join.node].map { $0.isAdmitted && $0.role == join.role } ?? false
     }
 
@@ -116,24 +119,39 @@ extension Decider {
         }
     }
 
-    /// A join, with its first step in each group.
-    ///
-    /// - Parameter request: if a person asks for it, it includes groups from which the node was
-    ///   removed by hand.
     func newJoin(
         _ known: NodeState, _ role: Role, _ selection: GroupSelection, _ reason: Saga.Reason,
         _ request: Request? = nil
     ) -> Saga {
         let identity = known.identity
-        var saga = newSaga(
+        return newSaga(
             .join, identity.node, identity.store, role, reason, request, groups: selection)
-        for group in groups.keys where !cluster.isPlaced {
-            if case .list(let names) = selection, !names.contains(group) { continue }
-            if request == nil && known.removedFrom.contains(group) { continue }
-            saga.steps[group] = firstStep(of: saga, in: group)
+    }
+
+    /// Starts a join. A disk that was removed is cleared first.
+    ///
+    /// - Parameter clears: whether any other disk is cleared, too.
+    func startJoin(_ join: Saga, clears: Bool = false) -> [Event] {
+        let isToClear = (clears || tombstones[join.store] != nil) && !cluster.isMember(join.node)
+        return start(
+            join, (isToClear ? [chore(.blank, join.own, of: join)] : []) + seats(for: join))
+    }
+
+    /// The same join from the current state, for the node's present disk.
+    func joinAgain(_ saga: Saga, _ known: NodeState) -> [Event] {
+        // The member with the old disk has to leave first. That needs a replacement.
+        if let bar = cluster.boundElsewhere(known.identity) { return end(saga, bar) }
+        let isSame = saga.store == known.identity.store
+        if let tombstone = tombstones[known.identity.store], tombstone.reason != .silence,
+            !known.blank, !(isSame && saga.reason == .request && tombstone.at <= saga.began)
+        {
+            // Only a request since the removal allows to clear the data.
+            return end(saga, .tombstoned(saga.node, tombstone.reason.rawValue))
         }
-        let isOut = tombstones[identity.store] != nil && !cluster.isMember(identity.node)
-        if !isNeedless(saga) && isOut { saga.whole = Step(name: .clear, since: now) }
-        return saga
+        var again = saga.resumed
+        (again.store, again.began) = (known.identity.store, now)
+        let clears = isSame && seats[saga.node, nil]?.step.name == .clear
+        again.wipes = clears && saga.wipes
+        return isNeedless(again) ? end(saga) : startJoin(again, clears: clears)
     }
 }

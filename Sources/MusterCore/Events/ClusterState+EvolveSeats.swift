@@ -1,0 +1,147 @@
+internal import MusterModel
+
+extension ClusterState {
+    mutating func apply(_ event: SeatEvent) {
+        if case .derived = event {
+            sagas.updateAll { ($0.whole, $0.steps) = (nil, SortedMap()) }
+            groups.updateAll { $0.move?.change.steps = SortedMap() }
+        }
+        for var seat in event.seats {
+            if let step = seats[seat.node, seat.group]?.step, step.outstanding != nil {
+                seat.step = step
+            }
+            seats[seat.node, seat.group] = seat
+        }
+    }
+
+    /// The seats of a change that has ended are not wanted any more.
+    mutating func release(_ owner: Seat.Owner) {
+        seats.update(of: owner) { seat in
+            seat.owner = nil
+            return seat.isNeeded
+        }
+    }
+
+    mutating func apply(_ event: StepEvent) {
+        let now = at
+        switch event {
+        case .started(let node, let group, let name):
+            change(node, group, default: Step(name: name, since: now)) { step in
+                let again = name == .seed && step.name == .start
+                var new = Step(name: name, since: now)
+                new.added = step.added
+                new.misses = step.misses + (again ? 1 : 0)
+                new.removed = step.removed
+                step = new
+            }
+        case .blocked(let node, let group, let refusal, _):
+            change(node, group) { $0.blocked = refusal }
+        case .done(let node, let group, let name, let following):
+            let isRollingBack = sagas.look(node) { $0.isRollingBack } ?? false
+            change(node, group) { step in
+                var new = Step(name: following ?? .done, since: now)
+                new.added = step.added
+                new.misses = step.misses
+                // If a rollback ends the step without a command, no member was removed.
+                let isLeft = isRollingBack && step.outstanding == nil
+                new.removed = step.removed || name == .remove && !isLeft
+                if new.removed { new.voter = step.voter }
+                step = new
+            }
+        case .failed(let node, let group, _, let refusal):
+            change(node, group) { $0.phase = .failed(refusal) }
+        }
+    }
+
+    mutating func apply(_ event: CommandEvent, id: CommandID) {
+        let now = at
+        switch event {
+        case .issued(let command, _):
+            if command.action == .promoteMember {
+                drop(Refusal.superseded(command.node)) {
+                    $0.rule == .promotion && $0.node == command.node
+                }
+            }
+            let voter = command.action == .removeMember && isVoter(command.node, in: command.group)
+            change(worker(command), command.group) { step in
+                step.phase = .issued(Outstanding(id: id, command: command, issued: now))
+                step.blocked = nil
+                if case .addMember = command.action { step.added = true }
+                if voter { step.voter = true }
+            }
+            if let group = command.group, command.action.changesMembers {
+                groups.update(group) { $0.closedAt = command.require?.version }
+            }
+        case .reported(_, let node, let group):
+            change(node, group) { $0.outstanding?.succeeded = now }
+        case .failed(_, let node, let group, _, let notBefore):
+            tryAgain(node, group, notBefore: notBefore)
+        case .inDoubt(_, let node, let group):
+            change(node, group) { step in
+                if case .issued(let outstanding) = step.phase { step.phase = .inDoubt(outstanding) }
+            }
+        case .doubtResolved(_, let node, let group, let hadEffect):
+            if !hadEffect { tryAgain(node, group, notBefore: now) }
+        case .observationAsked(let command):
+            change(worker(command), command.group) {
+                $0.outstanding?.observeAsked = now
+            }
+        }
+    }
+
+    /// The node that the events about a command name: that of its seat. Earlier versions name that of
+    /// the change.
+    private func worker(_ command: Command) -> NodeID {
+        seats[command.node, command.group] == nil
+            ? owner(of: command.node) ?? command.node : command.node
+    }
+
+    /// The command had no effect, so the group is open again.
+    private mutating func tryAgain(
+        _ node: NodeID, _ group: GroupID?, notBefore moment: Timestamp
+    ) {
+        if let group, step(node, group)?.outstanding?.command.action.changesMembers ?? false {
+            groups.update(group) { $0.closedAt = nil }
+        }
+        change(node, group) { step in
+            step.phase = .ready
+            step.attempt += 1
+            step.notBefore = moment
+            step.blocked = nil
+        }
+    }
+
+    private mutating func change(
+        _ node: NodeID, _ group: GroupID?, default initial: Step? = nil,
+        _ body: (inout Step) -> Void
+    ) {
+        if var seat = seats[node, group] {
+            body(&seat.step)
+            seats[node, group] = seat.isNeeded ? seat : nil
+            return
+        }
+        // Earlier versions keep the steps in the record of the change.
+        if let group, groups.look(group, { $0.move?.change.joins(node) }) == true {
+            groups.update(group) { $0.move?.change.steps.update(group, body) }
+            return
+        }
+        sagas.update(node) { saga in
+            if let group {
+                if let initial, saga.steps[group] == nil { saga.steps[group] = initial }
+                saga.steps.update(group, body)
+            } else if var whole = saga.whole ?? initial {
+                body(&whole)
+                saga.whole = whole
+            }
+        }
+    }
+}
+
+extension Seat {
+    /// Whether there is a reason to keep it: a change, a command that may still change something,
+    /// or something to clean up.
+    fileprivate var isNeeded: Bool {
+        owner != nil || step.outstanding != nil && step.name != .transfer
+            || isCleanup && !isDone && step.failure == nil
+    }
+}

@@ -1,0 +1,62 @@
+package import MusterModel
+
+// Section 6: a group wants its observed members, amended by the seats of running changes. So what
+// somebody changes by hand is wanted from then on, and a change that ends wants nothing any more.
+
+extension ClusterState {
+    /// The record of a change; nil if there is none.
+    package func change(_ owner: Seat.Owner?) -> Saga? {
+        switch owner {
+        case .saga(let node): sagas[node]
+        case .move(let group): groups.look(group) { $0.move?.change } ?? nil
+        case nil: nil
+        }
+    }
+
+    /// The change that asks for a seat. What an ended change has left counts as an automatic removal.
+    package func record(of seat: Seat) -> Saga {
+        change(seat.owner)
+            ?? Saga(
+                kind: .remove, node: seat.node, store: seat.store, reason: .policy, principal: nil,
+                requests: [], role: .voter, groups: .all, overrides: [], began: seat.step.since,
+                correlation: "")
+    }
+
+    /// Whether a seat is wanted, is not reality yet, and has not failed.
+    package func isOpen(_ seat: Seat) -> Bool {
+        if seat.isDone || seat.step.failure != nil { return false }
+        guard case .saga(let node)? = seat.owner else { return seat.owner != nil || seat.isCleanup }
+        return seat.want == .givenUp || sagas.look(node) { $0.phase == .active } ?? false
+    }
+
+    /// Whether the step of a seat may make a move. The outcome of a command counts in any case.
+    func isWorking(_ seat: Seat) -> Bool { seat.step.outstanding != nil || isOpen(seat) }
+
+    /// By how many voters the group grows when the seat becomes reality.
+    func gain(of seat: Seat) -> Int {
+        if isVoter(seat.node, in: seat.group) { return seat.isExit ? -1 : 0 }
+        return seat.want == .voter ? 1 : 0
+    }
+
+    /// The nodes that are to vote in the group, in order.
+    package func wantedVoters(of group: GroupID) -> [NodeID] {
+        let open = seats.of(group).filter(isOpen)
+        let (going, coming) = (open.filter { gain(of: $0) < 0 }, open.filter { gain(of: $0) > 0 })
+        let staying = groups[group]?.voters.filter { voter in !going.contains { $0.node == voter } }
+        return ((staying ?? []) + coming.map(\.node)).sorted()
+    }
+
+    /// Whether a server runs on that disk for some group: the node has announced data there, or one of
+    /// its seats is past the start. A node that was blank may have got data since.
+    func isServing(_ who: Saga.Newcomer) -> Bool {
+        let isUsed = nodes.look(who.node) { known in
+            known.identity.store == who.store
+                && (!known.blank || known.groups.contains { $0.applied != nil })
+        }
+        return isUsed ?? false
+            || seats.all.contains {
+                $0.node == who.node && $0.store == who.store && $0.want.isEntry
+                    && [.learner, .catchUp, .promote, .done].contains($0.step.name)
+            }
+    }
+}

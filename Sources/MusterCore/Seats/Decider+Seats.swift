@@ -1,0 +1,117 @@
+internal import MusterModel
+
+// Which seats a change wants. This is all that the kinds of change differ in for a group.
+
+extension Decider {
+    /// The seats that a change wants in all its groups, from the current state. Where replicas are
+    /// placed, moves bring nodes into groups and out of them.
+    ///
+    /// - Parameter isKnown: whether a group is left out.
+    func seats(for saga: Saga, except isKnown: (GroupID) -> Bool = { _ in false }) -> [Seat] {
+        if cluster.isPlaced && (saga.kind == .join || saga.kind.isRemoval) { return [] }
+        // Only a request adds a node to a group from which somebody has removed it.
+        let isFree = saga.kind != .join || !saga.requests.isEmpty
+        let outside = isFree ? [] : nodes.look(saga.node) { $0.removedFrom } ?? []
+        var names = groups.keys
+        if case .list(let list) = saga.groups { names = list.sorted() }
+        return names.flatMap { group -> [Seat] in
+            guard !isKnown(group), !outside.contains(group),
+                groups.look(group, { $0.move == nil }) == true
+            else { return [] }
+            return seats(for: saga, in: group)
+        }
+    }
+
+    /// The seats that a change wants in one group; empty if it has nothing to do there.
+    func seats(for saga: Saga, in group: GroupID, owner: Seat.Owner? = nil) -> [Seat] {
+        let earlier = seats[saga.node, group]
+        // A replacement that is tried again fills the places that it has emptied.
+        let isAgain =
+            saga.kind == .replace && owner == nil && sagas[saga.node]?.began == saga.began
+            && earlier?.owner == .saga(saga.node) && earlier?.hasLeft == true
+        let isMember = groups.look(group) { $0.has(saga.node, on: saga.store) } ?? false
+        let isBusy = earlier?.step.outstanding != nil
+        switch saga.kind {
+        case .join, .transfer: break
+        case .remove, .leave: if !isMember && !isBusy { return [] }
+        case .promote, .demote: if groups[group]?.has(saga.node) != true { return [] }
+        case .replace: if !isMember && !isAgain { return [] }
+        }
+        let wanted = wishes(
+            of: saga, in: group, after: isAgain ? earlier?.step : nil,
+            owner: owner ?? .saga(saga.node))
+        return isAgain || !wanted.allSatisfy(\.isDone) ? wanted : []
+    }
+
+    /// The seats of a change in a group, each with its first step.
+    ///
+    /// - Parameter earlier: a step with which the old member of a replacement may have left.
+    func wishes(of saga: Saga, in group: GroupID, after earlier: Step?, owner: Seat.Owner) -> [Seat]
+    {
+        func seat(_ who: Saga.Newcomer, _ want: Seat.Want, instead: NodeID? = nil) -> Seat {
+            var step = Step(name: .done, since: now)
+            step.added = seats[who.node, group].map { $0.who == who && $0.step.added } ?? false
+            if who.node == saga.node, let earlier {
+                (step.removed, step.voter) = (earlier.removed, earlier.voter)
+            }
+            var seat = Seat(who, in: group, want, instead: instead, owner: owner, step: step)
+            seat.step.name = SeatPlan(seat, GroupContext(self, group, mover: who.node)).next
+            // A learner that is promoted by request runs already.
+            if saga.kind == .promote && !seat.isDone { seat.step.name = .promote }
+            if let busy = seats[who.node, group]?.step, busy.outstanding != nil { seat.step = busy }
+            return seat
+        }
+        switch saga.kind {
+        case .join: return [seat(saga.own, saga.role == .voter ? .voter : .member)]
+        case .remove, .leave: return [seat(saga.own, .out)]
+        case .promote: return [seat(saga.own, .voter)]
+        case .demote: return [seat(saga.own, .learner)]
+        case .transfer: return [seat(saga.own, .leader)]
+        case .replace: break
+        }
+        let (new, state) = (saga.joiner, groups[group] ?? GroupState())
+        // Rule 1.5: a store that lost entries leaves. The node comes in again when it is cleared.
+        if saga.isOnOldStore { return [seat(saga.own, .out, instead: saga.node)] }
+        let lacksVoter = state.voters.count < Int(state.desired)
+        let votes = state.member(saga.node)?.role == .voter || earlier?.voter == true || lacksVoter
+        var successor = seat(new, votes ? .voter : .member, instead: saga.node)
+        if saga.isInPlace { return [successor] }
+        if !state.has(saga.node, on: saga.store) && !lacksVoter { successor.step.name = .done }
+        return [seat(saga.own, .out, instead: new.node), successor]
+    }
+
+    /// A wish of a change about all servers of a node, or about its disk.
+    func chore(_ want: Seat.Want, _ who: Saga.Newcomer, of saga: Saga?) -> Seat {
+        let step = Step(name: want == .blank ? .clear : .stop, since: now)
+        return Seat(who, in: nil, want, owner: saga.map { .saga($0.node) }, step: step)
+    }
+
+    /// Rule 6.6: the seats that take back the learners which were added for these seats.
+    func givenUp(_ own: [Seat]) -> [Seat] {
+        own.compactMap { seat in
+            guard seat.want.isEntry, let group = seat.group else { return nil }
+            let member = groups[group]?.member(seat.node)
+            let isLearner = member?.role == .learner && member?.isOn(seat.store) == true
+            // A learner on a lost disk is of no use, whoever has added it.
+            let isLost = nodes[seat.node]?.identity.store != seat.store && seat.instead != seat.node
+            guard isLearner || seat.step.outstanding != nil, seat.step.added || isLost else {
+                return nil
+            }
+            var given = seat
+            given.want = .givenUp
+            given.step = Step(name: .takeBack, since: now)
+            (given.step.added, given.step.removed) = (seat.step.added, seat.step.removed)
+            given.step.voter = seat.step.voter
+            return given
+        }
+    }
+
+    /// Records a change and the seats that it wants. They replace those of the node's earlier change.
+    func start(_ saga: Saga, _ wanted: [Seat], _ proofs: [Proof] = []) -> [Event] {
+        [.saga(.started(saga, proofs: proofs))] + want(wanted, for: saga)
+    }
+
+    func want(_ wanted: [Seat], for saga: Saga) -> [Event] {
+        wanted.isEmpty ? [] : [.seats(.wanted(wanted, of: saga.node))]
+    }
+}

@@ -1,0 +1,81 @@
+internal import MusterModel
+
+/// The next step of a seat: the first difference between what is wanted and the group's members. How
+/// they came about makes no difference, so changes that are superseded, given up, tried again or made
+/// by hand need no special rules.
+struct SeatPlan {
+    private let seat: Seat
+    /// Whether the effect of the seat's step was observed.
+    private let isStepDone: Bool
+    private let context: GroupContext
+
+    /// - Parameter seat: a new one has the step `done`.
+    init(_ seat: Seat, _ context: GroupContext, isStepDone: Bool = false) {
+        self.seat = seat
+        self.context = context
+        self.isStepDone = isStepDone
+    }
+
+    /// The next step; `done` if the seat is reality.
+    var next: Step.Name {
+        let member = context.register.member(seat.node)
+        let role = member?.isOn(seat.store) == true ? member?.role : nil
+        switch seat.want {
+        case .stopped: return isPast(.stop) ? .done : .stop
+        case .blank: return isPast(.clear) ? .done : .clear
+        case .leader: return isPast(.transfer) ? .done : .transfer
+        case .givenUp: return role == .learner ? .takeBack : .done
+        case .learner: return member?.role != .voter ? .done : exit == .transfer ? exit : .demote
+        // A leader with a successor leads until its turn has come.
+        case .out: return role == nil ? .done : seat.isDone && seat.instead != nil ? .remove : exit
+        case .voter, .member:
+            if member == nil || role != nil { return entry(as: role) }
+            // Only a replacement removes the member on a lost disk.
+            return seat.instead == seat.node ? exit : .done
+        }
+    }
+
+    private var capabilities: Capabilities {
+        context.decider.capabilities(of: context.group, for: seat.node)
+    }
+
+    /// A leader hands its leadership over before it leaves, unless its removal does that.
+    private var exit: Step.Name {
+        context.leader?.node == seat.node && !capabilities.removesLeader ? .transfer : .remove
+    }
+
+    /// Rules 6.3 and 6.4.
+    ///
+    /// - Parameter role: its present one; nil if it is no member.
+    private func entry(as role: MemberRole?) -> Step.Name {
+        let capabilities = capabilities
+        // A server that runs for other groups needs no start for this one.
+        let runs =
+            isPast(.start) || capabilities.sharesServer && context.cluster.isServing(seat.who)
+        guard let role else {
+            if capabilities.startsAfterAdd || runs { return .learner }
+            return capabilities.seed == .external && !isPast(.seed) ? .seed : .start
+        }
+        let hasRole = role == .voter || seat.want == .member
+        if seat.isDone && seat.instead == nil && hasRole { return .done }
+        // The server of a member that was added by hand may not run yet.
+        if !runs { return .start }
+        if role == .voter || hasRole && isPast(.catchUp) { return .done }
+        return isPast(.catchUp) ? .promote : .catchUp
+    }
+
+    /// Whether a step is over. If the current step does not tell, the observed state of the node does.
+    private func isPast(_ name: Step.Name) -> Bool {
+        if seat.step.name == name { return isStepDone }
+        if !name.isEntry { return false }
+        let order: [Step.Name] =
+            capabilities.startsAfterAdd
+            ? [.learner, .start, .catchUp, .promote]
+            : [.seed, .start, .learner, .catchUp, .promote]
+        if let place = order.firstIndex(of: name), let here = order.firstIndex(of: seat.step.name) {
+            return place < here
+        }
+        return name == .start && context.register.has(seat.node, on: seat.store)
+            && context.isRunning(seat.node)
+    }
+}

@@ -1,0 +1,101 @@
+internal import MusterModel
+
+// The steps that lower the number of voters or move the leadership: rules 4.2 and 4.6.
+
+extension StepMachine {
+    // MARK: Leadership
+
+    func transfer() throws(Obstacle) -> [Event] {
+        if seat.want == .leader {
+            if let cannotTransfer { return fail(cannotTransfer) }
+            return try transfer(to: node)
+        }
+        if let refusal = context.unusable ?? cannotTransfer { throw Obstacle(refusal) }
+        let targets = context.transferTargets(from: node)
+        if targets.isEmpty { throw Obstacle(context.noTransferTarget(from: node)) }
+        return try transfer(to: targets[Int(step.attempt - 1) % targets.count])
+    }
+
+    private func transfer(to target: NodeID) throws(Obstacle) -> [Event] {
+        try onLeader(
+            .transferLeadership(to: target), policy.transferLimit, prove(.transfer, of: target))
+    }
+
+    private var cannotTransfer: Refusal? {
+        decider.capabilities(of: context.group).transfer
+            ? nil : Refusal.unsupported(in: group, nil, "transfer")
+    }
+
+    /// A wish for a leader expires quickly.
+    var transferLimit: Timestamp? {
+        seat.want == .leader ? saga.began + Policy.transferRequestMax : nil
+    }
+
+    var lapse: Refusal? {
+        guard let limit = transferLimit, now >= limit else { return nil }
+        return .lapsed(in: group, node, Policy.transferRequestMax)
+    }
+
+    /// The refusal if another node became leader. The transfer is not repeated then.
+    func wonByAnother(_ outstanding: Outstanding) -> Refusal? {
+        guard seat.want == .leader, let require = outstanding.command.require,
+            let seen = context.observation, seen.view.confirmed, seen.term > require.term,
+            seen.leader.node != node
+        else { return nil }
+        return .otherLeader(in: group, seen.leader.node, node, seen.term)
+    }
+
+    // MARK: Taking out
+
+    func remove() throws(Obstacle) -> [Event] {
+        if let refusal = signOfLife ?? unreadySuccessor { throw Obstacle(refusal) }
+        let voterChange: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
+        return try change(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)
+    }
+
+    /// Why a removal for silence has to wait: removals are frozen, or a leader has contact with the
+    /// node. Contact does not matter after the removal has changed a group.
+    private var signOfLife: Refusal? {
+        guard saga.reason == .silence, saga.requests.isEmpty, !saga.isInPlace else { return nil }
+        if let guarded = cluster.guarded, !saga.overrides.contains(.frozen) { return guarded }
+        guard let leader = context.leader, let age = context.view(of: node)?.contactAge,
+            age <= policy.lease, !decider.hasBegun(saga)
+        else { return nil }
+        let silence = decider.silence(of: node)
+        return .stillInContact(in: group, node, leader.node, silence, age)
+    }
+
+    /// Why the old member may not leave this group yet; nil if it may. Its successor must be up. If
+    /// that is a member already, it must have caught up.
+    private var unreadySuccessor: Refusal? {
+        guard let name = seat.instead else { return nil }
+        guard let known = cluster.nodes[name], known.identity.store == saga.joiner.store,
+            known.conflict == nil, context.isHeard(name)
+        else { return .nodeDown(in: group, name) }
+        if name == node { return nil }
+        // A voter that works does not leave before its successor can be promoted.
+        if !context.isDead(node), let bar = decider.holding(of: name) ?? decider.damping(of: name),
+            !(bar.override.map(saga.overrides.contains) ?? false)
+        {
+            return bar
+        }
+        let isReady = context.view(of: name) == nil || context.healthyVoters.contains(name)
+        return isReady ? nil : context.notCaughtUp(name)
+    }
+}
+
+extension GroupContext {
+    /// Why no voter can take the leadership.
+    func noTransferTarget(from leaving: NodeID) -> Refusal {
+        let others = voters.filter { $0 != leaving }
+        let commit = seen.view?.commitBefore?.value ?? 0
+        let reasons = others.map { node -> Laggard in
+            if let hold = decider.standingHold(of: node) { return .held(until: hold.until) }
+            if cluster.isDamped(node, at: now) { return .damped }
+            if isHeard(node) && cluster.isReturning(node, at: now) { return .returning }
+            let match = (view(of: node)?.match ?? seen.own(node)?.applied)?.value ?? 0
+            return match >= commit ? .unhealthy : .behind(Int64(clamping: commit - match))
+        }
+        return .noTransferTarget(in: group, leaving, others, reasons)
+    }
+}

@@ -1,0 +1,75 @@
+// What the record of a change says.
+
+extension Saga {
+    /// Whether the node replaces itself.
+    package var isInPlace: Bool { newcomer?.node == node }
+
+    /// Whether the node replaces itself and still has the old store (rule 1.5).
+    package var isOnOldStore: Bool { newcomer == own }
+
+    /// Whether the node is its own one or its newcomer.
+    package func joins(_ node: NodeID) -> Bool { node == self.node || node == newcomer?.node }
+
+    /// Whether automation started it, and no request waits for it.
+    package var isAutomatic: Bool { reason != .request && reason != .leave && requests.isEmpty }
+
+    /// Whether an earlier version has begun to take back what the change had added.
+    package var isRollingBack: Bool { if case .rollingBack = phase { true } else { false } }
+
+    /// Whether an earlier version has cancelled this removal after it had begun.
+    package var isCancelled: Bool { kind.isRemoval && groups != .all }
+
+    /// The record for another attempt. A stalled change has answered its requests.
+    package var resumed: Saga {
+        var again = self
+        (again.phase, again.requests) = (.active, isStalled ? [] : requests)
+        return again
+    }
+
+    /// Whether the saga waits for a retry.
+    package var isStalled: Bool { if case .stalled = phase { true } else { false } }
+}
+
+extension Saga.Kind {
+    /// Whether it removes or demotes a voter.
+    package var takesOut: Bool {
+        switch self {
+        case .remove, .leave, .demote, .replace: true
+        case .join, .promote, .transfer: false
+        }
+    }
+
+    /// Whether a removal supersedes it (rule 6.1).
+    package var isSuperseded: Bool {
+        switch self {
+        case .join, .promote, .demote: true
+        case .remove, .leave, .transfer, .replace: false
+        }
+    }
+
+    /// Whether it removes the node from the cluster.
+    package var isRemoval: Bool { self == .remove || self == .leave }
+}
+
+extension Step {
+    /// The command in progress, issued or in doubt; nil if there is none.
+    package var outstanding: Outstanding? {
+        get {
+            switch phase {
+            case .issued(let outstanding), .inDoubt(let outstanding): outstanding
+            case .ready, .failed: nil
+            }
+        }
+        set {
+            guard let newValue else { return }
+            let isInDoubt = if case .inDoubt = phase { true } else { false }
+            phase = isInDoubt ? .inDoubt(newValue) : .issued(newValue)
+        }
+    }
+
+    /// Why the step has failed; nil if it has not.
+    package var failure: Refusal? {
+        if case .failed(let refusal) = phase { refusal } else { nil }
+    }
+
+}

@@ -1,0 +1,75 @@
+/// The seats of a cluster, at most one for each group and node. They are ordered by group and node.
+/// Those of whole nodes come first.
+package struct Seats: Hashable, Sendable {
+    package private(set) var all: [Seat] = []
+
+    package init() {}
+
+    /// - Parameter seats: in any order. A later one replaces an earlier one at the same place.
+    package init(_ seats: [Seat]) {
+        for seat in seats { self[seat.node, seat.group] = seat }
+    }
+
+    package subscript(node: NodeID, group: GroupID?) -> Seat? {
+        get { index(of: node, group).map { all[$0] } }
+        set {
+            switch (index(of: node, group), newValue) {
+            case (let index?, let seat?): all[index] = seat
+            case (let index?, nil): all.remove(at: index)
+            case (nil, let seat?): all.insert(seat, at: first(notBefore: node, group))
+            case (nil, nil): break
+            }
+        }
+    }
+
+    /// The seats in a group; for nil, those of whole nodes.
+    package func of(_ group: GroupID?) -> ArraySlice<Seat> {
+        let start = first(notBefore: nil, group)
+        var end = start
+        while end < all.count && all[end].group == group { end += 1 }
+        return all[start..<end]
+    }
+
+    /// The seats that a change asks for.
+    package func of(_ owner: Seat.Owner) -> [Seat] {
+        if case .move(let group) = owner { return of(group).filter { $0.owner == owner } }
+        return all.filter { $0.owner == owner }
+    }
+
+    /// Changes the seats of a change, and removes those for which `body` returns false.
+    package mutating func update(of owner: Seat.Owner, _ body: (inout Seat) -> Bool) {
+        var range = all.indices
+        if case .move(let group) = owner { range = of(group).indices }
+        if !all[range].contains(where: { $0.owner == owner }) { return }
+        let kept = all[range].compactMap { seat in
+            var seat = seat
+            return seat.owner != owner || body(&seat) ? seat : nil
+        }
+        all.replaceSubrange(range, with: kept)
+    }
+
+    package mutating func removeAll(in group: GroupID?) { all.removeSubrange(of(group).indices) }
+
+    private func index(of node: NodeID, _ group: GroupID?) -> Int? {
+        let index = first(notBefore: node, group)
+        return index < all.count && all[index].node == node && all[index].group == group
+            ? index : nil
+    }
+
+    /// - Parameter node: nil: before all nodes.
+    private func first(notBefore node: NodeID?, _ group: GroupID?) -> Int {
+        var (low, high) = (0, all.count)
+        while low < high {
+            let middle = (low + high) / 2
+            let isBefore =
+                switch (all[middle].group, group) {
+                case (let here?, let wanted?) where here != wanted: here < wanted
+                case (nil, _?): true
+                case (_?, nil): false
+                case (_?, _?), (nil, nil): node.map { all[middle].node < $0 } ?? false
+                }
+            if isBefore { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+}
