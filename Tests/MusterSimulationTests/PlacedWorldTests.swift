@@ -4,7 +4,9 @@ import Testing
 /// Schedules with clusters whose groups have replicas on some of the nodes.
 @Suite struct PlacedWorldTests {
     /// Schedules with moves that are easily repeated for ever, or wait for a repair of their own group.
-    private static let kept: [UInt64] = [92_000_175, 92_000_350, 92_000_843]
+    private static let kept: [UInt64] = [
+        2140, 2190, 76_000_697, 92_000_175, 92_000_289, 92_000_350, 92_000_843,
+    ]
 
     @Test func `schedules with placed groups keep all promises and move replicas`() async {
         var simulation = Simulation(schedules: 60, jobs: 2)

@@ -108,7 +108,8 @@ extension Decider {
             now >= retryAt
             || nodes[saga.joiner.node]?.started ?? .zero > retryAt - policy.stallRetry
         // During a hold or a pause, automation does not retry.
-        return !isDue || saga.isAutomatic && standstill(of: saga.node) != nil ? [] : retry(saga)
+        if !isDue || saga.isAutomatic && standstill(of: saga.node) != nil { return [] }
+        return byItself(about: saga.node) { () throws(Obstacle) in try retry(saga) }
     }
 
     /// Whether the groups of a replacement have lost its old member, and lack no voter.
@@ -126,7 +127,7 @@ extension Decider {
     }
 
     /// Plans a stalled change again; empty if that is not possible now.
-    func retry(_ saga: Saga) -> [Event] {
+    func retry(_ saga: Saga) throws(Obstacle) -> [Event] {
         switch saga.kind {
         case .join:
             guard let known = nodes[saga.node], known.liveness == .up, known.conflict == nil else {
@@ -142,7 +143,7 @@ extension Decider {
         case .remove, .leave:
             // The next order to stop the removed store follows at once.
             if seats.of(.saga(saga.node)).allSatisfy({ $0.group == nil }) { return end(saga) }
-            return removeByItself(saga.node, saga.reason, after: saga)
+            return try planRemoval(of: saga.node, saga.reason, after: saga)
         }
     }
 

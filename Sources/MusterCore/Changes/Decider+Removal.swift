@@ -55,29 +55,29 @@ extension Decider {
             .first
     }
 
-    /// The same by automation. The reason why the removal cannot start is reported if it is new.
+    /// The same by automation.
     func removeByItself(_ node: NodeID, _ reason: Saga.Reason, after earlier: Saga? = nil)
         -> [Event]
     {
-        do {
-            return try planRemoval(of: node, reason, after: earlier)
-        } catch {
-            let events = report(error, about: node)
-            guard let known = nodes[node], known.leaving, known.removal == nil, !events.isEmpty
-            else { return events }
-            // A node that leaves has no deadline. Its proofs are reported, too.
-            return events + [.removal(.blocked(node, error.refusal, proofs: error.proofs))]
+        byItself(about: node) { () throws(Obstacle) in
+            try planRemoval(of: node, reason, after: earlier)
         }
     }
 
-    /// Reports why automation cannot remove or replace the node, if the reason is new.
-    func report(_ obstacle: Obstacle, about node: NodeID) -> [Event] {
-        let refusal = obstacle.refusal
-        guard let known = nodes[node], !refusal.isSaid(by: known.removal?.blocked ?? known.refused)
-        else { return [] }
-        return known.removal == nil
-            ? [.node(.refused(node, store: known.identity.store, refusal: refusal))]
-            : [.removal(.blocked(node, refusal, proofs: obstacle.proofs))]
+    /// A plan of automation to remove or replace the node, or why it cannot start, if that is new.
+    func byItself(about node: NodeID, _ plan: () throws(Obstacle) -> [Event]) -> [Event] {
+        do {
+            return try plan()
+        } catch {
+            guard let known = nodes[node],
+                !error.refusal.isSaid(by: known.removal?.blocked ?? known.refused)
+            else { return [] }
+            let blocked = Event.removal(.blocked(node, error.refusal, proofs: error.proofs))
+            if known.removal != nil { return [blocked] }
+            // A node that leaves has no deadline. Its proofs are reported, too.
+            return [.node(.refused(node, store: known.identity.store, refusal: error.refusal))]
+                + (known.leaving ? [blocked] : [])
+        }
     }
 
     /// A change that starts now, by a request or by automation.

@@ -35,14 +35,12 @@ extension Decider {
         }
     }
 
-    /// A replacement by automation. The reason why it cannot start is reported if it is new.
+    /// A replacement by automation.
     func replaceByItself(
         _ node: NodeID, with newcomer: NodeID?, _ reason: Saga.Reason
     ) -> [Event] {
-        do {
-            return automatic(try planReplacement(of: node, with: newcomer, reason))
-        } catch {
-            return report(error, about: node)
+        byItself(about: node) { () throws(Obstacle) in
+            automatic(try planReplacement(of: node, with: newcomer, reason))
         }
     }
 

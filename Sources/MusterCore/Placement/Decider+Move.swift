@@ -21,7 +21,7 @@ extension Decider {
     /// Why a move is not needed any more, or can never succeed; nil if it continues.
     func whyOver(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
         let change = move.change
-        let hasTakenOut = own.contains { $0.hasLeft }
+
         let replicas = cluster.replicas(of: group)
         if let new = move.newNode {
             if nodes[new]?.identity.store != change.joiner.store {
@@ -44,7 +44,7 @@ extension Decider {
         {
             return .superseded(in: group, old)
         }
-        if !hasTakenOut, let urgent = moreUrgent(than: move, in: group) {
+        if let urgent = moreUrgent(than: move, in: group, own) {
             return .superseded(in: group, urgent)
         }
         if !change.requests.isEmpty { return nil }
@@ -55,7 +55,7 @@ extension Decider {
             return .superseded(in: group, learner.node)
         }
         // A replica that has left does not come back by itself.
-        if hasTakenOut { return nil }
+        if own.contains(where: \.hasLeft) { return nil }
         let voters = groups[group]?.voters ?? []
         switch move.why {
         case .lost:
@@ -69,15 +69,19 @@ extension Decider {
     }
 
     /// A member that cannot vote, and whose repair has to come before this move; nil if there is none.
-    /// The move of a member that still votes might wait for it forever.
-    private func moreUrgent(than move: Move, in group: GroupID) -> NodeID? {
+    /// A move that needs healthy voters would wait for it forever.
+    private func moreUrgent(than move: Move, in group: GroupID, _ own: [Seat]) -> NodeID? {
         guard let state = groups[group] else { return nil }
         // Learners that somebody else has added leave before any repair.
         if move.newNode == nil, let old = move.oldNode, state.member(old)?.role == .learner {
             return nil
         }
         func votes(_ node: NodeID) -> Bool { state.member(node).map(placement.votes) ?? true }
-        guard move.oldNode.map(votes) ?? move.why.isBalance else { return nil }
+        let codes = own.compactMap(\.step.blocked?.code)
+        let canWait =
+            !own.contains(where: \.hasLeft) && move.oldNode.map(votes) ?? move.why.isBalance
+        guard canWait || codes.contains(.criticalNewcomer) || codes.contains(.allVotersNeeded)
+        else { return nil }
         // Judge as if the move had ended. Otherwise it and the next one could supersede each other forever.
         var without = placement
         for seat in seats.of(.move(group)) where cluster.isOpen(seat) {

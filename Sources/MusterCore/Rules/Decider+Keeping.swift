@@ -101,34 +101,25 @@ extension Decider {
         guard let saga = sagas[node], case .stalled(let stalled, _) = saga.phase else {
             throw Obstacle(.notStalled(node))
         }
-        var obstacle = Obstacle(
-            nodes[node]?.liveness == .up ? stalled : Refusal.nodeDown(node))
-        var events: [Event] = []
-        var isAnswered = false
         // The overrides of the request count for the proofs of this attempt.
         var asked = saga
         asked.overrides += request.overrides.filter { !saga.overrides.contains($0) }
-        for event in retry(asked) {
+        let plan = try retry(asked)
+        if plan.isEmpty { throw Obstacle(nodes[node]?.liveness == .up ? stalled : .nodeDown(node)) }
+        return plan.flatMap { event -> [Event] in
             switch event {
             case .saga(.started(var again, let proofs)):
                 again.principal = request.principal
                 again.requests.append(request.id)
-
-                events += [
+                again.overrides += request.overrides.filter { !again.overrides.contains($0) }
+                return [
                     .request(.accepted(request.id, nil)), .saga(.started(again, proofs: proofs)),
                 ]
-                isAnswered = true
             case .saga(.ended(_, let refusal)):
-                events += [event, .request(.completed(request.id, refusal))]
-                isAnswered = true
-            case .node(.refused(_, _, let refusal)): obstacle = Obstacle(refusal, obstacle.proofs)
-            case .removal(.blocked(_, let refusal, let proofs)):
-                obstacle = Obstacle(refusal, proofs)
-            default: events.append(event)
+                return [event, .request(.completed(request.id, refusal))]
+            default: return [event]
             }
         }
-        if !isAnswered { throw obstacle }
-        return events
     }
 
     /// Carries out the request of a proposal.

@@ -150,7 +150,7 @@ package struct ScheduleOptions: Sendable {
         zonesChange = dice.happens(perMille: 300)
         switch dice.pick(3) {
         case 0: capabilities.addNeedsAllVoters = true
-        case 1: (capabilities.learnersMax, capabilities.demote) = (0, false)
+        case 1: capabilities = Capabilities(seed: capabilities.seed, learnersMax: 0)
         default: break
         }
     }

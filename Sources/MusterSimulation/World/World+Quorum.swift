@@ -44,6 +44,11 @@ extension World {
     private func quorumTaken(
         by node: NodeID, _ seat: SimulatedGroup.Seat?, _ model: SimulatedGroup
     ) -> String? {
+        // Rule 6.5: an only voter has no contact with the second one before that is a member.
+        if model.members[node] == nil, seat?.role == .voter, alive(model.members, model).voters == 1
+        {
+            return nil
+        }
         var new = model.members
         new[node] = seat
         let (before, after) = (alive(model.members, model), alive(new, model))
