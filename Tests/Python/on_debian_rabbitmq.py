@@ -4,11 +4,13 @@
   on_debian_rabbitmq.py RELEASE COMMAND [ARGUMENT...]      RELEASE is the name of a release, such as trixie
 
 apt downloads the packages. Nothing is installed: they are unpacked in a temporary directory, which is the root directory of these
-programs. They see the processes and temporary files of this system.
+programs. They see the processes and temporary files of this system. If MUSTER_TEST_RELEASES names a directory, the packages are
+unpacked there, and later runs use them again.
 """
 import os
 import pathlib
 import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -32,17 +34,26 @@ def write_programs(root: pathlib.Path, folder: pathlib.Path) -> None:
         path.chmod(0o755)
 
 
+def prepare(release: str, folder: pathlib.Path) -> pathlib.Path:
+    """Unpacks the release, unless an earlier run has completed that. Returns the directory of its programs."""
+    programs, mark = folder / "programs", folder / "version"
+    if not mark.exists():
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+        # The shell and the basic tools belong to every system, so rabbitmq-server does not depend on them.
+        root = debian_packages.unpack(release, ["rabbitmq-server", "base-files", "coreutils", "dash"], folder, with_dependencies=True)
+        write_programs(root, programs)
+        mark.write_text(" ".join(path.name for path in (root / "usr/lib/rabbitmq/lib").iterdir()))
+    print(mark.read_text(), file=sys.stderr)
+    return programs
+
+
 def main() -> int:
     if len(sys.argv) < 3:
         sys.exit(__doc__)
     with tempfile.TemporaryDirectory(prefix="muster-rabbitmq-") as name:
-        folder = pathlib.Path(name)
-        # The shell and the basic tools belong to every system, so rabbitmq-server does not depend on them.
-        root = debian_packages.unpack(sys.argv[1], ["rabbitmq-server", "base-files", "coreutils", "dash"], folder, with_dependencies=True)
-        programs = folder / "programs"
-        write_programs(root, programs)
-        print(*(path.name for path in (root / "usr/lib/rabbitmq/lib").iterdir()), file=sys.stderr)
-        return subprocess.call(sys.argv[2:], env={**os.environ, "MUSTER_TEST_RABBITMQ": str(programs)})
+        folder = pathlib.Path(os.environ.get("MUSTER_TEST_RELEASES", name)).resolve() / f"rabbitmq-{sys.argv[1]}"
+        return subprocess.call(sys.argv[2:], env={**os.environ, "MUSTER_TEST_RABBITMQ": str(prepare(sys.argv[1], folder))})
 
 
 if __name__ == "__main__":
