@@ -73,6 +73,8 @@ class Broker:
     def configure(self, founders=()):
         """Writes the file that the broker reads at its next start."""
         settings = {"listeners.tcp.1": f"127.0.0.1:{self.amqp}", "management.tcp.ip": "127.0.0.1", "management.tcp.port": self.management,
+                    # The others wait while one broker forms or joins the cluster, however long that takes.
+                    "cluster_formation.internal_lock_retries": 1000,
                     **{f"cluster_formation.classic_config.nodes.{place}": each.name for place, each in enumerate(founders, 1)},
                     **self.cluster.settings}
         (self.folder / "rabbitmq.conf").write_text("".join(f"{name} = {value}\n" for name, value in settings.items()))

@@ -32,8 +32,7 @@ class UpgradeTests(unittest.TestCase):
             for broker in (first, second):
                 self.upgrades_empty(muster, cluster, broker)
             # One of the earlier release is gone for good. The other one is upgraded with its replicas.
-            last.kill()
-            muster.agents[last.name].kill()
+            muster.loses(last)
             until("the lost broker is replaced", lambda: muster.is_placed(on=[first, second, third]))
             until("RabbitMQ's cluster is without it", lambda: len(first.ask("nodes")) == 3)
             muster.run("configure", "--cluster", "mq", "--removal-delay", "1h")

@@ -3,6 +3,7 @@
 
   test_rabbitmq.py MUSTER       MUSTER is the built program
 """
+import json
 import pathlib
 import signal
 import sys
@@ -13,8 +14,10 @@ import test_etcd
 from patience import wait_for
 from rabbit_cluster import RabbitCluster
 
-POLICY = ["--heartbeat-interval", "500ms", "--lease", "3s", "--observation-interval", "500ms", "--observation-age-max", "3s",
-          "--removal-delay", "9s", "--stabilization", "100ms", "--change-limit", "10s", "--backoff-min", "100ms", "--trust-delay", "1s"]
+# Nobody is removed because the machine is busy, and what has failed for that reason is soon tried again.
+POLICY = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "1s", "--observation-age-max", "10s",
+          "--removal-delay", "1h", "--stabilization", "100ms", "--change-limit", "10s", "--backoff-min", "100ms", "--backoff-max", "2s",
+          "--stall-retry", "5s", "--trust-delay", "1s", "--moves-max", "20"]
 HOST = "отдел/1"
 # The group of each queue, by the names of its virtual host and its own.
 QUEUES = {
@@ -35,7 +38,7 @@ touch "$MUSTER_DATA/../$1"
 
 class Muster(test_etcd.Muster):
     """A log, a manager and the agents of brokers."""
-    intervals = ["--beat-every", "500ms", "--observe-every", "500ms"]
+    intervals = ["--beat-every", "1s", "--observe-every", "1s"]
 
     def __init__(self):
         super().__init__()
@@ -60,15 +63,29 @@ class Muster(test_etcd.Muster):
         self.agents[broker.name] = self.processes[-1]
         return self.folder / f"{cluster}-{broker.name}.txt"
 
+    def groups(self):
+        return {each["group"]: each for each in self.ask("groups", "--cluster", "mq")["groups"]}
+
     def voters(self):
         """The nodes that vote in each group."""
-        return {each["group"]: each["voters"] for each in self.ask("groups", "--cluster", "mq")["groups"]}
+        return {group: each["voters"] for group, each in self.groups().items()}
+
+    def events(self, name):
+        """The events of the journal with this name."""
+        events = map(json.loads, self.run("log", "--cluster", "mq", "-o", "jsonl").stdout.splitlines())
+        return [event for event in events if event["event"] == name]
 
     def is_placed(self, on, but=None):
         """Whether each group but one has three voters, or those that it asks for, on these brokers, and no replica moves."""
         nodes = {broker.name for broker in on}
         return (all(len(voters) == SIZES.get(group, 3) and {*voters} <= nodes for group, voters in self.voters().items() if group != but)
-                and not self.ask("placement", "--cluster", "mq")["moves"])
+                and all(move["group"] == but for move in self.ask("placement", "--cluster", "mq")["moves"]))
+
+    def loses(self, broker):
+        """Kills a broker and its agent. The removal delay becomes short."""
+        self.run("configure", "--cluster", "mq", "--removal-delay", "12s")
+        broker.kill()
+        self.agents[broker.name].kill()
 
 
 def declare(broker):
@@ -86,13 +103,19 @@ def children(process):
     return [int(each) for path in pathlib.Path(f"/proc/{process}/task").glob("*/children") for each in path.read_text().split()]
 
 
+def is_old(broker):
+    """Whether its release has neither members without a vote nor the policy target-group-size."""
+    return broker.ask("overview")["rabbitmq_version"].startswith("3.10.")
+
+
 def until(what, fact):
     """Waits for something that takes seconds. Each question is a process."""
     return wait_for(what, fact, every=1)
 
 
 class BrokerTests(unittest.TestCase):
-    def test_queues_get_new_members_when_a_broker_joins_and_when_one_is_lost(self):
+    def test_queues_keep_their_members_and_messages_while_brokers_join_fail_and_lose_their_data(self):
+        # One cluster serves all steps, because the start of a broker needs the most processor time.
         with RabbitCluster(3) as cluster, Muster() as muster:
             begin = time.monotonic()
             first, second, third = cluster.brokers
@@ -100,34 +123,24 @@ class BrokerTests(unittest.TestCase):
             texts = [f"message {number}" for number in range(20)]
             self.assertTrue(all(first.publish("orders", text) for text in texts))
             self.observes(muster, cluster)
+            self.checks_each_condition(cluster)
+            self.waits_while_rabbitmq_reconciles(muster, cluster)
             for name, size in SIZES.items():
                 first.declare([name], size=size)
-            muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
             fourth = self.joins(muster, cluster)
             self.keeps_sizes(muster, first)
-            self.loses_a_broker(muster, second, third, [first, third, fourth])
-            until("RabbitMQ's cluster is without it", lambda: second.name not in {node["name"] for node in first.ask("nodes")})
+            self.is_cut_off_and_emptied(muster, cluster, fourth)
+            self.is_reset_during_moves(muster, cluster, fourth)
+            self.freezes_and_is_lost(muster, second, third, [first, third, fourth])
             for is_alone in (False, True):
                 self.loses_data(muster, third, [first, third, fourth], is_alone)
             self.assertEqual(first.messages("orders"), texts)
             first.ask("queues/%2F/a%2Fb", method="DELETE")
             until("the group of the deleted queue is gone", lambda: {*muster.voters()} == {*QUEUES.values()} - {"a%2Fb"})
+            self.assertEqual([agent.poll() for name, agent in muster.agents.items() if name != second.name], [None] * 3)
+            # Without its pauses, the agent with the wrong cookie would ask every second.
             refusals = (first.folder / "log" / f"{first.name}.log").read_text().count("Invalid challenge reply")
-            self.assertIn(refusals, range(1, 5 + int(time.monotonic() - begin) // 60))
-
-    def loses_a_broker(self, muster, victim, other, rest):
-        """A queue that loses its majority is named. All others get new members."""
-        member = "{element(1, amqqueue:get_pid(element(2, rabbit_amqqueue:lookup({resource, <<\"/\">>, queue, <<\"wide\">>})))), node()}"
-        other.evaluate(f"ra:stop_server(quorum_queues, {member})")
-        victim.kill()
-        muster.agents[victim.name].kill()
-        until("the other queues have new members", lambda: muster.is_placed(on=rest, but="wide"))
-        lost = "has lost its majority and accepts no writes: only 2 of 4 voters are running"
-        until("the queue is named", lambda: f"group wide {lost}" in muster.run("status", check=False).stdout)
-        self.assertIn(f"it {lost}", muster.run("why", "wide", "--cluster", "mq").stdout)
-        other.evaluate(f"ra:restart_server(quorum_queues, {member})")
-        until("it has a majority again", lambda: lost not in muster.run("status", check=False).stdout)
-        rest[0].ask("queues/%2F/wide", method="DELETE")
+            self.assertIn(refusals, range(1, 8 + int(time.monotonic() - begin) // 60))
 
     def observes(self, muster, cluster):
         """Nothing is changed by itself. An agent with another cookie says so, and seldom asks again."""
@@ -153,16 +166,45 @@ class BrokerTests(unittest.TestCase):
                 self.assertNotIn(cookie.read_bytes(), pathlib.Path(f"/proc/{process}/{name}").read_bytes())
 
     def warns(self, broker, said):
-        """The agent names what is wrong with a broker."""
-        setting = "application:set_env(rabbit, quorum_membership_reconciliation_enabled, {})"
-        alarm = "{{resource_limit, {}, node()}}"
-        for begin, end, sentence in (
-                *((f"rabbit_alarm:set_alarm({{{alarm.format(what)}, []}})", f"rabbit_alarm:clear_alarm({alarm.format(what)})",
-                   f"its limit for {what} is reached") for what in ("disk", "memory")),
-                (setting.format("true"), setting.format("false"), "set quorum_queue.continuous_membership_reconciliation.enabled = false")):
-            broker.evaluate(begin)
-            wait_for(sentence, lambda sentence=sentence: sentence in said.read_text())
-            broker.evaluate(end)
+        """The agent names the alarms of a broker."""
+        for what in ("disk", "memory"):
+            alarm = f"{{resource_limit, {what}, node()}}"
+            broker.evaluate(f"rabbit_alarm:set_alarm({{{alarm}, []}})")
+            wait_for(alarm, lambda what=what: f"its limit for {what} is reached" in said.read_text())
+            broker.evaluate(f"rabbit_alarm:clear_alarm({alarm})")
+
+    def checks_each_condition(self, cluster):
+        """One call has hundreds of changes. None has an effect if the term, the version or the number of voters is another one."""
+        change = """begin
+            [Module] = [Each || {Each, _} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
+            Remove = fun(Orders) -> Module:change([{0, <<"/">>, Queue, remove, atom_to_binary(hd(nodes())), If} || {Queue, If} <- Orders]) end,
+            case Remove([{<<"orders">>, {0, 0, 0, 0}}]) of
+                [{_, {Term, _, Index, IndexTerm, true, true, _}, _}] ->
+                    Wrong = [{Term - 1, Index, IndexTerm, 2}, {Term, Index + 1, IndexTerm, 2}, {Term, Index, IndexTerm, 3}],
+                    Orders = [{<<"orders">>, If} || If <- Wrong] ++ lists:duplicate(200, {<<"classic">>, hd(Wrong)}),
+                    [Result || {_, _, Result} <- Remove(Orders)];
+                _ -> []
+            end end"""
+        results = until("the leader has answered", lambda: next(filter(None, (each.evaluate(change) for each in cluster.brokers)), None))
+        self.assertEqual(results, ["unmet"] * 3 + ["not_found"] * 200)
+
+    def waits_while_rabbitmq_reconciles(self, muster, cluster):
+        """One broker leads all queues. The others get their share only when RabbitMQ's own reconciliation is off."""
+        def switch(value):
+            for broker in cluster.brokers:
+                broker.evaluate(f"application:set_env(rabbit, quorum_membership_reconciliation_enabled, {value})")
+
+        def is_only_observed():
+            return all(each.get("unusable", {}).get("code") == "changeNotPermitted" for each in muster.groups().values())
+
+        switch("true")
+        until("no queue may be changed", is_only_observed)
+        muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
+        self.names(muster, "set quorum_queue.continuous_membership_reconciliation.enabled = false")
+        until("no queue may be changed", is_only_observed)
+        self.assertEqual(muster.events("commandIssued"), [])
+        switch("false")
+        until("every broker leads", lambda: {each.get("leader") for each in muster.groups().values()} >= {*muster.agents})
 
     def joins(self, muster, cluster):
         """A broker on an empty disk starts when Muster says so, and joins the cluster of the others."""
@@ -173,67 +215,97 @@ class BrokerTests(unittest.TestCase):
         muster.run("add", broker.name, "--cluster", "mq", "--no-wait")
         wait_for("systemd may start the broker", (broker.folder / "start").exists)
         broker.start()
-        until("it has members of queues", lambda: any(broker.name in voters for voters in muster.voters().values()))
-        until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
+        until("the new queues are known", lambda: {*muster.voters()} >= {*SIZES})
+        self.has_its_share(muster, cluster, broker)
+        # New members do not vote at first, if RabbitMQ has such members.
+        commands = [event["sentence"] for event in muster.events("commandIssued")]
+        self.assertEqual({" as learner " in each for each in commands if "addMember" in each}, {not is_old(broker)})
+        self.assertEqual(any("promoteMember" in each for each in commands), not is_old(broker))
+        # One command starts the broker for all queues. It is repeated only if it fails, or if its move is given up.
+        starts = sum("startMember" in each for each in commands)
+        self.assertIn(starts, range(1, sum("addMember" in each for each in commands)), commands)
         return broker
 
     def keeps_sizes(self, muster, broker):
         """Queues have the number of members that they ask for, when declared or by a policy of RabbitMQ."""
         self.assertIn("2 groups ask for another number of replicas", muster.run("placement", "--cluster", "mq").stdout)
         self.assertIn("its target size is 4, as its own settings ask", muster.run("why", "wide", "--cluster", "mq").stdout)
-        if not broker.ask("overview")["rabbitmq_version"].startswith("3.10."):
+        if not is_old(broker):
             broker.ask("policies/%2F/sizes", {"pattern": "^lone$", "apply-to": "queues", "definition": {"target-group-size": 2}}, "PUT")
             until("the queue has the members of its policy", lambda: len(muster.voters()["lone"]) == 2)
-        broker.ask("queues/%2F/lone", method="DELETE")
+        for name in SIZES:
+            broker.ask(f"queues/%2F/{name}", method="DELETE")
+        until("their groups are gone", lambda: {*muster.voters()} == {*QUEUES.values()})
+
+    def has_its_share(self, muster, cluster, broker):
+        until("it has replicas", lambda: any(broker.name in voters for group, voters in muster.voters().items() if group not in SIZES))
+        until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
+
+    def is_cut_off_and_emptied(self, muster, cluster, broker):
+        """A broker that does not work is named. Its replicas move when somebody asks for that."""
+        broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
+        self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster; restart the broker")
+        broker.kill()
+        self.names(muster, f"run `muster drain {broker.name}`")
+        self.requests(muster, "drain", broker)
+        until("its replicas are elsewhere", lambda: muster.is_placed(on=[each for each in cluster.brokers if each != broker]))
+        self.requests(muster, "release", broker)
+        broker.start(cluster.brokers)
+        self.has_its_share(muster, cluster, broker)
+
+    def is_reset_during_moves(self, muster, cluster, broker):
+        """The data of a broker is reset while commands about its replicas are carried out."""
+        count = len(muster.events("commandIssued"))
+        self.requests(muster, "drain", broker)
+        wait_for("a command", lambda: len(muster.events("commandIssued")) > count)
+        self.resets(muster, broker)
+        self.requests(muster, "release", broker)
+        self.has_its_share(muster, cluster, broker)
+
+    def freezes_and_is_lost(self, muster, victim, other, rest):
+        """A frozen broker is named. When it is lost, a queue without a majority is named, and all others get new members."""
+        rest[0].declare(["wide"], size=SIZES["wide"])
+        until("the queue has its members", lambda: len(muster.groups().get("wide", {}).get("healthy", [])) == SIZES["wide"])
+        until("all moves are done", lambda: muster.is_placed(on=[victim, *rest]))
+        victim.signal(signal.SIGSTOP)
+        self.names(muster, f"the broker {victim.name} does not work")
+        member = "{element(1, amqqueue:get_pid(element(2, rabbit_amqqueue:lookup({resource, <<\"/\">>, queue, <<\"wide\">>})))), node()}"
+        other.evaluate(f"ra:stop_server(quorum_queues, {member})")
+        muster.loses(victim)
+        until("the other queues have new members", lambda: muster.is_placed(on=rest, but="wide"))
+        lost = "has lost its majority and accepts no writes: only 2 of 4 voters are running"
+        self.names(muster, f"group wide {lost}")
+        until("its history says so", lambda: f"it {lost}" in muster.run("why", "wide", "--cluster", "mq").stdout)
+        other.evaluate(f"ra:restart_server(quorum_queues, {member})")
+        until("it has a majority again", lambda: lost not in muster.run("status", check=False).stdout)
+        rest[0].ask("queues/%2F/wide", method="DELETE")
+        until("RabbitMQ's cluster is without it", lambda: victim.name not in {node["name"] for node in rest[0].ask("nodes")})
+        muster.run("configure", "--cluster", "mq", *POLICY)
 
     def loses_data(self, muster, broker, all_brokers, is_alone):
         """A broker whose data was reset leaves its queues before it gets them again, whether it has joined its cluster or is alone."""
+        def has_new_members():
+            groups = muster.groups()
+            return all(groups[name].get("version") != before[name].get("version") and len(groups[name].get("healthy", [])) == 3
+                       for name in QUEUES.values())
+
+        before = muster.groups()
+        self.resets(muster, broker, is_alone)
+        until("it has its queues again", has_new_members)
+        until("it is in RabbitMQ's cluster again", lambda: len(all_brokers[0].ask("nodes")) == len(all_brokers))
+        until("all moves are done", lambda: muster.is_placed(on=all_brokers))
+
+    def resets(self, muster, broker, is_alone=False):
+        """Resets a broker, and waits until its agent says so."""
         said = muster.folder / f"mq-{broker.name}.txt"
         before = said.stat().st_size
         broker.reset(is_alone)
         for sentence in ["the data of the broker was reset"] + ["is in no cluster with"] * is_alone:
-            wait_for(sentence, lambda sentence=sentence: sentence in said.read_bytes()[before:].decode(errors="replace"))
-        until("it is in RabbitMQ's cluster again", lambda: len(all_brokers[0].ask("nodes")) == len(all_brokers))
-        until("it has its queues again", lambda: muster.is_placed(on=all_brokers))
+            wait_for(sentence, lambda sentence=sentence: sentence.encode() in said.read_bytes()[before:])
 
-
-class TroubleTests(unittest.TestCase):
-    def test_a_broker_that_does_not_work_is_named_and_can_be_emptied(self):
-        with RabbitCluster(4) as cluster, Muster() as muster:
-            *others, last = cluster.brokers
-            declare(last)
-            for broker in cluster.brokers:
-                muster.beside(broker)
-            muster.wait("mq", *(f"node/{broker.name}=member" for broker in cluster.brokers))
-            until("the queues are known", lambda: {*muster.voters()} == {*QUEUES.values()})
-            muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
-            last.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
-            self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster; restart the broker")
-            last.kill()
-            self.names(muster, f"run `muster drain {last.name}`")
-            muster.run("drain", last.name, "--cluster", "mq")
-            until("its replicas are elsewhere", lambda: muster.is_placed(on=others))
-            muster.run("release", last.name, "--cluster", "mq")
-            last.start(cluster.brokers)
-            self.has_its_share(muster, cluster, last)
-            self.is_reset_during_moves(muster, cluster, last)
-            last.signal(signal.SIGSTOP)
-            self.names(muster, f"the broker {last.name} does not work")
-
-    def has_its_share(self, muster, cluster, broker):
-        until("it has replicas again", lambda: any(broker.name in voters for voters in muster.voters().values()))
-        until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
-
-    def is_reset_during_moves(self, muster, cluster, broker):
-        """The data of a broker is reset while commands about its replicas are carried out."""
-        said = muster.folder / f"mq-{broker.name}.txt"
-        before, count = said.stat().st_size, len(muster.commands("mq"))
-        muster.run("drain", broker.name, "--cluster", "mq", "--no-wait")
-        wait_for("a command", lambda: len(muster.commands("mq")) > count)
-        broker.reset()
-        wait_for("the agent notices it", lambda: b"the data of the broker was reset" in said.read_bytes()[before:])
-        muster.run("release", broker.name, "--cluster", "mq")
-        self.has_its_share(muster, cluster, broker)
+    def requests(self, muster, what, broker):
+        """Repeats a request that is refused, as it is while the agent of another broker is late."""
+        until(f"{what} is accepted", lambda: muster.run(what, broker.name, "--cluster", "mq", check=False).returncode == 0)
 
     def names(self, muster, sentence):
         until(sentence, lambda: sentence in muster.run("status", check=False).stdout)
