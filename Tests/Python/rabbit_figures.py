@@ -5,7 +5,6 @@
   rabbit_figures.py MUSTER rest [QUEUES] [BROKERS]     the processor time of an agent when nothing happens
 """
 import datetime
-import json
 import os
 import pathlib
 import sys
@@ -47,20 +46,31 @@ def repair(count=200, moves=10):
         muster.agents[victim.name].kill()
         muster.wait("mq", f"node/{victim.name}=down")
         muster.run("configure", "--cluster", "mq", "--placement", "act")
-        rest = [broker for broker in cluster.brokers if broker != victim]
-        wait_for("every queue has a new replica", lambda: muster.is_placed(on=rest), seconds=2 * PATIENCE, every=5)
-        events = [json.loads(line) for line in muster.run("log", "--cluster", "mq", "-o", "jsonl").stdout.splitlines()]
-        moment = {name: [datetime.datetime.fromisoformat(event["time"]) for event in events if event["event"] == name]
-                  for name in ("sagaStarted", "moveEnded")}
-        print(f"{count} queues, {moves} at a time: {(moment['moveEnded'][-1] - moment['sagaStarted'][-1]).total_seconds():.1f} s")
+        rest = {broker.name for broker in cluster.brokers if broker != victim}
+        wait_for("every queue has a new replica", lambda: all({*voters} == rest for voters in muster.voters().values()),
+                 seconds=2 * PATIENCE, every=10)
+
+        def repaired():
+            """The end of the first move of all queues. Leaders move afterwards, which is no part of the repair."""
+            ends = {event["group"]: event["time"] for event in reversed(muster.events("moveEnded")) if "is done" in event["sentence"]}
+            return len(ends) == count and max(map(datetime.datetime.fromisoformat, ends.values()))
+
+        end = wait_for("all moves have ended", repaired, every=10)
+        begin = datetime.datetime.fromisoformat(muster.events("sagaStarted")[-1]["time"])
+        print(f"{count} queues, {moves} at a time: {(end - begin).total_seconds():.1f} s")
+
+
+def family(process):
+    """A process and all its descendants."""
+    return [process, *(each for child in children(process) for each in family(child))]
 
 
 def used(processes):
-    """The processor time of these processes, in seconds."""
+    """The processor time of these processes and of their children that have ended, in seconds."""
     ticks = 0
     for process in processes:
         fields = pathlib.Path(f"/proc/{process}/stat").read_text().rsplit(")", 1)[1].split()
-        ticks += int(fields[11]) + int(fields[12])
+        ticks += sum(map(int, fields[11:15]))
     return ticks / os.sysconf("SC_CLK_TCK")
 
 
@@ -75,7 +85,7 @@ def rest(count=2000, size=3):
     """The first broker leads all queues. Agents have their default intervals."""
     with RabbitCluster(size) as cluster, Muster() as muster:
         declare(cluster.brokers[0], count)
-        brokers = {f"broker {broker.name}": [broker.process.pid] for broker in cluster.brokers}
+        brokers = {f"broker {broker.name}": family(broker.process.pid) for broker in cluster.brokers}
         # What follows the declaration is over.
         time.sleep(SECONDS)
         alone = shares(brokers)
@@ -86,9 +96,12 @@ def rest(count=2000, size=3):
         wait_for("the queues are known", lambda: len(muster.voters()) == count)
         # What the agents publish at first is over.
         time.sleep(SECONDS)
-        agents = {f"agent {name}": [agent.pid, *children(agent.pid)] for name, agent in muster.agents.items()}
+        agents = {f"agent {name}": family(agent.pid) for name, agent in muster.agents.items()}
+        agents["manager"] = family(muster.processes[0].pid)
         for name, share in shares({**agents, **brokers}).items():
             print(f"{count} queues, {name}: {share:.1f} % of a core" + (f", {alone[name]:.1f} % without agents" if name in alone else ""))
+        # Agents that wait for a core observe less often, and so need less time.
+        print(f"load: {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")
 
 
 if __name__ == "__main__":
