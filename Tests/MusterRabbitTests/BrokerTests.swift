@@ -101,6 +101,37 @@ struct BrokerTests {
         }
     }
 
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `a broker that the metadata needs for its majority is neither stopped nor cleared`()
+        async throws
+    {
+        let store = #"cluster_nodes(all) -> [node(), r2@localhost, r3@localhost]. dir() -> "."."#
+        try await FakeBroker.with(more: ["rabbit_mnesia": store]) { broker in
+            for action in [Command.Action.stopMember, .prepareNode] {
+                let (outcome, ran) = try await carryOut(action, broker, wipes: true)
+                guard case .failed(_, let reason) = outcome else {
+                    return #expect(Bool(false), "\(outcome)")
+                }
+                #expect(reason.contains("no majority of its 3 brokers") && ran.isEmpty)
+            }
+        }
+    }
+
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `with Khepri, the disk has the id of its member in the metadata store`() async throws {
+        let khepri = [
+            "rabbit_feature_flags": "is_enabled(Flag) -> Flag =:= khepri_db.",
+            "ra_directory": #"uid_of(coordination, rabbitmq_metadata) -> <<"RABBIT1">>."#,
+        ]
+        try await FakeBroker.with(more: khepri) { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            let answer = try await runtime.call(
+                "observe", of: BrokerModule.text, .integer(60_000), on: FakeBroker.node,
+                cookie: "secret", limit: .seconds(60))
+            #expect(try BrokerSight(answer).disk == "RABBIT1")
+        }
+    }
+
     // MARK: Joining
 
     private func sight(of nodes: String...) throws -> BrokerSight {

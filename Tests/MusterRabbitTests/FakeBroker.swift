@@ -20,8 +20,9 @@ struct FakeBroker {
     /// - Parameters:
     ///   - isStarted: what `rabbit:is_booted()` returns.
     ///   - queues: a list of Erlang.
+    ///   - more: the functions of further modules, or of those that are replaced.
     static func with<Result>(
-        isStarted: Bool = true, queues: String = "[]",
+        isStarted: Bool = true, queues: String = "[]", more: [String: String] = [:],
         _ body: (FakeBroker) async throws -> Result
     ) async throws -> Result {
         let files = FileManager.default
@@ -32,7 +33,9 @@ struct FakeBroker {
         defer { try? files.removeItem(at: place) }  // it may be gone already
         let broker = FakeBroker(folder: place.path(), port: try freePort())
         try Data("secret".utf8).write(to: place.appending(path: "cookie"))
-        for (name, text) in modules(isStarted: isStarted, queues: queues) {
+        for (name, text) in modules(isStarted: isStarted, queues: queues).merging(
+            more, uniquingKeysWith: { $1 })
+        {
             try Data("-module(\(name)).\n-compile([export_all, nowarn_export_all]).\n\(text)".utf8)
                 .write(to: place.appending(path: name + ".erl"))
         }
