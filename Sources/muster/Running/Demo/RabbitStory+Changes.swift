@@ -51,7 +51,6 @@ extension RabbitStory {
 
     func lose() async throws -> DemoEnd {
         let (gone, emptied) = (members[1], members[2])
-        let endangered = Set(queues(on: gone))
         say("only some queues are changed at the same time, so that their order can be seen")
         try await changeAtOnce(max(2, queues.count / 10))
         servers.lose(gone)
@@ -65,13 +64,14 @@ extension RabbitStory {
             state.membership(of: gone) == .removed && isWhole(state)
                 && queues(on: emptied).isEmpty
         }
-        let later = try checkOrder(endangered)
+        let (endangered, later) = try checkOrder(afterLossOf: gone)
         try await changeAtOnce(Self.movesMax)
         try await ask(.release(node: emptied))
         try await untilItHasItsShare(emptied)
         return DemoEnd(
-            sentence: "\(endangered.count) queues had lost a replica and came first, then \(later) "
-                + "others", look: gone)
+            sentence:
+                "\(endangered) queues had lost a replica and came first, then \(later) others",
+            look: gone)
     }
 
     private func changeAtOnce(_ count: Int) async throws {
@@ -83,23 +83,28 @@ extension RabbitStory {
     /// Checks that queues which have lost a replica got a new one before the others were moved. Some
     /// of them may need a second attempt.
     ///
-    /// - Returns: the number of the others.
-    private func checkOrder(_ endangered: Set<GroupID>) throws -> Int {
+    /// Replicas may still move for balance when the broker dies. So only the commands since the start
+    /// of its removal count, and they also show which queues had a replica on it.
+    ///
+    /// - Returns: the number of these queues, and of the others.
+    private func checkOrder(afterLossOf gone: NodeID) throws -> (endangered: Int, later: Int) {
+        let since = events.map(\.event).drop { event in
+            if case .saga(.started(let saga, _)) = event { saga.node != gone } else { true }
+        }
         var order: [GroupID] = []
-        for case .command(.issued(let command, _)) in events.map(\.event) {
-            guard case .addMember = command.action, let group = command.group,
-                Self.isLasting(group),
-                !order.contains(group)
-            else { continue }
-            order.append(group)
+        var endangered = Set<GroupID>()
+        for case .command(.issued(let command, _)) in since {
+            guard let group = command.group, Self.isLasting(group) else { continue }
+            if command.action == .removeMember, command.node == gone { endangered.insert(group) }
+            if case .addMember = command.action, !order.contains(group) { order.append(group) }
         }
         let first = order.prefix(endangered.count).count { endangered.contains($0) }
-        guard first * 4 >= endangered.count * 3 else {
+        guard first > 0, first * 4 >= endangered.count * 3 else {
             throw StoryFailure(
                 "only \(first) of the first \(endangered.count) queues that got a replica had lost one"
             )
         }
-        return order.count { !endangered.contains($0) }
+        return (endangered.count, order.count { !endangered.contains($0) })
     }
 
     func replace() async throws -> DemoEnd {

@@ -151,6 +151,11 @@ struct RabbitStory: DemoStory {
         var policy = DemoPolicy.patch
         policy.replicas = UInt32(Self.replicas)
         policy.placement = .observe
+        // Busy brokers are observed late. A repair that waited for that would let others pass.
+        policy.lease = .seconds(5)
+        policy.observationAgeMax = .seconds(10)
+        policy.removalDelay = .seconds(15)
+        policy.changeLimit = .seconds(10)
         policy.movesMax = UInt32(Self.movesMax)
         try await ask(.configure(policy))
         try expectCommands([:])
