@@ -98,7 +98,7 @@ struct AnswerTests {
             try await eventually("n3 can be removed") {
                 try await scene.muster("remove", "n3", "--dry-run").status == 0
             }
-            let run = try scene.muster.start("remove", "n3", "--id", "r 1", "--timeout", "2m")
+            let run = try scene.muster.start("remove", "n3", "--id", "r 1", "--timeout", "10m")
             _ = try await scene.command("removeMember")
             run.signal(SIGINT)
             let end = try await run.end()

@@ -15,6 +15,7 @@ struct ClusterChoiceTests {
                 try await eventually("both clusters exist") {
                     try await scene.muster("clusters", "-o", "name").lines == ["bills", "orders"]
                 }
+                try await scene.waitUntilDecided()
                 let doctor = try await scene.muster("doctor")
                 #expect([0, 3].contains(doctor.status), "\(doctor)")
                 #expect(doctor.out.contains(/\nlag +/), "\(doctor)")
@@ -47,6 +48,7 @@ struct ClusterChoiceTests {
     {
         try await Scene.withFacts(log) { scene in
             try await scene.running {
+                try await scene.waitUntilDecided()
                 try await scene.muster("configure", "--cluster", "orders")
             }
             let mistyped = try await scene.muster("configure", "--cluster", "ordres", "--dry-run")

@@ -157,7 +157,7 @@ struct DevTests {
     @Test func `dev --stay keeps the fleet running until SIGTERM`() async throws {
         try await Scene.with { scene in
             let run = try scene.muster.start(
-                "dev", "--stay", "-o", "json", "--log", "sqlite:stay.db")
+                "dev", "--stay", "-o", "json", "--log", "sqlite:\(scene.folder.path())/stay.db")
             try await run.until("the nodes continue to run")
             let json = try JSONSerialization.jsonObject(with: Data(run.out.utf8))
             let result = try #require(json as? [String: Any])

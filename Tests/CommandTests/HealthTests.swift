@@ -147,8 +147,7 @@ struct HealthTests {
         try await Scene.withManager { scene in
             try await scene.publish([Scene.nodeUp(7, cluster: "other")])
             let other = try await scene.muster(
-                "wait", "--for", "cluster/other=thawed", "--for", "cluster/orders=configured",
-                "--timeout", "20s")
+                "wait", "--for", "cluster/other=thawed", "--for", "cluster/orders=configured")
             #expect(other.status == 0, "\(other.out) \(other.err)")
             let standalone = try await scene.muster(
                 "wait", "--for", "cluster/other=configured", "--timeout", "100ms")

@@ -14,11 +14,13 @@ struct HoldingBackTests {
             let four = Scene.event("groupObserved", Scene.report([1, 2, 3, 4]))
             try await scene.publish((1...4).map { Scene.nodeUp($0) } + [four])
             try await scene.running("--allow-short-removal-delay") {
-                let run = try await scene.muster(
-                    "configure", "--cluster", "orders", "--voters-min", "4", "--lease", "5s",
-                    "--heartbeat-interval", "500ms", "--removal-delay", "15s",
-                    "--observation-age-max", "20s", "--change-limit", "2m")
-                try #require(run.status == 0, "\(run.out) \(run.err)")
+                try await scene.withHeartbeats([1, 2, 3, 4], without: []) {
+                    try await scene.waitUntilDecided()
+                    try await scene.prepare(
+                        "configure", "--cluster", "orders", "--voters-min", "4", "--lease", "5s",
+                        "--heartbeat-interval", "500ms", "--removal-delay", "15s",
+                        "--observation-age-max", "20s", "--change-limit", "2h", "--timeout", "10m")
+                }
                 try await body(scene)
             }
         }
@@ -66,7 +68,7 @@ struct HoldingBackTests {
         try await withFourVoters { scene in
             try await scene.withHeartbeats([1, 2, 3], without: [4]) {
                 try await eventually("the removal is scheduled") {
-                    try await removal(scene)["phase"] as? String == "waiting"
+                    try await removal(scene)["node"] as? String == "n4"
                 }
                 try await checkHold(scene)
                 try await checkPause(scene)

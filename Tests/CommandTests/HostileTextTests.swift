@@ -44,6 +44,7 @@ struct HostileTextTests {
     {
         try await Scene.withFacts { scene in
             try await scene.running {
+                try await scene.waitUntilDecided()
                 try await scene.muster("configure", "--cluster", "orders")
             }
             try forge(scene, after: "nodeStarted", "n1")

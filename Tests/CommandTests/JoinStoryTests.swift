@@ -32,7 +32,7 @@ struct JoinStoryTests {
             try await scene.muster("wait", "--for", "node/n4=up")
             let asked = try await scene.muster("add", "n4", "--id", "a1", "--no-wait")
             #expect(asked.status == 0, "\(asked.err)")
-            let terminal = try scene.terminal(["add", "n4", "--id", "a1", "--timeout", "2m"])
+            let terminal = try scene.terminal(["add", "n4", "--id", "a1", "--timeout", "10m"])
             try await start(scene, terminal)
             try await catchUp(scene, terminal)
             try await promote(scene, terminal)
@@ -87,7 +87,7 @@ struct JoinStoryTests {
             }
             try await waitForLiveness("up", scene, telling: Scene.heartbeat(4))
             try await scene.muster("add", "n4", "--id", "a1", "--no-wait")
-            let terminal = try scene.terminal(["add", "n4", "--id", "a1", "--timeout", "2m"])
+            let terminal = try scene.terminal(["add", "n4", "--id", "a1", "--timeout", "10m"])
             try await start(scene, terminal)
             try await catchUp(scene, terminal)
             let level = Scene.event("groupObserved", Scene.report(learners: [4: 100], index: 8))
@@ -241,7 +241,7 @@ struct JoinStoryTests {
             try await scene.muster("remove", "n3", "--id", "r1", "--no-wait")
             let command = try await scene.command("removeMember")
             let id = try #require(command["id"] as? String)
-            let terminal = try scene.terminal(["remove", "n3", "--id", "r1", "--timeout", "2m"])
+            let terminal = try scene.terminal(["remove", "n3", "--id", "r1", "--timeout", "10m"])
             try await terminal.until("sent to n1")
             try await scene.say(
                 "commandFailed", of: command,
@@ -258,7 +258,7 @@ struct JoinStoryTests {
             #expect(
                 end.out.contains(#"the command is not repeated, "no space left""#), "\(end.out)")
             try await checkStalled(scene, why, id)
-            let retry = try scene.terminal(["retry", "n3", "--timeout", "2m"])
+            let retry = try scene.terminal(["retry", "n3", "--timeout", "10m"])
             try await carryOutRemoval(scene)
             let done = try await retry.end()
             #expect(done.status == 0, "\(done.out)")

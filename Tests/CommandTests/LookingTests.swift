@@ -174,12 +174,12 @@ struct LookingTests {
     @Test func `a silent node that its leader still reaches is shown as agentLost`() async throws {
         try await Scene.withFacts { scene in
             try await scene.running {
-                let run = try await scene.muster(
-                    "configure", "--cluster", "orders", "--voters-min", "2", "--lease", "5s",
-                    "--heartbeat-interval", "500ms", "--removal-delay", "10m",
-                    "--observation-age-max", "20s")
-                try #require(run.status == 0, "\(run.out) \(run.err)")
                 try await scene.withHeartbeats([1, 2], without: [3], reaching: [3]) {
+                    let run = try await scene.muster(
+                        "configure", "--cluster", "orders", "--voters-min", "2", "--lease", "5s",
+                        "--heartbeat-interval", "500ms", "--removal-delay", "10m",
+                        "--observation-age-max", "20s")
+                    try #require(run.status == 0, "\(run.out) \(run.err)")
                     try await eventually("the agent of n3 is lost") {
                         let removals = try await scene.muster("removals", "-o", "json").json()
                         let rows = removals["removals"] as? [[String: Any]]
@@ -365,7 +365,7 @@ struct LookingTests {
             let held = try await scene.muster(
                 "wait", "--for", "node/n1=joined", "--for", "group/g1=healthy", "--for",
                 "saga/n1=ended", "--for", "request/e1=ended", "--for", "cluster/orders=quiet",
-                "--for", "seq=1", "--timeout", "10s")
+                "--for", "seq=1")
             #expect(held.status == 0, "\(held.out)")
             let unknown = try await scene.muster(
                 "wait", "--for", "saga/n9=ended", "--for", "group/g9=leader", "--timeout", "100ms")

@@ -12,6 +12,7 @@ struct LostInputsTests {
     ) async throws {
         try await Scene.withFacts { scene in
             try await scene.running {
+                try await scene.waitUntilDecided()
                 let run = try await scene.muster("configure", "--cluster", "orders")
                 try #require(run.status == 0, "\(run.err)")
             }
@@ -35,6 +36,7 @@ struct LostInputsTests {
         try await scene.running {
             let run = try await scene.muster("pause", "--cluster", "orders", "--for", "5m")
             #expect(run.status == 0, "\(run.err)")
+            try await scene.waitUntilDecided()
         }
         let verified = try await scene.muster("verify")
         #expect(verified.status == 0, "\(verified.out)")
@@ -80,13 +82,15 @@ struct LostInputsTests {
     ) async throws {
         try await withLoss { scene in
             try scene.sqlite("DELETE FROM records WHERE topic = 'events'")
-            try await scene.publish((0..<count).map { _ in Scene.nodeUp(1) })
+            try await scene.publish((0..<count).map { Scene.nodeUp($0 == 0 ? 9 : 1) })
         } _: { scene in
             let name = try await lost(scene)
             #expect(name.hasSuffix(":0"), "\(name)")
             let done = try await scene.muster("rebase", "--lost", name)
             #expect(done.status == 0, "\(done.err)")
             try await expectManagerWorks(scene)
+            let log = try await scene.muster("log", "--node", "n9").out
+            #expect(log.contains("n9 is up"), "the first record of the new topic: \(log)")
         }
     }
 }

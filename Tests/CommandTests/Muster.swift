@@ -54,6 +54,7 @@ struct Muster {
         if isLimited, !words.contains("--timeout") {
             line.insert(contentsOf: ["--timeout", "10m"], at: 1)
         }
+        if Self.isPolling, input == nil, environment.isEmpty { return await runInProcess(line) }
         let process = try Running(line, self, environment: environment, input: input)
         return try await process.end()
     }
@@ -134,9 +135,10 @@ final class Running {
     /// Waits for the end. If it does not come, kills the process and fails.
     @discardableResult
     func end() async throws -> Muster.Run {
-        let end = ContinuousClock.now + .patience
-        while process.isRunning, ContinuousClock.now < end {
-            try await ContinuousClock().sleep(for: .milliseconds(3))
+        let begin = ContinuousClock.now
+        while process.isRunning, .now - begin < Duration.patience {
+            let pause = min(.milliseconds(5) + (ContinuousClock.now - begin) / 8, .seconds(1) / 4)
+            try await ContinuousClock().sleep(for: pause)
         }
         let isOver = !process.isRunning
         if !isOver { signal(SIGKILL) }
@@ -153,7 +155,9 @@ final class Running {
     }
 }
 
-/// The same as `MusterTesting.eventually`, for files that do not import that module.
+/// Waits until the condition is true. The commands in it run within the test process.
 func eventually(_ what: String, _ isTrue: () async throws -> Bool) async throws {
-    try await MusterTesting.eventually(what, isTrue)
+    try await Muster.$isPolling.withValue(true) {
+        try await MusterTesting.eventually(what, isTrue)
+    }
 }

@@ -11,6 +11,7 @@ struct OutputFormTests {
     func `queries print the same data in every output form`(log: SceneLog) async throws {
         try await Scene.withManager(log) { scene in
             try await prepare(scene)
+        } then: { scene in
             for words in queries { try await check(words, scene) }
         }
     }
@@ -59,8 +60,10 @@ struct OutputFormTests {
             to: scene.folder.appending(path: "lines.jsonl"), atomically: true, encoding: .utf8)
     }
 
+    /// All forms are printed for the same moment, so that no age or deadline differs.
     private func check(_ given: [String], _ scene: Scene) async throws {
-        var words = given
+        let now = Int64(Date.now.timeIntervalSince1970 * 1000)
+        var words = given.map { $0 == "lines.jsonl" ? scene.folder.appending(path: $0).path() : $0 }
         if words.starts(with: ["quarantine", "show"]) {
             words[2] = try await scene.muster("quarantine", "list", "-o", "name").lines[0]
         }
@@ -68,25 +71,22 @@ struct OutputFormTests {
             (1...2).reversed().compactMap { Table.program.command(at: Array(words.prefix($0))) }
                 .first { $0.run != nil })
         let rendered = Rendered(command: command)
-        let form = ["--time-format", "iso", "-o"]
-        let asJSON = try await scene.muster.run(words + form + ["json"])
+        func printed(_ form: String) async -> Muster.Run {
+            await scene.muster.runInProcess(words + ["--time-format", "iso", "-o", form], at: now)
+        }
+        let asJSON = await printed("json")
         let json = try asJSON.json()
         #expect(rendered.shapeProblems(json).isEmpty, "\(words): \(rendered.shapeProblems(json))")
         for wide in [false, true] {
-            let page = try await scene.muster.run(words + form + [wide ? "wide" : "table"])
+            let page = await printed(wide ? "wide" : "table")
             #expect(page.status == asJSON.status, "\(words): \(page.err)")
-            var missing = rendered.missing(json, in: page.out, isWide: wide)
-            if !missing.isEmpty {
-                // A new snapshot changes the number of records that are read.
-                let again = try await scene.muster.run(words + form + ["json"]).json()
-                missing = rendered.missing(again, in: page.out, isWide: wide)
-            }
+            let missing = rendered.missing(json, in: page.out, isWide: wide)
             #expect(missing.isEmpty, "\(words): \(missing) not in\n\(page.out)")
         }
-        try await checkLines(words, form, json, command, scene)
-        let yaml = try await scene.muster.run(words + form + ["yaml"])
+        try await checkLines(words, json, command, printed)
+        let yaml = await printed("yaml")
         for name in json.keys { #expect(yaml.out.contains("\(name):"), "\(words): \(name)") }
-        let help = try await scene.muster.run(words + ["-o", "help"])
+        let help = await printed("help")
         for name in json.keys { #expect(help.out.contains("\"\(name)\":"), "\(words): \(name)") }
     }
 
@@ -128,11 +128,11 @@ struct OutputFormTests {
 
     /// Checks that `jsonl` prints one object for each row, and `name` one name.
     private func checkLines(
-        _ words: [String], _ form: [String], _ json: [String: Any], _ command: Command,
-        _ scene: Scene
+        _ words: [String], _ json: [String: Any], _ command: Command,
+        _ printed: (String) async -> Muster.Run
     ) async throws {
-        let lines = try await scene.muster.run(words + form + ["jsonl"]).lines
-        let names = try await scene.muster.run(words + form + ["name"]).lines
+        let lines = await printed("jsonl").lines
+        let names = await printed("name").lines
         guard let rows = command.layout?.rows else {
             #expect(lines.count == 1, "\(words)")
             #expect(names.count == 1, "\(words)")

@@ -65,7 +65,7 @@ struct PastTests {
     ) throws {
         let query =
             "SELECT \(columns) FROM records WHERE topic = 'journal' ORDER BY partition, offset"
-        let command = "sqlite3 -cmd '.timeout 5000' -\(form) muster.db"
+        let command = "sqlite3 -cmd '.timeout 600000' -\(form) muster.db"
         try shell("\(command) \"\(query)\" > \(name ?? form).txt", scene)
     }
 

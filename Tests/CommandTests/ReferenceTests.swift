@@ -27,10 +27,10 @@ struct ReferenceTests {
     @Test func `every command has help, and misspelled words get a suggestion`() async throws {
         try await Scene.with { scene in
             for (path, command) in Table.program.leaves {
-                let help = try await scene.muster.run(["help"] + path)
+                let help = await scene.muster.runInProcess(["help"] + path)
                 #expect(help.status == 0)
                 #expect(help.out.contains(command.summary), "\(path)")
-                let same = try await scene.muster.run(path + ["--help"])
+                let same = await scene.muster.runInProcess(path + ["--help"])
                 #expect(same.out == help.out, "\(path)")
             }
             let wrong = try await scene.muster("replya")

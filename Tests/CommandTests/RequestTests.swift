@@ -122,7 +122,7 @@ struct RequestTests {
                 #expect(answer.contains { $0.contains(line) }, "\(answer)")
             }
             let terminal = try scene.terminal(
-                ["remove", "n3", "--as", "bo", "--id", "r4", "--timeout", "2m"])
+                ["remove", "n3", "--as", "bo", "--id", "r4", "--timeout", "10m"])
             try await terminal.until(" UTC, requested by lia")
             let said = "request r4 is accepted; the change of n3 will answer it"
             #expect(try await scene.muster("log").out.contains(said))

@@ -21,10 +21,9 @@ struct SavedFileTests {
                 #expect(run.status == 0, "\(file.name): \(run.err)")
                 #expect(run.out.contains(/valid lines +4\n/), "\(file.name): \(run.out)")
             }
-            let before = try await scene.counts()["events"]
             let published = try await scene.muster("publish", "lines", "little", "-o", "json")
             #expect(try published.json()["published"] as? Int == 4, "\(published.err)")
-            #expect(try await scene.counts()["events"] != before)
+            #expect(try await scene.counts()["events"] == "8")
         }
     }
 

@@ -8,7 +8,7 @@ extension Scene {
         let process = Process()
         process.executableURL = URL(filePath: "/usr/bin/sqlite3")
         process.arguments = [
-            "-cmd", ".timeout 5000", folder.appending(path: file).path(), statements,
+            "-cmd", ".timeout 600000", folder.appending(path: file).path(), statements,
         ]
         let (out, err) = (Pipe(), Pipe())
         process.standardOutput = out

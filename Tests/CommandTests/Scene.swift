@@ -31,7 +31,7 @@ struct Scene {
         _ log: SceneLog = .usual, _ body: (Scene) async throws -> Void
     ) async throws {
         try await with(log) { scene in
-            try await scene.muster("topics", "create", "--partitions", "2")
+            try await scene.prepare("topics", "create", "--partitions", "2")
             try await scene.publish(scene.facts)
             try await body(scene)
         }
@@ -39,25 +39,34 @@ struct Scene {
 
     /// Runs the body with a running manager, a configured cluster, and new heartbeats of its nodes.
     /// The limits of the policy are so long that no node becomes silent during a test.
+    ///
+    /// - Parameter then: runs after the manager has stopped.
     static func withManager(
-        _ log: SceneLog = .usual, _ body: (Scene) async throws -> Void
+        _ log: SceneLog = .usual, _ body: (Scene) async throws -> Void,
+        then: (Scene) async throws -> Void = { _ in }
     ) async throws {
         try await with(log) { scene in
-            try await scene.muster("topics", "create", "--partitions", "2")
+            try await scene.prepare("topics", "create", "--partitions", "2")
             try await scene.running {
                 try await scene.withDecidedFacts {
-                    let run = try await scene.muster(
+                    try await scene.prepare(
                         "configure", "--cluster", "orders", "--voters-min", "2", "--lease", "20m",
                         "--removal-delay", "2h", "--observation-age-max", "2h", "--change-limit",
-                        "2h", "--reason", "test")
-                    try #require(run.status == 0, "\(run.out) \(run.err)")
+                        "2h", "--reason", "test", "--timeout", "10m")
                 }
                 try await scene.publish(scene.beats + scene.beats)
                 // The log does not change before the body changes it.
                 try await scene.waitUntilDecided()
                 try await body(scene)
             }
+            try await then(scene)
         }
+    }
+
+    /// Runs a command that must succeed, and that the test is not about.
+    func prepare(_ words: String...) async throws {
+        let run = await muster.runInProcess(words)
+        try #require(run.status == 0, "\(words): \(run.out) \(run.err)")
     }
 
     /// Publishes the first facts of three nodes, and runs the body after the manager has decided
@@ -95,8 +104,10 @@ struct Scene {
     }
 
     func publish(_ lines: [String], _ words: String...) async throws {
-        let data = Data(lines.map { $0 + "\n" }.joined().utf8)
-        let run = try await muster.run(["publish", "lines", "-"] + words, input: data)
+        let file = folder.appending(path: ".lines-\(UUID().uuidString)")
+        try Data(lines.map { $0 + "\n" }.joined().utf8).write(to: file)
+        let run = await muster.runInProcess(["publish", "lines", file.path()] + words)
+        try FileManager.default.removeItem(at: file)
         try #require(run.status == 0, "\(run.err)")
     }
 

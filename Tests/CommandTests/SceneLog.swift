@@ -44,9 +44,7 @@ enum SceneLog: String, CaseIterable, CustomTestStringConvertible, Sendable {
 
 extension Scene {
     /// The URL of the scene's log.
-    var url: String {
-        muster.environment["MUSTER_LOG"] ?? "sqlite:" + folder.appending(path: "muster.db").path()
-    }
+    var url: String { muster.url }
 
     func withLog<Result>(_ body: (any EventLog) async throws -> Result) async throws -> Result {
         let log = try await LogEngines.open(url, for: .write)

@@ -4,9 +4,7 @@ import Testing
 /// The progress of a long run of `simulate`, and its results after a signal.
 @Suite(.timeLimit(.minutes(30)))
 struct SimulatingTests {
-    @Test(arguments: [SIGINT, SIGTERM])
-    func `after a signal, simulate prints the results of the finished schedules`(signal: Int32)
-        async throws
+    @Test func `after SIGTERM, simulate prints the results of the finished schedules`() async throws
     {
         try await Scene.with { scene in
             let running = try scene.muster.start(
@@ -15,9 +13,9 @@ struct SimulatingTests {
             // hours.
             defer { running.signal(SIGKILL) }
             try await running.until("of 1000000 schedules, 0 failed, after ")
-            running.signal(signal)
+            running.signal(SIGTERM)
             let run = try await running.end()
-            #expect(run.status == 128 + signal && !run.isSignal, "\(run.status) \(run.err)")
+            #expect(run.status == 143 && !run.isSignal, "\(run.status) \(run.err)")
             let result = try run.json()
             let count = try #require(result["schedules"] as? Int)
             #expect(count > 0 && count < 1_000_000)
@@ -27,7 +25,7 @@ struct SimulatingTests {
         }
     }
 
-    @Test func `after a signal, simulate --trace also prints its results`() async throws {
+    @Test func `after SIGINT, simulate --trace also prints its results`() async throws {
         try await Scene.with { scene in
             let running = try scene.muster.start(
                 "simulate", "--trace", "--schedules", "1000000", "-o", "json")

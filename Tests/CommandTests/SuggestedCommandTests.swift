@@ -17,17 +17,27 @@ struct SuggestedCommandTests {
         }
     }
 
-    /// Types a command in a shell. Requests are only tried, and what would not end is stopped.
+    /// Types a command in a shell. Requests are only tried, `wait` looks only once, and `log -f`
+    /// is stopped when it has printed events.
     ///
     /// - Returns: what is wrong; nil if the program accepts the command.
     private func problem(typing line: String, _ scene: Scene) async throws -> String? {
         let command = Table.program.command(at: line.split(separator: " ")[1...1].map(String.init))
         let isRequest = command?.options.contains { $0.name == "dry-run" } ?? false
-        let script =
-            #"muster() { timeout 10 "$0" "$@"; }; "# + line + (isRequest ? " --dry-run" : "")
-        let end = try await Running([], scene.muster, through: ["/bin/sh", "-c", script]).end()
-        // `status` ends with 3 if there is a problem, and `timeout` ends with 124.
-        return [0, 3, 124].contains(end.status) ? nil : "\(end.status) \(end.out) \(end.err)"
+        let isWait = command?.name == "wait"
+        let more = isRequest ? " --dry-run" : isWait ? " --timeout 1ms" : ""
+        let script = #"muster() { exec "$0" "$@"; }; "# + line + more
+        let run = try Running([], scene.muster, through: ["/bin/sh", "-c", script])
+        if line.hasPrefix("muster log -f") {
+            try await run.until("nodeStarted")
+            run.signal(SIGKILL)
+            try await run.end()
+            return nil
+        }
+        let end = try await run.end()
+        // `status` ends with 3 if there is a problem, and `wait` with 8 if its condition is not met.
+        return [0, isWait ? 8 : 3].contains(end.status)
+            ? nil : "\(end.status) \(end.out) \(end.err)"
     }
 
     @Test func `in a log with two clusters, every suggested command names its cluster`()
@@ -76,6 +86,7 @@ struct SuggestedCommandTests {
 
     /// The commands in the texts of a source file. `1` stands for parts that are known later.
     private static func commands(in text: String) -> [String] {
+        if !text.contains("muster ") { return [] }
         let code = text.split(separator: "\n").filter {
             !$0.trimmingPrefix(while: \.isWhitespace).hasPrefix("//")
         }.joined(separator: "\n")
