@@ -1,6 +1,7 @@
 import Foundation
 import MusterAgent
 import MusterModel
+import MusterTesting
 import Synchronization
 import Testing
 
@@ -66,7 +67,7 @@ struct BadHookTests {
             }
             let hooks = try HookFolder(folder.path)
             // Long enough for a program that ends, on any machine.
-            let limit: Duration = bad.description == "hangs" ? .seconds(2) : .seconds(60)
+            let limit: Duration = bad.description == "hangs" ? .seconds(2) : .patience
             do {
                 _ = try await HookExecutor(folder: hooks, data: folder.path, timeMax: limit)
                     .observe()
@@ -91,7 +92,7 @@ struct BadHookTests {
     {
         try await TemporaryFolder.with { folder in
             let hooks = try HookFolder(folder.path)
-            var check = try HookCheck(hooks: hooks, folder: folder.path, limit: .seconds(60))
+            var check = try HookCheck(hooks: hooks, folder: folder.path, limit: .patience)
             await check.run()
             #expect(check.findings.first?.verdict == .missing)
             #expect(!check.isReady)
@@ -106,7 +107,7 @@ struct BadHookTests {
                     + #""term":"1","veiw":{}}]}'"#)
             let told = Mutex<[String]>([])
             var check = try HookCheck(
-                hooks: HookFolder(folder.path), folder: folder.path, limit: .seconds(60)
+                hooks: HookFolder(folder.path), folder: folder.path, limit: .patience
             ) { line in told.withLock { $0.append(line) } }
             await check.run()
             let lines = told.withLock { $0 }
@@ -125,7 +126,7 @@ struct BadHookTests {
             try FileManager.default.createDirectory(
                 atPath: data, withIntermediateDirectories: false)
             var check = try HookCheck(
-                hooks: HookFolder(folder.path), folder: data, limit: .seconds(60))
+                hooks: HookFolder(folder.path), folder: data, limit: .patience)
             await check.run()
             #expect(!check.isReady)
             #expect(!FileManager.default.fileExists(atPath: folder.file("ran")))

@@ -51,7 +51,8 @@ struct EtcdAnswerTests {
             try files.program("hooks/startMember", starting)
             var options = EtcdOptions(endpoint: own, peer: ClosedPort.urls[2])
             options.others = [etcd.url]
-            options.startLimit = .seconds(120)
+            // A test that waits for this limit fails at its own time limit.
+            options.startLimit = .seconds(86_400)
             let hooks = HookExecutor(
                 folder: try HookFolder(files.file("hooks")), data: folder.path)
             let identity = folder.mark.identity
@@ -106,11 +107,9 @@ struct EtcdAnswerTests {
                         files, start, members: members, own: own.url, starting: "exit 0")
                 }
                 await isAsked.wait()
-                let begin = ContinuousClock.now
                 starting.cancel()
                 let outcome = try await starting.value
                 #expect(outcome.detail == "etcd was started and does not answer")
-                #expect(.now - begin < .seconds(60))
             }
         }
     }
