@@ -7,6 +7,7 @@ from typing import Iterator, Optional
 
 # The first line of an exception in a traceback.
 ERROR = r"^(?:\w+\.)*\w*(?:Error|Exception|Expired|Failure|Interrupt|Exit)\b.*"
+RUNNING = "it was running when the tests ended"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -19,7 +20,7 @@ class Failure:
 def of(events: pathlib.Path, output: str) -> list[Failure]:
     """The failures of a step; never empty."""
     crash = re.search(r"^.*Fatal error: .*", output, re.MULTILINE)
-    return of_swift(events, crash[0] if crash else "it was running when the tests ended") or of_python(output) or of_other(output)
+    return of_swift(events, crash[0] if crash else RUNNING) or of_python(output) or of_other(output)
 
 
 def of_swift(events: pathlib.Path, ended: str) -> list[Failure]:
@@ -72,15 +73,20 @@ def swift_filter(test: str) -> str:
 
 
 def of_python(output: str) -> list[Failure]:
-    """The failed tests in the output of `unittest`. The last line of a traceback is the reason."""
+    """The failed tests in the output of `unittest`. The last line of a traceback is the reason.
+
+    If the set-up of a class fails, the class is named. If the program was ended, the test that began last is named.
+    """
     found: dict[str, str] = {}
     for block in re.split(r"^={70}\n", output, flags=re.MULTILINE)[1:]:
-        head = re.match(r"(?:FAIL|ERROR): (\w+) \((?:[\w.]+\.)?(\w+)\.(\w+)\)", block)
-        if head and head[1] == head[3]:
+        if head := re.match(r"(?:FAIL|ERROR): \w+ \(\w+\.(\w+(?:\.\w+)?)\)", block):
             # The traceback ends at the next separator or at the summary.
             text = re.split(r"^(?:-{70}\nRan |Ran )", block, flags=re.MULTILINE)[0]
             errors = re.findall(ERROR + r"(?:\n(?!\s*$).*){0,4}", text, re.MULTILINE)
-            found.setdefault(f"{head[2]}.{head[1]}", errors[-1] if errors else text.strip().splitlines()[-1])
+            found.setdefault(head[1], errors[-1] if errors else text.strip().splitlines()[-1])
+    begun = re.findall(r"^test\w* \(\w+\.(\w+\.\w+)\)", output, re.MULTILINE)
+    if begun and not re.search(r"^Ran \d+ test", output, re.MULTILINE):
+        found.setdefault(begun[-1], RUNNING)
     return [Failure(test, reason) for test, reason in found.items()]
 
 

@@ -1,18 +1,15 @@
 """Time limits and ports for tests that share a busy machine."""
-import fcntl
-import os
-import pathlib
+import atexit
 import random
 import socket
-import tempfile
 import threading
 import time
 
 # How long a test waits for something that a correct program does soon. Only a broken program reaches this limit.
 PATIENCE = 600
-# The file in which all test processes lock the bytes at the numbers of their ports. The locks end with the process.
-RESERVED = pathlib.Path(tempfile.gettempdir()) / "muster-test-ports"
+# The sockets that keep ports reserved or closed.
 OWN, CHOOSING = {}, threading.Lock()
+atexit.register(lambda: [each.close() for each in OWN.values()])
 
 
 def wait_for(what, fact, seconds=PATIENCE, every=0.1):
@@ -28,20 +25,20 @@ def wait_for(what, fact, seconds=PATIENCE, every=0.1):
 
 
 def reserve(port):
-    """Reserves a port until this process ends. Returns False if another process has it."""
-    if "file" not in OWN:
-        OWN["file"] = os.open(RESERVED, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o666)
+    """Reserves a port until this process ends. Returns False if another process has it.
+
+    The reservation is an abstract socket name. Like the port, it is the same for all users and runs.
+    """
+    claim = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
     try:
-        fcntl.lockf(OWN["file"], fcntl.LOCK_EX | fcntl.LOCK_NB, 1, port)
-    except OSError:
-        return False
-    with socket.socket() as each:
-        each.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
+        claim.bind(f"\0muster-test-port-{port}")
+        with socket.socket() as each:
+            each.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             each.bind(("127.0.0.1", port))
-        except OSError:
-            return False
-    OWN[port] = True
+    except OSError:
+        claim.close()
+        return False
+    OWN[port] = claim
     return True
 
 
@@ -63,5 +60,5 @@ def closed_port():
     """A port at which no server listens as long as this process runs: connections to it are refused."""
     closed = socket.socket()
     closed.bind(("127.0.0.1", 0))
-    OWN[closed] = True
+    OWN[closed] = closed
     return closed.getsockname()[1]

@@ -63,6 +63,15 @@ def left_over(mark: str) -> list[int]:
     return [process for process in found if process != os.getpid()]
 
 
+def programs(processes: list[int]) -> list[str]:
+    """The names of the programs that still run in these processes."""
+    names = set()
+    for process in processes:
+        with contextlib.suppress(OSError):
+            names.add(pathlib.Path(f"/proc/{process}/comm").read_text().strip())
+    return sorted(names)
+
+
 def end(processes: list[int]) -> None:
     for process in processes:
         with contextlib.suppress(ProcessLookupError):
@@ -171,7 +180,7 @@ class Run:
         """Returns what is wrong; None if the step has passed."""
         words = command(step, self.options.only, self.values)
         more = {name: value.format_map(self.values) for name, value in step.environment.items()}
-        wrong = self.execute(step.name, words, step.limit * (4 if self.options.all else 1), more)
+        wrong = self.execute(step.name, words, step.limit * (4 if self.options.all else 1), step.grace, more)
         output = (LOGS / f"{step.name}.txt").read_text(errors="replace")
         if not wrong and self.options.only and re.search(r"^Ran 0 tests", output, re.MULTILINE):
             return "it has no such test"
@@ -181,7 +190,7 @@ class Run:
         """Identifies the processes of a step. Another clone may run the same step at the same time."""
         return f"{self.work.name}/{name}"
 
-    def execute(self, name: str, words: list[str], limit: float, more: dict[str, str]) -> Optional[str]:
+    def execute(self, name: str, words: list[str], limit: float, grace: float, more: dict[str, str]) -> Optional[str]:
         """Runs one command with its output in a file. Returns what is wrong; None if it succeeded."""
         mark = self.mark(name)
         with (LOGS / f"{name}.txt").open("wb") as output:
@@ -198,11 +207,11 @@ class Run:
             except subprocess.TimeoutExpired:
                 wrong = f"it was ended after {limit:.0f} s"
         # Processes of the step may need a moment to end.
-        deadline = time.monotonic() + (5 if wrong is None else 0)
+        deadline = time.monotonic() + (grace if wrong is None else 0)
         while (left := left_over(mark)) and time.monotonic() < deadline:
             time.sleep(0.1)
         if left:
-            wrong = wrong or f"it left {len(left)} processes behind"
+            wrong = wrong or f"it left {len(left)} processes behind: {', '.join(programs(left))}"
             end(left)
         self.running.discard(name)
         return wrong
@@ -250,7 +259,9 @@ class Run:
         skipped = [name for name, outcome in self.outcomes.items() if outcome == "skipped"]
         if skipped:
             print(f"skipped: {', '.join(skipped)} (KAFKA_HOME names an unpacked Apache Kafka, TLA_HOME a folder with `tlc`)")
-        print(f"{(time.monotonic() - self.begun) / 60:.1f} minutes")
+        used = os.times()
+        print(f"{(time.monotonic() - self.begun) / 60:.1f} minutes, {(used.children_user + used.children_system) / 60:.1f} minutes of "
+              f"processor time, load {os.getloadavg()[1]:.1f} in the last five minutes")
         print(f"{count['passed']} passed, {count['FAILED']} failed, {count['skipped']} skipped"
               + (f", {count['not run']} not run" if count["not run"] else ""))
         sys.exit(1 if count["FAILED"] else 0)

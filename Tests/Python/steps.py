@@ -21,6 +21,8 @@ class Step:
     command: str
     # The time limit in seconds. With --all it is four times as long.
     limit: int = 900
+    # How many seconds its processes may need to end after it.
+    grace: int = 120
     # Whether `scripts/test` runs the step without --all.
     is_quick: bool = False
     # The builds that must have passed before.
@@ -48,11 +50,12 @@ class Step:
         return variable in self.needs or {"KAFKA_HOME": self.uses_kafka, "MUSTER_SPECS": "{specs}" in self.command}.get(variable, False)
 
 
-def quick(name: str, command: str, limit: int = 900, **more) -> Step:
+def quick(name: str, command: str, limit: int = 3600, **more) -> Step:
+    """A step of every run. Its limit only ends a step that hangs: it is more than ten times the usual duration."""
     return Step(name, command, limit, is_quick=True, **more)
 
 
-def early(name: str, command: str, limit: int = 900, **more) -> Step:
+def early(name: str, command: str, limit: int = 3600, **more) -> Step:
     """A step that needs only the programs `muster` and `muster-simulate`. It runs while the tests are built."""
     return quick(name, command, limit, after=("build",), **more)
 
@@ -86,8 +89,8 @@ def steps() -> list[Step]:
     suites = sorted(path.name for path in (ROOT / "Tests").glob("*Tests") if path.is_dir())
     etcd_stories = PYTHON + "test_etcd_stories.py {muster}"
     return [
-        quick("build", "sh -c 'swift build {flags} --product muster && swift build {flags} --product muster-simulate'", 3600, after=()),
-        quick("build-tests", "swift build {flags} --build-tests", 3600, after=("build",)),
+        quick("build", "sh -c 'swift build {flags} --product muster && swift build {flags} --product muster-simulate'", after=()),
+        quick("build-tests", "swift build {flags} --build-tests", after=("build",)),
         # The checks of the sources run during the build.
         quick("shell-scripts", "shellcheck {shell_scripts}", after=()),
         quick("swift-format", "swift format lint --strict {swift_files}", after=()),
@@ -109,7 +112,7 @@ def steps() -> list[Step]:
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "validate.py --log {work}/dev/muster.db {specs}'"),
         early("guides", PYTHON + "test_guides.py {muster}"),
         early("docker-files", PYTHON + "test_docker.py {muster}"),
-        early("simulation", simulation(250), 1200),
+        early("simulation", simulation(250)),
         # CommandTests starts thousands of programs, so it runs beside steps that mostly wait. With a broker,
         # MusterLogTests also runs the contract tests of the log on Kafka.
         suite("CommandTests"),

@@ -115,4 +115,4 @@ if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)
     MUSTER = pathlib.Path(sys.argv.pop()).resolve()
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -12,7 +12,7 @@ import tempfile
 import time
 import unittest
 
-from patience import PATIENCE, wait_for
+from patience import PATIENCE, free_ports, wait_for
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -39,6 +39,19 @@ class PlantedTests(unittest.TestCase):
     def test_fine(self): pass
 sys.argv.pop()
 unittest.main()
+"""
+
+# Its first argument is what goes wrong.
+UNFINISHED = """
+import os, sys, unittest
+WRONG = sys.argv.pop()
+class PlantedTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        if WRONG == "class": raise OSError("planted set-up")
+    def test_fine(self): pass
+    def test_killed(self): os.kill(os.getpid(), 9)
+unittest.main(verbosity=2)
 """
 
 # Its first argument is the place where it stops. Each part that runs adds its name to the file `ran`.
@@ -83,6 +96,14 @@ class StoppableTests(unittest.TestCase):
         self.assertEqual(self.run_until("a"), (143, ["class", "a", "cleanup", "class-cleanup"]))
         self.assertEqual(self.run_until("class"), (143, ["class", "class-cleanup"]))
         self.assertEqual(self.run_until(""), (0, ["class", "a", "b", "cleanup", "two", "class-cleanup", "three"]))
+
+
+class PortTests(unittest.TestCase):
+    def test_a_reserved_port_is_refused_to_a_run_with_other_temporary_files(self):
+        with tempfile.TemporaryDirectory() as folder:
+            done = subprocess.run([sys.executable, "-c", f"import patience; print(patience.reserve({free_ports(1)[0]}))"], cwd=HERE,
+                                  env={**os.environ, "TMPDIR": folder}, capture_output=True, text=True, timeout=PATIENCE)
+        self.assertEqual(done.stdout, "False\n", done.stderr)
 
 
 class RunnerTests(unittest.TestCase):
@@ -155,6 +176,18 @@ class RunnerTests(unittest.TestCase):
         self.assertEqual(again.count("alone: "), 1)
         self.assertIn("it has no such test", self.run_steps("planted", "--only", "PlantedTests.test_none"))
 
+    def test_a_failed_set_up_names_its_class_and_a_killed_program_its_running_test(self):
+        (self.root / "Tests/Python/unfinished.py").write_text(UNFINISHED)
+        self.plant(*(f'quick("{wrong}", PYTHON + "unfinished.py {wrong}", after=())' for wrong in ("class", "killed")))
+        for step, said in (("class", "PlantedTests\n +OSError: planted set-up\n"), ("killed", "PlantedTests.test_killed\n +it was running")):
+            output = self.run_steps(step)
+            self.assertRegex(output, said)
+            self.assertRegex(self.repeat(output), said)
+
+    def test_a_step_that_hangs_is_ended_at_its_limit(self):
+        self.plant('quick("planted", "sleep 6000", 1, after=())')
+        self.assertIn("it was ended after 1 s", self.run_steps())
+
     def test_another_failed_step_shows_its_errors_and_its_command(self):
         self.plant('''quick("planted", "sh -c 'echo one; echo error: no power; exit 3'", after=())''')
         output = self.run_steps(KAFKA_HOME="")
@@ -198,7 +231,7 @@ class RunnerTests(unittest.TestCase):
             other = RunnerTests("test_a_failed_step_is_not_repeated")
             other.setUp()
             self.addCleanup(other.doCleanups)
-            other.plant('''quick("planted", "sh -c 'sleep 300 & exit 0'", after=())''')
+            other.plant('''quick("planted", "sh -c 'sleep 300 & exit 0'", after=(), grace=0)''')
             self.assertIn("it left 1 processes behind", other.run_steps())
             (self.root / "go").touch()
             self.assertIn("1 passed", first.communicate(timeout=PATIENCE)[0])
@@ -212,4 +245,4 @@ class RunnerTests(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)
