@@ -4,8 +4,9 @@ import shutil
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# The first release, 0.2.0.
-COMMIT = "c09fb0f"
+# The commits of the released versions, by the number of their folder in Tests/Released.
+RELEASES = {1: "c09fb0f", 2: "29c9f78"}
+COMMIT = RELEASES[1]
 
 
 def program() -> pathlib.Path:

@@ -10,6 +10,7 @@ import re
 import subprocess
 import unittest
 
+import released
 import steps
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -146,7 +147,7 @@ ASKED = set("hash next makeIterator appendInterpolation appendLiteral write visi
 # Time limits that a busy machine exceeds.
 HURRY = re.compile(r"""\b(timeout|seconds)=\d{1,2}\b(?![ ]\*)|\.(wait|join|settimeout|result|poll)\(\d{2}\)|monotonic\(\) \+ \d{1,2}\b
     |"--timeout", "\d+s\"|(?<!\.)\bwait_for\(.*,[ ]\d+\)$""", re.X)
-UNCHECKED_LIMITS = {"browser.py", "console_figures.py", "test_console.py", "test_monitoring.py"}
+UNCHECKED_LIMITS = {"console_figures.py"}
 # Files that may use pointers: storage engines, the JSON reader, and code for C libraries.
 MEMORY = re.compile(r"""Sources/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
@@ -226,6 +227,12 @@ class RulesTests(unittest.TestCase):
         programs = [path.name for path in (ROOT / "Tests/Python").glob("test_*.py")]
         self.assertGreater(len(programs), 30)
         self.assertEqual([name for name in programs if name not in commands], [])
+
+    def test_the_data_of_each_released_version_is_frozen_and_of_no_other(self):
+        folders = {path.name: {each.name for each in path.iterdir()} for path in (ROOT / "Tests/Released").iterdir() if path.is_dir()}
+        self.assertEqual(set(folders), set(map(str, released.RELEASES)), "released.py lists the released versions")
+        for number, files in folders.items():
+            self.assertLessEqual({"agent", "dev.db.gz", "dev.answers.gz", "scripts.db.gz", "interface.txt.gz"}, files, number)
 
     def test_what_building_leaves_is_not_kept(self):
         left = re.compile(r"(^|/)(\.build|\.swiftpm|\.venv|\.hypothesis|__pycache__)/|\.db(-wal)?$|\.DS_Store$")
@@ -325,4 +332,4 @@ class PagesTests(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -77,6 +77,12 @@ class SetupTests(unittest.TestCase):
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.assertIn("another run of scripts/test is using this folder", self.says("test", status=75))
 
+    def test_ci_runs_failed_tests_once_and_fails(self):
+        shutil.copytree(ROOT / ".ci", self.root / ".ci")
+        for script, status in ("test", 3), ("run", 0):
+            (self.root / "scripts" / script).write_text(f"#!/bin/sh\necho {script} >&2\nexit {status}\n")
+        self.assertEqual(self.says("../.ci/run", status=3), "test\n")
+
     def test_the_demo_uses_the_build_of_the_tests_and_the_guides_find_it(self):
         self.program("dpkg-query", 'shift 2; for name; do echo "$name install ok installed"; done')
         self.program("swift", 'echo Swift version 6.3.1; echo "$@" >>built')
@@ -92,4 +98,4 @@ class SetupTests(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)
