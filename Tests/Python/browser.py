@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 from typing import Any, Self
 
-from patience import PATIENCE
+from patience import PATIENCE, wait_for
 
 
 class Browser:
@@ -42,7 +42,8 @@ class Browser:
         self.session: str | None = None
         self.requests: list[str] = []
         self.complaints: list[str] = []
-        target = next(each for each in self.call("Target.getTargets")["targetInfos"] if each["type"] == "page")
+        target = wait_for("the browser has a page", lambda: [
+            each for each in self.call("Target.getTargets")["targetInfos"] if each["type"] == "page"])[0]
         self.session = self.call("Target.attachToTarget", targetId=target["targetId"], flatten=True)["sessionId"]
         for domain in ("Page", "Runtime", "Network", "Log"):
             self.call(f"{domain}.enable")
@@ -107,13 +108,14 @@ class Browser:
         return str(self.run("document.body?.innerText ?? ''"))
 
     def until(self, what: str, holds: Callable[[], Any], seconds: float = PATIENCE) -> Any:
-        end = time.monotonic() + seconds
+        end, pause = time.monotonic() + seconds, 0.02
         while True:
             found = holds()
             if found:
                 return found
             assert time.monotonic() < end, f"not within {seconds} s: {what}\n{self.text()}\n{self.complaints}"
-            time.sleep(0.02)
+            time.sleep(pause)
+            pause = min(pause * 1.5, 0.2)
 
     def shows(self, text: str, seconds: float = PATIENCE) -> None:
         self.until(f"the page shows {text!r}", lambda: text in self.text(), seconds)

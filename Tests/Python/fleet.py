@@ -27,10 +27,12 @@ def rows(file, topic, start=0):
 class Fleet:
     """The nodes n1 to n4. n1 is the leader; `roles` contains the initial members.
 
-    Commands of the actions in `failing` fail permanently and without effect.
+    Commands of the actions in `failing` fail permanently and without effect. With `slower`, all intervals are that
+    many times as long.
     """
 
-    def __init__(self, muster, file, roles, environment, capabilities=None, failing=()):
+    def __init__(self, muster, file, roles, environment, capabilities=None, failing=(), slower=1):
+        self.slower = slower
         self.capabilities, self.failing = CAPABILITIES | (capabilities or {}), set(failing)
         self.file, self.lock, self.over = file, threading.Lock(), threading.Event()
         self.term, self.index, self.changed, self.commit, self.count = 1, 10, 0, 100, 0
@@ -205,14 +207,14 @@ class Fleet:
 
     def work(self):
         beat = look = 0.0
-        while not self.over.wait(0.01):
+        while not self.over.wait(0.01 * self.slower):
             with self.lock:
                 for offset, value in rows(self.file, "commands", self.next_command):
                     self.next_command = offset + 1
                     self.receive(json.loads(value))
                 now = time.monotonic()
                 if now >= look:
-                    look = now + LOOK
+                    look = now + LOOK * self.slower
                     self.see()
                     before, self.commit = self.commit, self.commit + 5
                     for node in self.members:
@@ -220,6 +222,6 @@ class Fleet:
                         if node in self.running and not is_behind:
                             self.match[node] = before
                 if now >= beat:
-                    beat = now + HEARTBEAT
+                    beat = now + HEARTBEAT * self.slower
                     for node in sorted(self.up):
                         self.say("heartbeat", {**self.who(node), "boot": self.store(node)[::-1]})

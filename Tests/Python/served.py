@@ -15,10 +15,11 @@ import fleet
 from patience import PATIENCE, free_ports, wait_for
 
 TOKEN = "t0ken-of-alice-0123456789"
-# A dead node must stay during the whole test, with a running countdown. The lease must be long enough for a busy
-# machine, where heartbeats are late.
-POLICY = ["--lease", "4s", "--heartbeat-interval", "300ms", "--observation-interval", "100ms", "--observation-age-max", "15s",
-          "--stabilization", "300ms", "--removal-delay", "10m", "--voters-min", "3"]
+# No node becomes silent and no view becomes old, however busy the machine is.
+LEASE = "1h"
+POLICY = ["--lease", LEASE, "--heartbeat-interval", "1500ms", "--observation-interval", "500ms", "--observation-age-max", "1h",
+          "--stabilization", "300ms", "--removal-delay", "4h", "--voters-min", "3"]
+WAIT = ["--timeout", f"{PATIENCE}s"]
 
 
 class Server:
@@ -84,7 +85,9 @@ class Server:
     def raw(self, data: bytes) -> bytes:
         """The answer to raw bytes."""
         with socket.create_connection(("127.0.0.1", self.port), timeout=PATIENCE) as connection:
-            connection.sendall(data)
+            # The server may answer and close the connection before it has read everything.
+            with contextlib.suppress(ConnectionError):
+                connection.sendall(data)
             answer = b""
             with contextlib.suppress(ConnectionError):
                 while part := connection.recv(65536):
@@ -110,20 +113,28 @@ class World:
         self.environment = {**os.environ, "MUSTER_LOG": f"sqlite:{self.file}", "MUSTER_CLUSTER": "c", "MUSTER_AS": "test"}
         self.muster("topics", "create", "--partitions", "1")
         self.manager = self.start("manager", "--allow-short-removal-delay").wait()
-        self.nodes = fleet.Fleet(program, self.file, {"n1": "voter", "n2": "voter", "n3": "voter"}, self.environment)
+        self.nodes = fleet.Fleet(program, self.file, {"n1": "voter", "n2": "voter", "n3": "voter"}, self.environment, slower=5)
+        self.muster("configure", *POLICY, *WAIT)
         if members:
             self.nodes.thread.start()
             for node in ("n1", "n2", "n3"):
                 self.nodes.start(node)
-        self.muster("configure", *POLICY)
-        if members:
-            self.muster("wait", "--for", "group/g=healthy", "--timeout", "5m")
+            self.muster("wait", "--for", "group/g=healthy", *WAIT)
         self.tokens = self.folder / "tokens"
         self.tokens.write_text(f"# who may ask\r\nalice {TOKEN}\r\n", encoding="utf-8-sig")
         self.server = self.start("serve", "--allow-requests", "--tokens", str(self.tokens)).wait()
 
     def start(self, *words: str, port: int = 0) -> Server:
         return Server(self.program, self.folder, self.environment, *words, port=port)
+
+    def lose(self, node: str) -> None:
+        """Ends a node and waits until it is down. The lease is short only meanwhile."""
+        self.nodes.die(node)
+        self.muster("configure", "--lease", "4s", *WAIT)
+        self.muster("wait", "--for", f"node/{node}=down", *WAIT)
+        self.muster("configure", "--lease", LEASE, *WAIT)
+        for other in self.nodes.up:
+            self.muster("wait", "--for", f"node/{other}=up", *WAIT)
 
     def close(self) -> None:
         codes = self.server.end(), self.manager.end()

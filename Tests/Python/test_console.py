@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""Tests the web console in a real browser during `muster dev`.
+"""Tests the web console in a real browser, on a cluster that changes and after `muster dev`.
 
   test_console.py MUSTER [--pictures FOLDER]       MUSTER is the built program
 """
 import json
 import pathlib
 import re
-import shutil
 import sqlite3
 import subprocess
 import sys
@@ -14,54 +13,16 @@ import tempfile
 import unittest
 
 from browser import Browser
-from patience import PATIENCE
+from patience import PATIENCE, wait_for
+from served import TOKEN, WAIT, World
 
 MUSTER = "muster"
 PICTURES: pathlib.Path | None = None
 STRANGER = "<script>alert(1)<b>"
 
 
-class ConsoleTests(unittest.TestCase):
-    def setUp(self) -> None:
-        self.start()
-        self.browser = Browser()
-
-    def start(self) -> None:
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-console-"))
-        self.dev = subprocess.Popen([MUSTER, "dev", "--stay", "--folder", str(self.folder), "--listen", "127.0.0.1:0"],
-                                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        assert self.dev.stdout
-        self.said: list[str] = []
-        self.url = ""
-        while not self.url:
-            line = self.dev.stdout.readline()
-            self.assertTrue(line, f"dev ended: {self.said}")
-            self.said.append(line)
-            found = re.search(r"http://\S+", line)
-            self.url = found.group() if found else ""
-
-    def tearDown(self) -> None:
-        self.browser.__exit__()
-        self.end()
-
-    def end(self) -> None:
-        self.dev.terminate()
-        self.assertIn(self.dev.wait(PATIENCE), (0, 143), self.said)
-        assert self.dev.stdout
-        self.dev.stdout.close()
-        shutil.rmtree(self.folder, ignore_errors=True)
-
-    def muster(self, *words: str) -> str:
-        done = subprocess.run([MUSTER, *words, "--log", f"sqlite:{self.folder}/muster.db"], capture_output=True, text=True, timeout=PATIENCE)
-        self.assertEqual(done.returncode, 0, f"{words}: {done.stdout}{done.stderr}")
-        return done.stdout
-
-    def wait_for_story(self, text: str) -> None:
-        assert self.dev.stdout
-        while not any(text in line for line in self.said):
-            line = self.dev.stdout.readline()
-            self.assertTrue(line, f"the story ended without {text!r}: {''.join(self.said)}")
-            self.said.append(line)
+class PageCase(unittest.TestCase):
+    browser: Browser
 
     def click(self, selector: str) -> None:
         self.browser.until(selector, lambda: self.browser.run(
@@ -71,21 +32,71 @@ class ConsoleTests(unittest.TestCase):
         if PICTURES:
             self.browser.picture(str(PICTURES / f"{name}.png"))
 
+
+class LiveTests(PageCase):
+    """The test controls the nodes, so each state lasts until the page has shown it."""
+
+    def test_an_open_page_shows_a_new_node_and_a_countdown_and_cancels_the_removal(self) -> None:
+        world = World(MUSTER)
+        self.addCleanup(world.close)
+        page = self.browser = self.enterContext(Browser())
+        page.open(f"http://127.0.0.1:{world.server.port}/#/c?token={TOKEN}")
+        page.shows("Nodes and groups")
+        self.assertNotIn("n4", page.text())
+        world.nodes.start("n4")
+        page.shows("n4")
+        world.lose("n3")
+        page.until("the removal of n3 is counted down", lambda: page.run("document.querySelector('#removals [data-key=n3] .bar') !== null"))
+        self.picture("removal")
+        self.click("#removals [data-do=cancel][data-node=n3]")
+        cancelled = wait_for("the removal is cancelled", lambda: world.muster("log", "--event", "removalCancelled", "-o", "jsonl").splitlines())
+        self.assertEqual([(row["node"], row.get("principal")) for row in map(json.loads, cancelled)], [("n3", "alice")])
+        page.until("the countdown is over", lambda: page.run("document.querySelector('#removals [data-key=n3] .bar') === null"))
+        self.assertEqual(page.complaints, [])
+
+
+class StoryTests(PageCase):
+    """The page opens after the story of `muster dev`, whose short deadlines do not wait for a browser."""
+
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="muster-console-")))
+        self.dev = subprocess.Popen([MUSTER, "dev", "--stay", "--folder", str(self.folder), "--listen", "127.0.0.1:0"],
+                                    stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.addCleanup(self.end)
+        assert self.dev.stdout
+        self.said = ""
+        while "Try next" not in self.said:
+            line = self.dev.stdout.readline()
+            self.assertTrue(line, f"dev ended: {self.said}")
+            self.said += line
+        self.url = re.findall(r"http://\S+", self.said)[0]
+        # From now on, no node becomes silent because the machine is busy.
+        self.muster("configure", "--lease", "1h", "--observation-age-max", "1h", "--removal-delay", "4h", *WAIT)
+        self.muster("wait", "--for", "group/g1=healthy", "--for", "group/g2=healthy", *WAIT)
+        self.browser = self.enterContext(Browser())
+
+    def end(self) -> None:
+        self.dev.terminate()
+        self.said += self.dev.communicate(timeout=PATIENCE)[0]
+        self.assertIn(self.dev.returncode, (0, 143), self.said)
+
+    def muster(self, *words: str) -> str:
+        done = subprocess.run([MUSTER, *words, "--log", f"sqlite:{self.folder}/muster.db"], capture_output=True, text=True, timeout=PATIENCE)
+        self.assertEqual(done.returncode, 0, f"{words}: {done.stdout}{done.stderr}")
+        return done.stdout
+
     def test_the_console_shows_the_story_and_takes_part_in_it(self) -> None:
         page = self.browser
         page.open(self.url)
         page.shows("1 cluster")
         page.until("the token is out of the address", lambda: "token" not in page.run("location.href"))
         self.go_by_keyboard(page)
-        # The page must show the new node without a reload.
-        page.shows("n4")
-        page.until("n4 is down and its removal is counted down", lambda: page.run(
-            "document.querySelector('#removals [data-node=n4]') !== null"))
-        self.picture("removal")
         page.until("n4 is out", lambda: page.run("document.querySelector('tr.removed[data-key=n4]') !== null"))
         page.shows("3 of 3 nodes up")
+        # The token of the address opens requests.
+        held = page.run("import('./api.js').then(api => api.post(['hold', 'n1'], {cluster: 'dev', 'dry-run': true}, sessionStorage.getItem('token')))")
+        self.assertEqual(held["outcome"], "possible", held)
 
-        self.cancel_a_removal(page)
         self.muster("publish", "node-up", "--cluster", "dev", "--node", STRANGER, "--store", "5" * 32)
         page.shows(STRANGER)
         self.go_back_in_time(page)
@@ -102,30 +113,6 @@ class ConsoleTests(unittest.TestCase):
         strangers = {url for url in page.requests if not url.startswith((own, "data:", "about:"))}
         self.assertEqual(strangers, set())
         self.assertEqual(page.complaints, [])
-
-    def cancel_a_removal(self, page: Browser) -> None:
-        """n2 hangs for a moment, and the page cancels its removal before the deadline.
-
-        A busy machine may show the button too late, so one of five stories is sufficient.
-        """
-        for _ in range(5):
-            page.run("""void (function look() {
-                const button = document.querySelector('#removals [data-do=cancel][data-node=n2]');
-                if (button) button.click(); else setTimeout(look, 20);
-            })()""")
-            self.wait_for_story("Try next")
-            log = [json.loads(line) for line in self.muster("log", "--node", "n2", "-o", "jsonl").splitlines()]
-            cancelled = [row for row in log if row["event"] == "removalCancelled"]
-            if cancelled and cancelled[-1].get("principal"):
-                return
-            self.end()
-            self.start()
-            page.open(self.url)
-            page.until("the token is out of the address", lambda: "token" not in page.run("location.href"))
-            page.open(self.url.split("#")[0] + "#/dev")
-            page.requests.clear()
-            page.complaints.clear()
-        self.fail("nobody has cancelled the removal of n2")
 
     def mention_what_is_in_quarantine(self, page: Browser) -> None:
         with sqlite3.connect(self.folder / "muster.db", timeout=PATIENCE, isolation_level=None) as base:

@@ -131,7 +131,7 @@ class MonitoringTests(unittest.TestCase):
     def query(self, port: int, expression: str) -> list[dict[str, Any]]:
         """The result of a Prometheus query; empty while Prometheus starts."""
         with contextlib.suppress(OSError, http.client.HTTPException):
-            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=5)) as connection:
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
                 connection.request("GET", "/api/v1/query?query=" + urllib.parse.quote(expression))
                 answer = connection.getresponse()
                 text = answer.read().decode()
@@ -142,19 +142,18 @@ class MonitoringTests(unittest.TestCase):
         return []
 
     def hold_and_release(self) -> None:
-        self.world.muster("hold", "n3", "--for", "1m", "--reason", "test")
+        self.world.muster("hold", "n3", "--for", "1h", "--reason", "test")
         self.world.muster("release", "n3", "--reason", "test")
 
     def test_a_dead_node_fires_an_alert_and_every_panel_has_data(self) -> None:
         world = self.world
         with self.prometheus() as port:
-            def firing() -> set[str]:
-                return {each["metric"]["alertname"] for each in self.query(port, 'ALERTS{alertstate="firing"}')}
-
+            # A query without an answer is empty, so the absence of the alert needs its own query.
+            alert = 'ALERTS{alertname="MusterMemberDown",alertstate="firing"}'
             wait_for("Prometheus has scraped", lambda: len(self.query(port, 'up{job="muster"} == 1')) == 2)
-            self.assertNotIn("MusterMemberDown", firing())
-            world.nodes.die("n3")
-            wait_for("an alert for the dead node", lambda: "MusterMemberDown" in firing())
+            wait_for("no alert at first", lambda: self.query(port, f"absent({alert})"))
+            world.lose("n3")
+            wait_for("an alert for the dead node", lambda: self.query(port, alert))
             # A rate needs two values, and a counter exists only after the first event.
             self.hold_and_release()
             wait_for("the first events are counted", lambda: self.query(port, 'muster_decided_events_total{event="nodeHeld"}'))
@@ -165,7 +164,7 @@ class MonitoringTests(unittest.TestCase):
                     wait_for(f"data for {panel['title']}: {expression}", lambda: self.query(port, expression))
             world.nodes.running.add("n3")
             world.nodes.start("n3")
-            wait_for("the alert is over", lambda: "MusterMemberDown" not in firing())
+            wait_for("the alert is over", lambda: self.query(port, f"absent({alert})"))
 
 
 if __name__ == "__main__":

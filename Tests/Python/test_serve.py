@@ -8,10 +8,12 @@ import http.client
 import json
 import os
 import re
+import select
 import socket
 import ssl
 import subprocess
 import sys
+import time
 import unittest
 from collections.abc import Iterator
 from typing import Any
@@ -21,7 +23,7 @@ from browser import Browser
 from console_figures import facts
 from patience import PATIENCE, wait_for
 from reverse_proxy import reverse_proxy
-from served import TOKEN, Server, World
+from served import TOKEN, WAIT, Server, World
 
 MUSTER = "muster"
 
@@ -56,11 +58,12 @@ class ServeTests(unittest.TestCase):
                     self.assertEqual((status, headers["Content-Type"]), (200, "application/json"), text)
                     return lasting(json.loads(text)), lasting(expected)
 
-                # The state may change between the two queries.
-                for _ in range(20):
+                # The state may change between the two queries, and the server keeps its answers for a moment.
+                for _ in range(100):
                     found, expected = answers()
                     if found == expected:
                         break
+                    time.sleep(0.1)
                 self.assertEqual(found, expected)
         rows = [json.loads(line) for line in self.world.muster("log", "-o", "jsonl").splitlines()]
         some = json.loads(self.world.server.get("/api/v1/log?cluster=c&from=3&limit=4")[1])
@@ -112,9 +115,9 @@ class ServeTests(unittest.TestCase):
 
         status, dry = world.post("hold/n2", cluster="c", **{"dry-run": True})
         self.assertEqual((status, dry["outcome"]), (200, "possible"), dry)
-        status, done = world.post("hold/n2", cluster="c", reason="new disk", id="hold-1", **{"for": "5m"})
+        status, done = world.post("hold/n2", cluster="c", reason="new disk", id="hold-1", **{"for": "1h"})
         self.assertEqual((status, done["outcome"]), (200, "completed"), done)
-        status, again = world.post("hold/n2", cluster="c", reason="new disk", id="hold-1", **{"for": "5m"})
+        status, again = world.post("hold/n2", cluster="c", reason="new disk", id="hold-1", **{"for": "1h"})
         self.assertEqual((status, again["seq"] if "seq" in again else None), (200, None), again)
         held = json.loads(world.muster("why", done["seq"], "-o", "json"))["decisions"]
         self.assertEqual(held[-1]["principal"], "alice")
@@ -131,7 +134,7 @@ class ServeTests(unittest.TestCase):
     def test_decisions_are_streamed_and_a_stream_goes_on_where_it_was(self) -> None:
         # The server has answered before the decision is made, so the stream begins with this decision.
         with self.world.server.stream("c") as answer:
-            self.world.muster("hold", "n3", "--for", "5m", "--reason", "test")
+            self.world.muster("hold", "n3", "--for", "1h", "--reason", "test")
             heads = [next(answer)[0]]
         self.world.muster("release", "n3", "--reason", "test")
         rows = [json.loads(line) for line in self.world.muster("log", "-o", "jsonl").splitlines()]
@@ -172,6 +175,10 @@ class ServeTests(unittest.TestCase):
         self.assertEqual(server.get("/livez")[0], 200)
 
     def test_slow_and_many_clients_hold_up_nobody(self) -> None:
+        # The servers dismiss slow clients after some seconds. A busy machine may need more than one attempt to be faster.
+        wait_for("answers while slow clients are connected", self.is_served_beside_slow_clients)
+
+    def is_served_beside_slow_clients(self) -> bool:
         server, manager = self.world.server, self.world.manager
         with contextlib.ExitStack() as open_connections:
             def connect(port: int, data: bytes) -> socket.socket:
@@ -179,23 +186,30 @@ class ServeTests(unittest.TestCase):
                 connection.sendall(data)
                 return connection
 
-            # Incomplete headers, incomplete bodies, and clients that do not read the answer.
+            # Clients that do not read the answer.
+            for _ in range(100):
+                connect(server.port, b"GET /api/v1/openapi.json HTTP/1.1\r\nHost: localhost\r\n\r\n" * 20)
+            self.assertEqual(server.get("/livez")[0], 200)
+            # Incomplete headers and an incomplete body.
             slow = [connect(port, b"GET / HTTP/1.1\r\nHost: local") for port in (server.port, manager.port) for _ in range(1000)]
             half = connect(server.port, b"POST /api/v1/hold/n1 HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
                            + f"Authorization: Bearer {TOKEN}\r\nContent-Length: 100\r\n\r\n{{".encode())
-            for _ in range(100):
-                connect(server.port, b"GET /api/v1/openapi.json HTTP/1.1\r\nHost: localhost\r\n\r\n" * 20)
             for each in (server, manager):
                 self.assertEqual(each.get("/livez")[0], 200)
                 self.assertEqual(each.get("/metrics")[0], 200)
             self.assertEqual(server.get("/api/v1/nodes?cluster=c")[0], 200)
             # The manager still makes decisions.
-            self.world.muster("hold", "n3", "--for", "1m", "--reason", "test")
+            self.world.muster("hold", "n3", "--for", "1h", "--reason", "test")
             self.world.muster("release", "n3", "--reason", "test")
+            dismissed = select.poll()
+            for last in (slow[999], slow[-1]):
+                dismissed.register(last, select.POLLIN)
+            were_connected = not dismissed.poll(0)
             for connection in (slow[0], slow[-1], half):
                 connection.settimeout(PATIENCE)
                 self.assertIn(b"408", connection.recv(1000))
                 self.assertEqual(connection.recv(1000), b"")
+            return were_connected
 
     def test_a_thousand_pages_need_one_reader_of_the_log(self) -> None:
         server = self.world.server
@@ -217,7 +231,7 @@ class ServeTests(unittest.TestCase):
                 page.sendall(b"GET /api/v1/events?cluster=c HTTP/1.1\r\nHost: localhost\r\n\r\n")
             for page in pages:
                 self.assertIn(b"200 OK", page.recv(4096))
-            self.world.muster("hold", "n1", "--for", "1m", "--reason", "test")
+            self.world.muster("hold", "n1", "--for", "1h", "--reason", "test")
             for page in pages:
                 told = b""
                 while b"nodeHeld" not in told:
@@ -288,6 +302,13 @@ class ServeTests(unittest.TestCase):
 
     # Pages
 
+    def check_news(self, page: Browser, reason: str) -> None:
+        """The page shows a new hold. The reason tells it from earlier holds, which the page shows too."""
+        self.assertNotIn(reason, page.text())
+        self.world.muster("hold", "n2", "--for", "1h", "--reason", reason)
+        page.shows(reason)
+        self.world.muster("release", "n2", "--reason", "test")
+
     def test_the_console_works_behind_proxies(self) -> None:
         own = self.world.start("serve", "--listen-path", "/ops/muster").wait()
         try:
@@ -296,9 +317,7 @@ class ServeTests(unittest.TestCase):
                     page.open(f"http://127.0.0.1:{port}{path}/#/c")
                     page.shows("Nodes and groups")
                     page.until("the page is live", lambda: page.run("document.getElementById('link').textContent") == "live")
-                    self.world.muster("hold", "n2", "--for", "1m", "--reason", "through a proxy")
-                    page.shows("node n2 is held")
-                    self.world.muster("release", "n2", "--reason", "test")
+                    self.check_news(page, f"through the proxy at {path}")
                     own_address = (f"http://127.0.0.1:{port}{path}/", "about:", "data:")
                     self.assertEqual([url for url in page.requests if not url.startswith(own_address)], [])
                     self.assertEqual(page.complaints, [])
@@ -315,9 +334,7 @@ class ServeTests(unittest.TestCase):
             self.assertIn("n3", page.text())
             server = self.world.start("serve", port=server.port).wait()
             page.until("the state is new again", lambda: page.run("document.getElementById('stale').hidden"))
-            self.world.muster("hold", "n2", "--for", "1m", "--reason", "test")
-            page.shows("node n2 is held")
-            self.world.muster("release", "n2", "--reason", "test")
+            self.check_news(page, "after a restart")
         self.assertEqual(server.end(), 0)
 
     def test_without_a_manager_all_clusters_are_shown_the_least_healthy_first(self) -> None:
@@ -329,7 +346,7 @@ class ServeTests(unittest.TestCase):
             (world.folder / "facts").write_text("\n".join(lines))
             world.muster("publish", "lines", str(world.folder / "facts"))
             for cluster in ("c0000", "c0001", "c0002"):
-                world.muster("wait", "--cluster", cluster, "--for", "group/g4=leader", "--timeout", "5m")
+                world.muster("wait", "--cluster", cluster, "--for", "group/g4=leader", "--for", f"cluster/{cluster}=configured", *WAIT)
             self.assertEqual(world.manager.end(), 0)
             world.manager = world.start("serve").wait()
             with Browser() as page:
@@ -348,9 +365,10 @@ class ServeTests(unittest.TestCase):
             [sys.executable, "-m", "schemathesis.cli", "run", f"http://127.0.0.1:{world.server.port}/api/v1/openapi.json",
              "--checks", "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
              "--exclude-path", "/events", "--max-examples", "3", "--seed", "1", "--phases", "fuzzing",
+             "--suppress-health-check", "too_slow", "--request-timeout", str(PATIENCE),
              "--header", f"Authorization: Bearer {TOKEN}", *options],
             # The tool writes files to its working directory.
-            capture_output=True, text=True, timeout=600, cwd=world.folder)
+            capture_output=True, text=True, timeout=PATIENCE, cwd=world.folder)
         self.assertEqual(done.returncode, 0, done.stdout[-6000:] + done.stderr[-2000:])
 
     def test_queries_get_what_the_description_says(self) -> None:
