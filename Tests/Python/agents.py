@@ -1,4 +1,5 @@
 """Agents of a real etcd's members, for tests and demos."""
+import contextlib
 import json
 import os
 import pathlib
@@ -10,7 +11,7 @@ import time
 import urllib.request
 
 from etcd_cluster import EtcdCluster
-from patience import PATIENCE
+from patience import PATIENCE, wait_for
 
 # The beginning of each hook. A test can add shell code: the hook reads a file with this name once and runs it.
 BEGINNING = """#!/bin/sh
@@ -148,12 +149,15 @@ class Writer:
         import base64
         start = base64.b64encode(b"write/").decode()
         end = base64.b64encode(b"write0").decode()
-        for server in self.members.servers:
-            try:
-                found = post(server.client, "kv/range", {"key": start, "range_end": end})
-                break
-            except OSError:
-                continue
+
+        def read():
+            for server in self.members.servers:
+                with contextlib.suppress(OSError):
+                    return post(server.client, "kv/range", {"key": start, "range_end": end})
+            return None
+
+        # During an election no server answers.
+        found = wait_for("a server answers", read)
         there = {base64.b64decode(each["key"]).decode(): base64.b64decode(each["value"]).decode()
                  for each in found.get("kvs", [])}
         return [key for key, value in self.acknowledged.items() if there.get(key) != value]

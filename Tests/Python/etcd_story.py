@@ -1,4 +1,5 @@
 """The parts of an etcd test: a manager, agents, a writing client, delayed calls, and killed processes."""
+import contextlib
 import datetime
 import json
 import os
@@ -17,6 +18,7 @@ from passage import Meeting, Passages
 from patience import PATIENCE, wait_for
 
 DELAY = 8
+WRITES_MIN = 100
 TIMES = ["--heartbeat-interval", "500ms", "--lease", "2500ms", "--observation-interval", "500ms", "--observation-age-max", "2500ms",
          "--removal-delay", f"{DELAY}s", "--trust-delay", "1s", "--backoff-min", "500ms",
          "--change-limit", "5s", "--transfer-limit", "5s"]
@@ -157,6 +159,10 @@ class Story:
 
     def __exit__(self, kind, *rest):
         if self.writer.thread.ident:
+            if not kind:
+                # On a busy machine, the client may be slower than the story. `check` reports too few writes.
+                with contextlib.suppress(TimeoutError):
+                    wait_for("enough writes", lambda: len(self.writer.acknowledged) >= WRITES_MIN)
             self.writer.__exit__()
         try:
             if not kind:
@@ -173,7 +179,7 @@ class Story:
 
     def check(self):
         missing = self.writer.missing()
-        if missing or len(self.writer.acknowledged) < 100:
+        if missing or len(self.writer.acknowledged) < WRITES_MIN:
             raise AssertionError(f"{self.name}: {len(missing)} of {len(self.writer.acknowledged)} writes are gone: {missing[:3]}")
         self.muster.run("verify")
         drifts = [row["sentence"] for row in self.muster.journal() if row["event"] == "driftDetected"]

@@ -15,7 +15,7 @@ from patience import closed_port, wait_for
 from strange_kafka import ADD, CLUSTER, StrangeKafka
 
 DISKS = {1: "4pWtx8myRmyHflX8f4EAjQ", 2: "VjkpcODkTdyrKkEcFteF8g"}
-POLICY = ["--heartbeat-interval", "500ms", "--lease", "15s", "--observation-interval", "500ms", "--observation-age-max", "15s",
+POLICY = ["--heartbeat-interval", "500ms", "--lease", "10m", "--removal-delay", "1h", "--observation-interval", "500ms", "--observation-age-max", "10m",
           "--stabilization", "500ms", "--voters-min", "1", "--change-limit", "5s", "--backoff-min", "100ms"]
 
 
@@ -186,6 +186,7 @@ class ChangeTests(unittest.TestCase):
             self.join(muster, leader, other)
             wait_for("the change was sent", lambda: leader.changes)
             wait_for("its outcome is unknown", lambda: "commandInDoubt" in muster.run("log", "--cluster", "kafka").stdout)
+            wait_for("the group is observed", lambda: "observationAsked" in muster.run("log", "--cluster", "kafka").stdout)
             leader.carry_out(ADD, leader.changes[0][3])
             muster.wait("kafka", "saga/controller-2=ended")
             self.assertEqual(len(leader.changes), 1)
@@ -201,4 +202,4 @@ class ChangeTests(unittest.TestCase):
 
 if __name__ == "__main__":
     test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()
+    unittest.main(verbosity=2)

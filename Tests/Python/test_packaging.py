@@ -4,6 +4,7 @@
   test_packaging.py MUSTER      MUSTER is the built program
 """
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -29,15 +30,24 @@ def run(*words, **options):
     return subprocess.run(words, capture_output=True, text=True, timeout=PATIENCE, **options)
 
 
+@functools.cache
+def installed():
+    """A temporary directory with the installed files, for all tests."""
+    folder = tempfile.TemporaryDirectory(prefix="muster-installed-")
+    unittest.addModuleCleanup(folder.cleanup)
+    done = run(ROOT / "packaging/install", MUSTER, folder.name)
+    if done.returncode:
+        raise AssertionError(done.stderr)
+    return folder.name
+
+
 class Folder:
-    """A temporary directory. `root` contains the installed files."""
+    """A temporary directory. `root` contains hard links to the installed files, which a test must not change."""
 
     def __enter__(self):
         self.path = pathlib.Path(tempfile.mkdtemp(prefix="muster-test-"))
         self.root = self.path / "root"
-        done = run(ROOT / "packaging/install", MUSTER, self.root)
-        if done.returncode:
-            raise AssertionError(done.stderr)
+        shutil.copytree(installed(), self.root, copy_function=os.link)
         self.environment = {**os.environ, "MUSTER_LOG": f"sqlite:{self.path}/muster.db",
                             "PATH": f"{self.root}/usr/bin:{os.environ['PATH']}"}
         return self
@@ -114,6 +124,7 @@ class InstallTests(unittest.TestCase):
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)
             commands = re.findall(r"(?m)^### `muster (.*)`$", (ROOT / "docs/reference.md").read_text())
+            self.assertGreater(len(commands), 40)
             for command in commands:
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)
             for path in folder.root.rglob("*"):
@@ -131,7 +142,9 @@ class InstallTests(unittest.TestCase):
 
     def test_every_page_is_read_without_a_warning(self):
         with Folder() as folder:
-            for page in sorted((folder.root / "usr/share/man").rglob("*.[15]")):
+            pages = sorted((folder.root / "usr/share/man").rglob("*.[15]"))
+            self.assertGreater(len(pages), 40)
+            for page in pages:
                 done = run("groff", "-ww", "-man", "-Tutf8", page)
                 self.assertEqual((done.returncode, done.stderr), (0, ""), page.name)
                 self.assertIn("muster", done.stdout)
@@ -396,8 +409,11 @@ class NotifyTests(unittest.TestCase):
             self.assertEqual(run(MUSTER, "topics", "create", env=folder.environment).returncode, 0)
             base = sqlite3.connect(folder.path / "muster.db", isolation_level=None, timeout=PATIENCE)
             self.addCleanup(base.close)
+            # A manager that stalls loses its lease rightly, so only leases that had not expired count. A manager renews its own
+            # lease of two seconds just before it deletes others, and that tells the time.
             base.execute("CREATE TABLE dropped (member TEXT)")
-            base.execute("CREATE TRIGGER t AFTER DELETE ON leases BEGIN INSERT INTO dropped VALUES (old.member); END")
+            base.execute("CREATE TRIGGER t AFTER DELETE ON leases WHEN abs(old.expires - (SELECT max(expires) FROM leases)) < 1500 "
+                         "BEGIN INSERT INTO dropped VALUES (old.member); END")
             managers = [subprocess.Popen([*sandbox, MUSTER, "manager"], env=folder.environment, stderr=subprocess.DEVNULL)
                         for sandbox in ([], SANDBOX)]
             try:
