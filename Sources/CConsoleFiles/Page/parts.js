@@ -66,12 +66,17 @@ function majority(group) {
     badge(`${group.healthy.length} of ${group.voters.length}`, tone));
 }
 
+/** The number of groups that the table shows. A cluster may have thousands. */
+const columnsMax = 200;
+
 /** A table of the nodes and groups. `isPast`: a past state, for which the health of the members is unknown. */
 export function matrix(cluster, nodes, groups, isPast = false) {
   if (!nodes.length) return h('p.empty', null, 'No nodes yet. They appear when their agents start.');
   const rank = node => node.membership === 'removed' ? 1 : 0;
   const rows = nodes.toSorted((a, b) => rank(a) - rank(b) || names.compare(a.node, b.node));
-  const columns = groups.toSorted((a, b) => names.compare(a.group, b.group));
+  const missing = group => group.healthy ? group.voters.length - group.healthy.length : Number.MAX_SAFE_INTEGER;
+  const columns = groups.toSorted((a, b) => missing(b) - missing(a) || names.compare(a.group, b.group)).slice(0, columnsMax)
+    .sort((a, b) => names.compare(a.group, b.group));
   // With few groups there is space for more columns about the nodes.
   const isWide = columns.length <= 6;
   const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.status === 'down' ? 'down' : null;
@@ -87,6 +92,7 @@ export function matrix(cluster, nodes, groups, isPast = false) {
     h('div.scroll', {tabindex: '0', role: 'region', 'aria-label': 'Nodes and groups'},
       h('table.matrix', {class: isWide ? 'roomy' : null}, h('thead', null, head), h('tbody', null, rows.map(row)), h('tfoot', null, foot))),
     legend(isPast),
+    groups.length > columnsMax && h('p.quiet', null, `${columnsMax} of ${groups.length} groups are shown, the least healthy ones. `, h('a', {href: view(cluster, 'replicas')}, 'Replicas'), ' sums up all.'),
   ];
 }
 

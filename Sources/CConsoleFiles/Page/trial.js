@@ -79,6 +79,8 @@ function verdict(outcome) {
   const isPossible = outcome.outcome === 'possible';
   return h('section.sheet', {'aria-live': 'polite'},
     h('p.verdict', null, badge(isPossible ? 'possible' : 'refused', isPossible ? 'good' : 'bad'), ' ', prose(outcome.refusal?.sentence ?? outcome.sentence)),
+    outcome.movesSummary?.map(text => h('p', null, prose(text))),
+    outcome.moves?.length > 0 && h('details', null, h('summary', null, 'Where the replicas would go'), h('ul', null, outcome.moves.map(text => h('li', null, prose(text))))),
     outcome.proofs.length > 0 && h('div.proofs', null, outcome.proofs.map(proof)),
     outcome.proofs.length > 0 && h('p.quiet', null, 'The frame contains the voters of the majority. The group does not need the voters outside it.'),
     outcome.rule && h('p.why', null, outcome.rule), outcome.instead && h('p.why', null, prose(outcome.instead)),

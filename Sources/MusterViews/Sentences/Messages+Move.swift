@@ -1,3 +1,4 @@
+internal import MusterCommandLine
 internal import MusterCore
 package import MusterModel
 
@@ -11,6 +12,12 @@ extension Messages {
         case (let old?, nil): "\(old.text) gives its replica up"
         case (nil, nil): "\(move.change.node.text) takes over the leadership"
         }
+    }
+
+    /// How to see the moves of a proposal, as the end of a sentence; empty for other proposals.
+    package static func preview(_ proposal: Proposal, in cluster: ClusterID?) -> String {
+        guard proposal.rule == .placement else { return "" }
+        return "; `\(CommandText("place", options: ["--dry-run"], of: cluster))` shows the moves"
     }
 
     /// Why a group is changed, after "because".

@@ -286,7 +286,7 @@ private struct ProblemSearch {
         add(
             "proposed: \(Messages.asked(first.action))\(more); "
                 + "`\(CommandText("proposals", of: cluster))` lists the changes that wait for an "
-                + "approval", .notice)
+                + "approval" + Messages.preview(first, in: cluster), .notice)
     }
 
     /// A manager decides within seconds. If a decision is due for longer, no manager works.

@@ -15,9 +15,30 @@ extension RequestOutcome {
         _ = outcome.take(events, from: state, to: state, at: moment)
         if outcome.word != .rejected { outcome.word = .possible }
         outcome.namesCluster = namesCluster
+        if outcome.word == .possible {
+            outcome.add(
+                MoveForecast(
+                    request, events, state, evidence, at: moment,
+                    named: namesCluster ? state.id : nil))
+        }
         outcome.background = Messages.oldData(request.action, state)
         outcome.explain(state, evidence, at: moment)
         return outcome
+    }
+
+    private mutating func add(_ forecast: MoveForecast?) {
+        guard let forecast else { return }
+        self.forecast = forecast
+        let proved = Set(proofs.map(\.group))
+        proofs += forecast.proofs.filter { !proved.contains($0.group) }
+        // The forecast lists the moves, and there may be a thousand.
+        guard forecast.moves.count > 1 else { return }
+        events.removeAll { event in
+            switch event {
+            case .move(.started), .seats: true
+            default: false
+            }
+        }
     }
 
     /// Where the policy has a short removal delay, the managers accept one.

@@ -68,8 +68,19 @@ extension RequestOutcome {
         .init("rule", "the rule that led to the refusal", .lines) { $0.rule },
         .init("steps", "the current steps of an unfinished change", .table(nil)) { $0.steps },
         .init("events", "the events of the decision, also for --dry-run", .lines) { $0.decided },
-        .init("moves", "the replicas that move to other nodes, for --dry-run", .lines) {
-            $0.moves.map { Messages.sentence(.move(.started($0.group, $0.move, proofs: []))) }
+        .init("moves", "the first 64 moves of replicas, for --dry-run", .lines) { outcome in
+            (outcome.forecast?.listed ?? []).map {
+                Messages.sentence(.move(.started($0.group, $0.move, proofs: [])))
+            }
+        },
+        .init("movesTotal", "the number of all moves, for --dry-run", .hidden) {
+            $0.forecast?.moves.count
+        },
+        .init("movesByNode", "what each node gets and gives up in all moves", .table(nil)) {
+            $0.forecast?.nodes
+        },
+        .init("movesSummary", "the number of moves and what remains, as text", .lines) {
+            $0.forecast?.sentences
         },
         .init("follows", "what automation does next, and when", .lines) { outcome in
             outcome.prospects.map { Messages.sentence($0) }

@@ -46,8 +46,8 @@ package struct RequestOutcome: ResultObject {
     var policyBefore: Policy?
     /// The members that do not count any more, because the cluster accepts other data.
     var leftBehind: [NodeID] = []
-    /// The replicas that move to other nodes after a dry run.
-    var moves: [(group: GroupID, move: Move)] = []
+    /// All moves that follow a dry run; nil if the request cannot move replicas.
+    var forecast: MoveForecast?
     /// What automation does next, if the request has switched it on.
     var prospects: [Prospect] = []
     package var background: String?
@@ -106,7 +106,6 @@ package struct RequestOutcome: ResultObject {
         if word != .rejected, events.contains(where: \.releasesAutomation) {
             prospects = after.prospects(after: isDry ? events : [], at: moment)
         }
-        if isDry && word != .rejected { moves = after.moves(after: events, at: moment) }
         for proof in events.flatMap(\.proofs) { take(proof) }
         self.events += events.filter { !isNoise($0) }
         return isOver

@@ -15,6 +15,8 @@ enum WhyCommand {
             values of the policy at that time, the proof, the events, and the commands with their \
             outcomes. Refusals are decisions, too.
 
+            For a group, one sentence explains each member and each wanted seat.
+
             For a node or a group, the newest decisions come first. With --all, the command shows \
             all decisions, oldest first. For a decision or a command, it shows the start of the \
             change, the decision itself and the outcomes of its commands.
@@ -52,9 +54,26 @@ enum WhyCommand {
                 page.loss = ClusterProblems.loss(
                     of: group, in: state, evidence, now: query.now, named)
             }
+            if case .group(let group) = subject {
+                page.seats = try await seats(of: group, chain, query, state)
+            }
             try call.show(page)
             return .ok
         }
+    }
+
+    /// A member may be older than the newest decisions. A short journal is then read completely.
+    private static func seats(
+        of group: GroupID, _ chain: WhyChain, _ query: Query, _ state: ClusterState
+    ) async throws -> [SeatView] {
+        let seats = SeatView.all(
+            of: group, state, chain.decisions.map(\.entry), isWhole: chain.rest == nil,
+            at: query.now)
+        if seats.allSatisfy(\.isExplained) || state.head.sequence.value > WhyChain.countSmall {
+            return seats
+        }
+        let all = try await ChainWalk(query, state).decisions(from: SequenceNumber(1))
+        return SeatView.all(of: group, state, all, isWhole: true, at: query.now)
     }
 }
 
@@ -69,12 +88,15 @@ private struct WhyPage: ResultObject {
     let advice: [OpenAdvice]
     /// Why the group accepts no writes; nil if it does.
     var loss: String?
+    /// The members and wanted seats of a group; nil for other subjects.
+    var seats: [SeatView]?
 
     static let form = ResultForm<WhyPage>([
         .init("cluster", "the cluster's name", .hidden) { $0.state.id },
         .init("kind", "the kind of subject", .hidden) { $0.subject.kind },
         .init("name", "the name, number or id of the subject", .hidden) { $0.subject.name },
         .init("answer", "the answer in one sentence", .hidden) { $0.answer },
+        .init("seats", "each member and wanted seat of a group", .hidden) { $0.seats },
         .init("shown", "the answer and the newest decisions, for people", .lines) { $0.shown },
         .init("story", "all decisions as text, for people", .hidden) { $0.story },
         .init("decisions", "the decisions, oldest first", .hidden) { $0.chain.decisions },
@@ -93,13 +115,15 @@ private struct WhyPage: ResultObject {
     /// A decision is added as long as the page has fewer lines.
     private static let pageLines = 24
 
+    private var head: [String] { [answer] + (seats ?? []).map { "  " + $0.sentence } }
+
     private var shown: [String] {
         if isWhole || (subject.kind != .node && subject.kind != .group) {
-            return [answer] + story.dropFirst()
+            return head + story.dropFirst()
         }
-        var lines = [answer]
+        var lines = head
         var left = chain.decisions[...]
-        while lines.count < Self.pageLines, let decision = left.popLast() {
+        while lines.count < Self.pageLines + (seats?.count ?? 0), let decision = left.popLast() {
             lines += [""] + decision.lines
         }
         if left.isEmpty, chain.rest == nil { return lines }

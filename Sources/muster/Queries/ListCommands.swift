@@ -178,9 +178,11 @@ private struct ProposalView: ResultObject {
         .init("cluster", "the cluster's name", .wide) { $0.cluster },
         .init("proposal", "the number of the proposal, for `approve`") { $0.proposal.id },
         .init("rule", "the rule that led to the proposal") { $0.proposal.rule },
-        .init("node", "the node to change") { $0.proposal.node },
+        .init("node", "the node to change; for placement, a node of the first move") {
+            $0.proposal.node
+        },
         .init("sentence", "the proposed request", title: "request") {
-            Messages.asked($0.proposal.action)
+            Messages.asked($0.proposal.action) + Messages.preview($0.proposal, in: $0.cluster)
         },
         .init("since", "the time of the proposal") { $0.proposal.since },
         .init("withheld", "the reason why the proposal cannot be approved", path: "sentence") {

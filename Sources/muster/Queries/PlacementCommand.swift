@@ -8,8 +8,8 @@ enum PlacementCommand {
         "placement", "show on which nodes the replicas of the groups are",
         discussion: """
             For clusters with a number of replicas (`configure --replicas 3`). Lists how many \
-            replicas each node has, gets and gives up, the moves in progress, and the groups that \
-            are not as they should be.
+            replicas each node has, gets and gives up, the zones, the moves in progress, and the \
+            groups that are not as they should be, with the reason.
             """,
         examples: [
             .init("placement", "show the nodes, the moves and the problems"),
@@ -20,7 +20,8 @@ enum PlacementCommand {
     ) { call in
         try await Query.run(call) { query in
             let snapshot = try await query.snapshot(of: try query.cluster())
-            try call.show(PlacementPage(snapshot))
+            try call.show(
+                PlacementPage(snapshot, named: query.namesCluster ? snapshot.state.id : nil))
             return .ok
         }
     }
@@ -31,20 +32,23 @@ struct PlacementPage: ResultObject {
     let hosts: [HostView]
     let moves: [MoveView]
     let problems: [PlacementProblem]
+    let zones: [ZoneView]
+    let notes: [String]
+    private let waiting: Int
 
-    init(_ snapshot: ClusterSnapshot) {
+    /// - Parameter named: the cluster that suggested commands name; nil: none.
+    init(_ snapshot: ClusterSnapshot, named: ClusterID?) {
         let state = snapshot.state
-        let placement = state.placement(at: snapshot.now)
+        let survey = PlacementSurvey(state, at: snapshot.now, named: named)
         self.state = state
-        moves = MoveView.all(snapshot)
-        let changes = moves.map(\.move)
-        hosts = placement.hosts.map { node, host in
+        moves = MoveView.all(snapshot, survey)
+        hosts = survey.placement.hosts.map { node, host in
             HostView(
                 node: node, host: host, known: state.nodes[node],
-                coming: changes.count { $0.newNode == node },
-                going: changes.count { $0.oldNode == node })
+                coming: survey.traffic[node]?.coming ?? 0, going: survey.traffic[node]?.going ?? 0)
         }
-        problems = state.isPlaced ? PlacementProblem.all(state, placement, at: snapshot.now) : []
+        (problems, zones, notes) = (survey.problems, survey.zones, survey.notes)
+        waiting = survey.queued.count
     }
 
     private var sentence: String {
@@ -54,8 +58,7 @@ struct PlacementPage: ResultObject {
                 + "some of the nodes"
         }
         if problems.isEmpty && moves.isEmpty { return "every group is as it should be" + others }
-        let copying = moves.count { $0.move.copies && $0.move.hasBegun }
-        let waiting = moves.count { !$0.move.hasBegun }
+        let copying = moves.count { $0.move.copies } - waiting
         return
             "\(counted(moves.count, "move")) in progress (\(copying) copying, \(waiting) waiting), "
             + counted(problems.count, "problem") + others
@@ -70,6 +73,9 @@ struct PlacementPage: ResultObject {
     static let form = ResultForm<PlacementPage>([
         .init("cluster", "the cluster's name", .hidden) { $0.state.id },
         .init("sentence", "a summary", .lines) { $0.sentence },
+        .init("notes", "weaknesses of the whole cluster, and why balance waits", .lines) {
+            $0.notes
+        },
         .init(
             "replicas",
             "the number of replicas of each group that asks for no other; 0: one on every node"
@@ -79,6 +85,7 @@ struct PlacementPage: ResultObject {
         .init("mode", "the automation mode for moving replicas") { $0.state.policy?.placement },
         .init("groups", "number of groups") { $0.state.groups.count },
         .init("nodes", "the nodes, by name", .table("nodes", empty: "no nodes")) { $0.hosts },
+        .init("zones", "the zones, by name", .table("zones", empty: "no zones")) { $0.zones },
         .init("moves", "the moves in progress, by group", .table("moves", empty: "no moves")) {
             $0.moves
         },
@@ -141,11 +148,13 @@ struct MoveView: ResultObject {
     let now: Timestamp
     /// The copied part, from 0 to 1; nil if it is not known.
     let copied: Double?
+    let obstacle: String?
 
-    static func all(_ snapshot: ClusterSnapshot) -> [MoveView] {
-        snapshot.state.movesByGroup.map { group, move in
+    static func all(_ snapshot: ClusterSnapshot, _ survey: PlacementSurvey) -> [MoveView] {
+        survey.moves.map { group, move in
             MoveView(
-                group: group, move: move, now: snapshot.now, copied: copied(snapshot, group, move))
+                group: group, move: move, now: snapshot.now, copied: copied(snapshot, group, move),
+                obstacle: survey.obstacle(of: move.step, in: group))
         }
     }
 
@@ -188,12 +197,7 @@ struct MoveView: ResultObject {
             view.copied.map { Int($0 * 100) }
         },
         .init("end", "the expected end of the copy") { $0.end },
-        .init("waitsFor", "the obstacle of the step", title: "waits for") { view -> String? in
-            if view.move.copies && !view.move.hasBegun && view.move.step?.blocked == nil {
-                return "other copies to end"
-            }
-            return view.move.step?.blocked.map(Messages.sentence)
-        },
+        .init("waitsFor", "the obstacle of the step", title: "waits for") { $0.obstacle },
     ])
 }
 

@@ -27,6 +27,7 @@ extension SharedLog {
         else { return }
         await write(status, to: &page)
         ClusterMetrics(status: status, states).write(to: &page)
+        PlacementMetrics(states).write(to: &page)
     }
 
     private nonisolated func write(_ status: ResultValue, to page: inout MetricsPage) async {
