@@ -141,10 +141,23 @@ extension Event {
     }
 
     /// The event without the way in which a version keeps track of steps. What is wanted, commanded,
-    /// proved and answered remains.
+    /// proved and answered remains. Steps and commands name nobody: earlier versions name the node of
+    /// the change.
     fileprivate var essence: [Event] {
         switch self {
-        case .seats, .step: return []
+        case .seats(let event):
+            guard case .wanted(let seats, _) = event, seats.map(\.want) == [.stopped] else {
+                return []
+            }
+            return [.step(.started(Self.anybody, nil, .stop))]
+        case .step(.started(_, let group, let name)):
+            return [.step(.started(Self.anybody, group, name))]
+        case .step(.done(_, let group, let name, _)):
+            return [.step(.done(Self.anybody, group, name, next: nil))]
+        case .step(.blocked(_, let group, let refusal, let proof)):
+            return [.step(.blocked(Self.anybody, group, refusal, proof: proof))]
+        case .step(.failed(_, let group, let name, let refusal)):
+            return [.step(.failed(Self.anybody, group, name, refusal))]
         case .saga(.started(var saga, let proofs)):
             (saga.whole, saga.steps) = (nil, SortedMap())
             if saga.kind == .transfer { saga.groups = .all }
@@ -152,7 +165,7 @@ extension Event {
         case .move(.started(let group, var move, let proofs)):
             move.change.steps = SortedMap()
             return [.move(.started(group, move, proofs: proofs))]
-        // The id names the command. Its node was that of the change.
+
         case .command(.reported(let id, _, let group)):
             return [.command(.reported(id, Self.anybody, group))]
         case .command(.inDoubt(let id, _, let group)):

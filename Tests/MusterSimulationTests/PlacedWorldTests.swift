@@ -5,7 +5,7 @@ import Testing
 @Suite struct PlacedWorldTests {
     /// Schedules with moves that are easily repeated for ever, or wait for a repair of their own group.
     private static let kept: [UInt64] = [
-        2140, 2190, 76_000_697, 92_000_175, 92_000_289, 92_000_350, 92_000_843,
+        2140, 2190, 2570, 76_000_697, 92_000_175, 92_000_289, 92_000_350, 92_000_843,
     ]
 
     @Test func `schedules with placed groups keep all promises and move replicas`() async {

@@ -170,7 +170,10 @@ enum GoldenMessages {
         let others = least.map { name, cause in
             (name, Sample.decision(cause, [.node(.returned(Sample.n3))], full: false))
         }
-        return [("decision", full)] + others + [("decision.later", later)]
+        let seats = Sample.decision(.timer(.seats(Sample.g1)), Sample.seatEvents, full: false)
+        return [("decision", full)] + others + [
+            ("decision.later", later), ("decision.seats", seats),
+        ]
     }()
 
     private static let journal: [GoldenMessage] =

@@ -90,11 +90,21 @@ extension Sample {
     }()
 
     /// At least one event of each type.
-    static let events = firstEvents + laterEvents
+    static let events = firstEvents + laterEvents + seatEvents
 
     /// The events of the first release. Their golden file never changes.
     static let firstEvents: [Event] =
         clusterEvents + nodeEvents + groupEvents + sagaEvents + stepEvents + keepingEvents
+
+    static let seatEvents: [Event] = {
+        let (who, step) = (saga.own, Step(name: .remove, since: saga.began))
+        let seats = [
+            Seat(who, in: nil, .stopped, owner: nil, step: Step(name: .stop, since: saga.began)),
+            Seat(who, in: g1, .out, instead: n1, owner: .saga(n3), step: step),
+        ]
+        let moved = Seat(who, in: g1, .voter, instead: n3, owner: .move(g1), step: step)
+        return [.seats(.derived(seats)), .seats(.wanted([moved], of: n3))]
+    }()
 
     static let laterEvents: [Event] = [
         .cluster(.forgotten), .node(.problemsChanged(n3, [problem, problemLeast])),

@@ -326,7 +326,7 @@ class PagesTests(unittest.TestCase):
         for name, body in re.findall(r"(?ms)^package enum (\w+Event): .*?{(.*?)^}", code):
             cases = set(re.findall(r"(?m)^    (?:indirect )?case (\w+)", body))
             kinds += len(cases)
-            samples = re.search(rf"extension {name}: EventPart {{\n    static let all: \[Self\] = \[(.*?)\n    \]", wire, re.DOTALL)
+            samples = re.search(rf"extension {name}: EventPart {{\n    static let all: \[Self\] = \[(.*?)\]\n", wire, re.DOTALL)
             self.assertEqual(cases - set(re.findall(r"\.(\w+)", samples[1])), set(), name)
         self.assertGreater(kinds, 50)
 

@@ -26,9 +26,10 @@ extension AgentLoop {
         sayOnce(
             "refusal", .warning,
             record.refusal.map { "the cluster does not accept this node: \($0.sentence)" } ?? "")
-        // The cluster forgets its leaders when it accepts other data. The report that named this node
-        // may also be on its way.
-        if record.groups.contains(where: { !$0.leader && told[$0.group]?.state == .leader }) {
+        // The cluster forgets its leaders when it accepts other data, and learns of no groups then. The
+        // report that named this node may also be on its way.
+        let known = record.groups.count { $0.leader && told[$0.group]?.state == .leader }
+        if known < told.values.count(where: { $0.state == .leader }) {
             tellAgainAt = tellAgainAt ?? now + Self.lateMax
         }
         if record.refusal?.code == .foreign { isRefused = true }

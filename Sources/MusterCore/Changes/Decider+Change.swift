@@ -31,7 +31,7 @@ extension Decider {
         if saga.kind == .join ? nodes[saga.node]?.liveness == .up : saga.kind.takesOut,
             own.first?.want != .stopped
         {
-            let late = seats(for: saga) { seats[saga.node, $0]?.owner == .saga(saga.node) }
+            let late = seats(for: saga, isRunning: true)
             if !late.isEmpty { return want(late, for: saga) }
         }
         if own.contains(where: { $0.group != nil && cluster.isOpen($0) }) { return [] }

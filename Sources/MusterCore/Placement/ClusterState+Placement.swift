@@ -62,24 +62,12 @@ extension ClusterState {
     }
 }
 
-extension ClusterState {
-    /// The moves that a decision starts, and the next 64 that follow it. The state does not contain
-    /// the decision yet.
-    package func moves(after events: [Event], at moment: Timestamp) -> [(GroupID, Move)] {
-        var next = self
-        next.at = max(at, moment)
-        let id = CommandID(sequence: head.sequence.next, index: 0, prefix: 0)
-        for event in events { next.apply(event, id: id) }
-        return (events + next.decider(Evidence(), at: next.at).decidePlacement()).compactMap {
-            event in
-            if case .move(.started(let group, let move, _)) = event { (group, move) } else { nil }
-        }
-    }
-}
-
 extension NodeState {
-    /// Whether its agent says that its servers do not work. The server of a blank node may not run yet.
-    var isInTrouble: Bool { !blank && problems.contains { $0.code.isTrouble } }
+    /// Whether it has data. A node that was announced as blank may have got some since.
+    var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
+
+    /// Whether its agent says that its servers do not work. Without data, they may not run yet.
+    var isInTrouble: Bool { problems.contains { $0.code.isTrouble } && hasData }
 
     /// Whether its data belongs to the cluster with that identity, or it has none.
     fileprivate func isAdmissible(to cluster: EngineIdentity?) -> Bool {

@@ -22,13 +22,16 @@ extension ClusterState {
     /// The same without the groups.
     package var moves: [Move] { movesByGroup.map(\.move) }
 
-    /// Everything in progress: changes of nodes, moves, and for each node what ended changes have left.
-    package var allChanges: [Saga] {
+    /// Everything in progress.
+    package var allChanges: [Saga] { changes + moves.map(\.change) + leftovers }
+
+    /// For each node, what ended changes have left.
+    package var leftovers: [Saga] {
         var left = SortedMap<NodeID, [Seat]>()
         for seat in seats.all where seat.owner == nil {
             left.update(seat.node, default: []) { $0.append(seat) }
         }
-        return changes + moves.map(\.change) + left.values.map { record(of: $0[0]).showing($0) }
+        return left.values.map { record(of: $0[0]).showing($0) }
     }
 }
 

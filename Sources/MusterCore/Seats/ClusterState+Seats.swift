@@ -26,7 +26,8 @@ extension ClusterState {
     package func isOpen(_ seat: Seat) -> Bool {
         if seat.isDone || seat.step.failure != nil { return false }
         guard case .saga(let node)? = seat.owner else { return seat.owner != nil || seat.isCleanup }
-        return seat.want == .givenUp || sagas.look(node) { $0.phase == .active } ?? false
+        return seat.want == .givenUp
+            || sagas.look(node) { $0.phase == .active && !$0.isCancelled } ?? false
     }
 
     /// Whether the step of a seat may make a move. The outcome of a command counts in any case.
@@ -47,13 +48,9 @@ extension ClusterState {
     }
 
     /// Whether a server runs on that disk for some group: the node has announced data there, or one of
-    /// its seats is past the start. A node that was blank may have got data since.
+    /// its seats is past the start.
     func isServing(_ who: Saga.Newcomer) -> Bool {
-        let isUsed = nodes.look(who.node) { known in
-            known.identity.store == who.store
-                && (!known.blank || known.groups.contains { $0.applied != nil })
-        }
-        return isUsed ?? false
+        nodes.look(who.node) { $0.identity.store == who.store && $0.hasData } ?? false
             || seats.all.contains {
                 $0.node == who.node && $0.store == who.store && $0.want.isEntry
                     && [.learner, .catchUp, .promote, .done].contains($0.step.name)

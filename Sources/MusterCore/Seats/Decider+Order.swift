@@ -41,6 +41,7 @@ extension StepMachine {
         guard let name = seat.instead, name != node, let other = decider.seats[name, group],
             other.owner == seat.owner, !other.isDone
         else { return false }
+        if seat.want == .out && other.step.failure != nil { return true }
         let (old, new) = seat.want == .out ? (seat, other) : (other, seat)
         guard old.want == .out, new.want.isEntry, context.isVoter(old.node) else { return false }
         let capabilities = decider.capabilities(of: context.group, for: new.node)

@@ -6,16 +6,17 @@ extension Decider {
     /// The seats that a change wants in all its groups, from the current state. Where replicas are
     /// placed, moves bring nodes into groups and out of them.
     ///
-    /// - Parameter isKnown: whether a group is left out.
-    func seats(for saga: Saga, except isKnown: (GroupID) -> Bool = { _ in false }) -> [Seat] {
+    /// - Parameter isRunning: whether only those count that the running change has not asked for yet.
+    func seats(for saga: Saga, isRunning: Bool = false) -> [Seat] {
         if cluster.isPlaced && (saga.kind == .join || saga.kind.isRemoval) { return [] }
-        // Only a request adds a node to a group from which somebody has removed it.
-        let isFree = saga.kind != .join || !saga.requests.isEmpty
+        // Only a new request adds a node to a group from which somebody has removed it.
+        let isFree = saga.kind != .join || !saga.requests.isEmpty && !isRunning
         let outside = isFree ? [] : nodes.look(saga.node) { $0.removedFrom } ?? []
         var names = groups.keys
         if case .list(let list) = saga.groups { names = list.sorted() }
         return names.flatMap { group -> [Seat] in
-            guard !isKnown(group), !outside.contains(group),
+            guard !isRunning || seats[saga.node, group]?.owner != .saga(saga.node),
+                !outside.contains(group),
                 groups.look(group, { $0.move == nil }) == true
             else { return [] }
             return seats(for: saga, in: group)
@@ -76,7 +77,8 @@ extension Decider {
         let votes = state.member(saga.node)?.role == .voter || earlier?.voter == true || lacksVoter
         var successor = seat(new, votes ? .voter : .member, instead: saga.node)
         if saga.isInPlace { return [successor] }
-        if !state.has(saga.node, on: saga.store) && !lacksVoter { successor.step.name = .done }
+        let isOver = !state.has(saga.node, on: saga.store) && earlier?.name != .remove
+        if isOver && !lacksVoter { successor.step.name = .done }
         return [seat(saga.own, .out, instead: new.node), successor]
     }
 
@@ -88,12 +90,13 @@ extension Decider {
 
     /// Rule 6.6: the seats that take back the learners which were added for these seats.
     func givenUp(_ own: [Seat]) -> [Seat] {
-        own.compactMap { seat in
+        let hasLeft = own.contains { $0.want == .out && $0.hasLeft }
+        return own.compactMap { seat in
             guard seat.want.isEntry, let group = seat.group else { return nil }
             let member = groups[group]?.member(seat.node)
             let isLearner = member?.role == .learner && member?.isOn(seat.store) == true
-            // A learner on a lost disk is of no use, whoever has added it.
-            let isLost = nodes[seat.node]?.identity.store != seat.store && seat.instead != seat.node
+            // A successor that is needed comes in again with its new disk, whoever has added it.
+            let isLost = hasLeft && nodes[seat.node]?.identity.store != seat.store
             guard isLearner || seat.step.outstanding != nil, seat.step.added || isLost else {
                 return nil
             }

@@ -78,12 +78,12 @@ struct StepMachine {
     }
 
     /// Rule 7.7: no command is issued while the node is held, or while automation is paused.
-    /// Commands in progress run to their end, and servers of removed nodes are stopped.
+    /// Commands in progress run to their end, and what ended changes have left is cleaned up.
     private var standstill: Refusal? {
         if step.name == .stop { return nil }
         if cluster.isHeld(node, at: now) && saga.overrides.contains(.held) { return nil }
         let refusal = decider.standstill(of: node)
-        return refusal?.code == .paused && !saga.isAutomatic ? nil : refusal
+        return refusal?.code == .paused && (!saga.isAutomatic || seat.owner == nil) ? nil : refusal
     }
 
     /// Continues with the planned step; nil if the current step leads to it.

@@ -52,7 +52,9 @@ extension Refusal {
     }
 
     package static let slotTaken = RefusalReason(
-        .slotTaken, .init("6.2", "a cluster removes one voter at a time")
+        .slotTaken,
+        .init(
+            "4.3", "a group keeps its minimum number of voters, also when all its changes are done")
     ) { (_, node: NodeID) in "\(node) is being removed as a voter, and that must end first" }
 
     package static let allVotersNeeded = RefusalReason(

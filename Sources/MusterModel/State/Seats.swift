@@ -48,6 +48,7 @@ package struct Seats: Hashable, Sendable {
         all.replaceSubrange(range, with: kept)
     }
 
+    /// Removes the seats in a group.
     package mutating func removeAll(in group: GroupID?) { all.removeSubrange(of(group).indices) }
 
     private func index(of node: NodeID, _ group: GroupID?) -> Int? {

@@ -150,7 +150,10 @@ package struct ScheduleOptions: Sendable {
         zonesChange = dice.happens(perMille: 300)
         switch dice.pick(3) {
         case 0: capabilities.addNeedsAllVoters = true
-        case 1: capabilities = Capabilities(seed: capabilities.seed, learnersMax: 0)
+        case 1:
+            // The server of a new voter must run before it is added.
+            let seed = capabilities.startsAfterAdd ? .raft : capabilities.seed
+            capabilities = Capabilities(seed: seed, learnersMax: 0)
         default: break
         }
     }

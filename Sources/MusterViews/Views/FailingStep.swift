@@ -14,7 +14,7 @@ package struct FailingStep {
 
     /// The failing steps of all changes that are not stalled.
     package static func all(in state: ClusterState) -> [FailingStep] {
-        state.changes.filter { !$0.isStalled }.flatMap { saga in
+        (state.changes + state.leftovers).filter { !$0.isStalled }.flatMap { saga in
             GroupStep.all(of: saga).filter {
                 $0.step.attempt >= attemptsMin && $0.step.name != .done
             }.map { FailingStep(node: saga.node, step: $0, saga: saga) }

@@ -92,7 +92,7 @@ private struct ProblemSearch {
         for id in state.nodes.keys { free.nodes.update(id) { $0.hold = nil } }
         let health = ClusterSnapshot(free, evidence, now: snapshot.now)
         for (id, group) in state.groups { check(id, group, health) }
-        for saga in state.changes { check(saga.node, saga) }
+        for saga in state.changes + state.leftovers { check(saga.node, saga) }
         checkPauses()
         checkOpenTasks()
         checkManager()
