@@ -31,7 +31,7 @@ struct DevTests {
                 })
             try await checkExplanation(muster)
             try await checkReplay(muster)
-            try await checkAudit(muster, scene)
+            try await checkAudit(muster, scene, hasStalled: hasStalled(end.out + end.err))
             if engine == .file {
                 try await checkAuditWithoutHeartbeats(muster, scene)
                 let again = try await muster("dev", "--folder", "dev")
@@ -39,6 +39,13 @@ struct DevTests {
             }
             let used = try await muster("dev", "--log", log)
             #expect(used.status == 64 && used.err.contains("already in use"), "\(used.err)")
+        }
+    }
+
+    /// Whether the output of `dev` shows that the machine has stalled.
+    private func hasStalled(_ text: String) -> Bool {
+        ["deadlines restart", "removals are blocked", "did not run for"].contains {
+            text.contains($0)
         }
     }
 
@@ -93,7 +100,12 @@ struct DevTests {
     }
 
     /// Checks that the log verifies, and that back-tests show the effect of longer delays.
-    private func checkAudit(_ muster: Muster, _ scene: Scene) async throws {
+    ///
+    /// - Parameter hasStalled: then a back-test may not reproduce all decisions of the journal.
+    private func checkAudit(_ muster: Muster, _ scene: Scene, hasStalled: Bool) async throws {
+        func isMissed(_ row: [String: Any]) -> Bool {
+            hasStalled && row["verdict"] as? String == "onlyJournal"
+        }
         let verified = try await muster("verify", "-o", "json")
         #expect(verified.status == 0, "\(verified.out)")
         let inputs = try #require(try verified.json()["inputs"] as? [String: Any])
@@ -104,12 +116,17 @@ struct DevTests {
         let json = try test.json()
         let removals = try #require(json["removals"] as? [[String: Any]])
         #expect(removals.map { $0["node"] as? String } == ["n4"], "\(test.out)")
-        #expect(removals.first?["verdict"] as? String == "onlyRecorded")
-        #expect(removals.first?["recorded"] != nil && removals.first?["other"] == nil)
-        #expect(removals.first?["journal"] != nil, "the removal has its time in the journal")
+        let removal = try #require(removals.first)
+        if !isMissed(removal) {
+            #expect(removal["verdict"] as? String == "onlyRecorded" && removal["recorded"] != nil)
+        }
+        #expect(removal["other"] == nil)
+        #expect(removal["journal"] != nil, "the removal has its time in the journal")
         let promotions = try #require(json["promotions"] as? [[String: Any]])
+        #expect(promotions.count == 6, "\(test.out)")
         #expect(
-            promotions.count == 6 && promotions.allSatisfy { $0["verdict"] as? String == "same" })
+            promotions.allSatisfy { $0["verdict"] as? String == "same" || isMissed($0) },
+            "\(test.out)")
         try scene.write("stabilization: 30s\n", to: "slow.yaml")
         let slow = try await muster("backtest", "--policy", "slow.yaml", "-o", "json")
         #expect(slow.status == 0, "\(slow.err)")

@@ -46,8 +46,8 @@ import Testing
         let storyLines = lines.withLock { $0 }
         let text = storyLines.map { "\(($0.at - begin).milliseconds) \($0.subject): \($0.text)" }
         for sentence in [
-            "n4: has joined", "n4: is removed (silence)", "its removal is cancelled (heard)",
-            "its removal is blocked", "request: refused",
+            "n4: has joined", "n4: its removal is blocked", "n4: is removed (silence)",
+            "n2: its removal is cancelled (heard)", "request: refused: without n3, g1 has 2 voters",
         ] {
             #expect(text.contains { $0.contains(sentence) }, "\(text.joined(separator: "\n"))")
         }

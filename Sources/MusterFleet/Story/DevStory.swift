@@ -77,13 +77,13 @@ package struct DevStory: Story {
         say("one node has two groups; the policy allows every node to join")
         try await request(.configure(Self.policy))
         fleet.start(Self.names[0], founding: Self.found)
-        try await wait("n1 leads both groups", within: .seconds(10)) { state in
+        try await wait("n1 leads both groups") { state in
             Self.groups.allSatisfy { state.groups[$0]?.voters == [Self.names[0]] }
         }
         say("two more nodes start; they get the data before they become members")
         fleet.start(Self.names[1])
         fleet.start(Self.names[2])
-        try await wait("three voters in both groups", within: .seconds(60)) { votes($0, 3) }
+        try await wait("three voters in both groups") { votes($0, 3) }
     }
 
     private func grow() async throws {
@@ -93,25 +93,29 @@ package struct DevStory: Story {
             fleet.grow(to: 40_000_000)
         }
         fleet.start(Self.names[3])
-        try await wait("n4 votes in both groups", within: .seconds(60)) { votes($0, 4) }
-        try await wait("n4 has joined", within: .seconds(5)) { $0.sagas.isEmpty }
+        try await wait("n4 votes in both groups") { votes($0, 4) }
+        try await wait("n4 has joined") { $0.sagas.isEmpty }
     }
 
     private func lose() async throws {
         let (dead, restarted) = (Self.names[3], Self.names[2])
         say("n4 fails")
         fleet.kill(dead)
-        try await wait("the removal of n4 has a deadline", within: .seconds(15)) {
+        try await wait("the removal of n4 has a deadline") {
             $0.nodes[dead]?.removal != nil
         }
-        try await countDown(dead, until: .milliseconds(1000))
+        // A stall that is longer than the lease restarts the deadline. After a shorter one, there
+        // is still time to stop n3.
+        try await countDown(dead, until: .milliseconds(1500))
         say("n3 restarts; without it, only two of four voters are left, which is no majority")
         fleet.stop(restarted)
-        try await wait("the removal is blocked", within: .seconds(10)) {
-            $0.nodes[dead]?.removal?.blocked != nil || $0.nodes[dead]?.removal == nil
+        try await wait("the removal is blocked") { state in
+            // If n3 has stopped too late, the removal has begun, and needs n3 to end.
+            guard let removal = state.nodes[dead]?.removal else { return true }
+            return removal.blocked != nil || state.sagas[dead] != nil
         }
         fleet.start(restarted)
-        try await wait("n4 is removed", within: .seconds(60)) {
+        try await wait("n4 is removed") {
             $0.membership(of: dead) == .removed
         }
     }
@@ -120,24 +124,22 @@ package struct DevStory: Story {
         let held = Self.names[1]
         say("n2 hangs for a short time")
         fleet.hang(held)
-        try await wait("the removal of n2 has a deadline", within: .seconds(15)) {
+        try await wait("the removal of n2 has a deadline") {
             $0.nodes[held]?.removal != nil
         }
         try await countDown(held, until: .milliseconds(1500))
         fleet.resume(held)
-        try await wait("the removal of n2 is cancelled", within: .seconds(10)) {
+        try await wait("the removal of n2 is cancelled") {
             $0.nodes[held]?.removal == nil && $0.nodes[held]?.liveness == .up
         }
-        try await wait("all other nodes are up again", within: .seconds(5)) {
+        try await wait("all other nodes are up again") {
             $0.nodes.allSatisfy { $0.value.liveness == .up || $0.key == Self.names[3] }
         }
-        // The operator waits until the leaders have seen that n2 is healthy.
-        try await Task.sleep(for: .milliseconds(700))
+        // Until the leaders have seen that n2 is healthy, the request is refused for other reasons
+        // than the floor. The pause only saves such attempts.
+        try await Task.sleep(for: Self.requestPause)
         say("an operator requests the removal of n3")
-        let removal = try await request(.remove(node: Self.names[2]))
-        try await wait("the request is answered", within: .seconds(10)) {
-            $0.requests.contains { $0.id == removal }
-        }
+        try await request(.remove(node: Self.names[2])) { $0.code != .floor }
     }
 
     private func votes(_ state: ClusterState, _ count: Int) -> Bool {
@@ -146,10 +148,10 @@ package struct DevStory: Story {
 
     private func countDown(_ node: NodeID, until rest: Duration) async throws {
         var told: Int64 = .max
-        let limit = ContinuousClock.now + .seconds(30)
-        while let due = state?.nodes[node]?.removal?.due, ContinuousClock.now < limit {
+        try await wait("the deadline of \(node) is near") { state in
+            guard let due = state.nodes[node]?.removal?.due else { return true }
             let left = due - FleetService.now
-            if left <= rest { return }
+            if left <= rest { return true }
             let seconds = (left.milliseconds + 999) / 1000
             if seconds < told {
                 told = seconds
@@ -157,7 +159,7 @@ package struct DevStory: Story {
                     StoryLine(
                         at: FleetService.now, subject: node.text, text: "removal in \(seconds) s"))
             }
-            try await Task.sleep(for: .milliseconds(20))
+            return false
         }
     }
 }

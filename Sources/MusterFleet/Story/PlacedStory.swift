@@ -6,6 +6,8 @@ internal import MusterModel
 /// from one replica, a new node gets its share, one node dies and another one is emptied.
 package struct PlacedStory: Story {
     private static let groups = (1...8).map { GroupID(unchecked: "g\($0)") }
+    /// The refusals that a stall of the machine causes.
+    private static let passing: [Refusal.Code] = [.expired, .backlog]
 
     package let observer: StoryObserver
     private let fleet: FleetService
@@ -51,10 +53,10 @@ package struct PlacedStory: Story {
             }
         }
         for node in nodes.dropFirst().dropLast() { fleet.start(node) }
-        try await wait("every group has its replicas", within: .seconds(60)) { isSettled($0) }
+        try await wait("every group has its replicas") { isSettled($0) }
         say("another node starts; it gets its share")
         fleet.start(nodes[replicas + 1])
-        try await wait("the new node has replicas", within: .seconds(60)) { state in
+        try await wait("the new node has replicas") { state in
             isSettled(state) && !state.groups(of: nodes[replicas + 1]).isEmpty
         }
     }
@@ -62,7 +64,7 @@ package struct PlacedStory: Story {
     private func lose() async throws {
         say("n2 fails for good; its replicas move to the other nodes")
         fleet.kill(nodes[1])
-        try await wait("n2 is removed", within: .seconds(60)) { state in
+        try await wait("n2 is removed") { state in
             state.membership(of: nodes[1]) == .removed && isSettled(state)
         }
     }
@@ -70,11 +72,8 @@ package struct PlacedStory: Story {
     private func drain() async throws {
         if nodes.count - 2 < replicas { return }
         say("an operator asks whether n1 can be emptied")
-        let drained = try await request(.drain(node: nodes[0]))
-        try await wait("the request is answered", within: .seconds(10)) { state in
-            state.requests.contains { $0.id == drained }
-        }
-        try await wait("every group has its replicas again", within: .seconds(60)) {
+        try await request(.drain(node: nodes[0])) { Self.passing.contains($0.code) }
+        try await wait("every group has its replicas again") {
             isSettled($0)
         }
     }
