@@ -105,9 +105,11 @@ struct HealthTests {
             try await scene.running {
                 try await scene.publish(all.map { Scene.nodeUp($0) } + [view])
                 try await scene.withHeartbeats(all, without: []) {
-                    try await scene.muster(
+                    try await scene.waitUntilDecided()
+                    try await scene.prepare(
                         "configure", "--cluster", "orders", "--lease", "5s", "--heartbeat-interval",
-                        "500ms", "--removal-delay", "10m", "--observation-age-max", "20s")
+                        "500ms", "--removal-delay", "10m", "--observation-age-max", "20s",
+                        "--timeout", "10m")
                 }
                 try await scene.withHeartbeats(Array(1...7), without: Array(8...12)) {
                     try await checkBlindness(scene)

@@ -200,10 +200,15 @@ struct LookingTests {
             let view = Scene.event("groupObserved", Scene.report())
             try await scene.publish([Scene.nodeUp(1), Scene.nodeUp(2), view])
             try await scene.running {
-                try await scene.muster(
-                    "configure", "--cluster", "orders", "--voters-min", "2", "--lease", "20m",
-                    "--removal-delay", "2h", "--observation-age-max", "2h", "--change-limit", "2h")
+                try await scene.withHeartbeats([1, 2], without: [], index: nil) {
+                    try await scene.waitUntilDecided()
+                    try await scene.prepare(
+                        "configure", "--cluster", "orders", "--voters-min", "2", "--lease", "20m",
+                        "--removal-delay", "2h", "--observation-age-max", "2h", "--change-limit",
+                        "2h", "--timeout", "10m")
+                }
                 try await scene.publish([Scene.heartbeat(1), Scene.heartbeat(2), view, view])
+                try await scene.waitUntilDecided()
                 try await checkNeverHeard(scene)
                 let removal = try await scene.muster("remove", "n3", "--no-wait")
                 #expect(removal.status == 0, "\(removal.out)")

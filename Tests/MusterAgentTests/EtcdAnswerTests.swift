@@ -49,7 +49,7 @@ struct EtcdAnswerTests {
             try files.program(
                 "hooks/prepareNode", "touch \"$MUSTER_DATA/../ran\"; rm -f \"$MUSTER_DATA/data\"")
             try files.program("hooks/startMember", starting)
-            var options = EtcdOptions(endpoint: own, peer: ClosedPort.urls[2])
+            var options = EtcdOptions.patient(endpoint: own, peer: ClosedPort.urls[2])
             options.others = [etcd.url]
             // A test that waits for this limit fails at its own time limit.
             options.startLimit = .seconds(86_400)
@@ -176,7 +176,8 @@ struct EtcdAnswerTests {
             let folder = try NodeFolder(
                 files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
             // No server listens there.
-            let options = EtcdOptions(endpoint: ClosedPort.urls[0], peer: ClosedPort.urls[2])
+            let options = EtcdOptions.patient(
+                endpoint: ClosedPort.urls[0], peer: ClosedPort.urls[2])
             let etcd = EtcdExecutor(options: options, folder: folder, hooks: nil)
             let sentence = "no etcd answers at \(ClosedPort.urls[0])"
             let blank = try await etcd.observe()
@@ -209,7 +210,7 @@ struct EtcdAnswerTests {
             } _: { etcd in
                 let folder = try NodeFolder(
                     files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
-                let options = EtcdOptions(endpoint: etcd.url, peer: ClosedPort.urls[2])
+                let options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[2])
                 let seen = try await EtcdExecutor(options: options, folder: folder, hooks: nil)
                     .observe()
                 #expect(seen.groups.first?.state == (leader == 9 ? .leader : .follower))

@@ -97,7 +97,7 @@ struct EtcdOwnerTests {
             try await FakeEtcd.with { path, request in
                 each.answer(path, request, store)
             } _: { etcd in
-                let options = EtcdOptions(endpoint: etcd.url, peer: ClosedPort.urls[2])
+                let options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[2])
                 let executor = EtcdNode(options: options, folder: folder, hooks: nil)
                 do throws(ExecutorProblem) {
                     let seen = try await executor.observe()

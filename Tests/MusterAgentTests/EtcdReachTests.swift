@@ -38,7 +38,7 @@ struct EtcdReachTests {
         try await TemporaryFolder.with { files in
             let folder = try NodeFolder(
                 files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
-            let options = EtcdOptions(endpoint: url, peer: ClosedPort.urls[2])
+            let options = EtcdOptions.patient(endpoint: url, peer: ClosedPort.urls[2])
             try await body(EtcdExecutor(options: options, folder: folder, hooks: nil), folder)
         }
     }
@@ -82,7 +82,7 @@ struct EtcdReachTests {
                 try await TemporaryFolder.with { files in
                     let folder = try NodeFolder(
                         files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
-                    var options = EtcdOptions(endpoint: own.url, peer: ClosedPort.urls[2])
+                    var options = EtcdOptions.patient(endpoint: own.url, peer: ClosedPort.urls[2])
                     options.credentials = EtcdCredentials(name: "root", password: "secret")
                     options.others = [voter.url]
                     let seen = try await EtcdExecutor(options: options, folder: folder, hooks: nil)

@@ -35,7 +35,7 @@ struct EtcdRestoreTests {
                     files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
                 let other = try NodeFolder(
                     files.file("n2"), cluster: AgentWorld.cluster, node: AgentWorld.node)
-                let options = EtcdOptions(endpoint: etcd.url, peer: ClosedPort.urls[2])
+                let options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[2])
                 /// The number of restores from the view of a new process.
                 func restores(_ folder: NodeFolder) async throws -> UInt64? {
                     try await EtcdExecutor(options: options, folder: folder, hooks: nil)

@@ -35,7 +35,8 @@ struct EtcdStopTests {
                 let folder = try NodeFolder(
                     files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
                 try folder.bind(member: "9", engine: "7")
-                var options = EtcdOptions(endpoint: ClosedPort.urls[0], peer: ClosedPort.urls[1])
+                var options = EtcdOptions.patient(
+                    endpoint: ClosedPort.urls[0], peer: ClosedPort.urls[1])
                 options.others = [other.url]
                 let hooks = HookExecutor(folder: try HookFolder(files.path), data: folder.path)
                 let identity = folder.mark.identity

@@ -51,7 +51,7 @@ struct EtcdVersionTests {
             } _: { etcd in
                 let folder = try NodeFolder(
                     files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
-                let options = EtcdOptions(endpoint: etcd.url, peer: ClosedPort.urls[0])
+                let options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[0])
                 let executor = EtcdNode(options: options, folder: folder, hooks: nil)
                 // The leader knows an answer of a peer from two observations.
                 _ = try await executor.observe()

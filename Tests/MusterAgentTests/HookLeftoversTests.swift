@@ -48,6 +48,11 @@ struct HookLeftoversTests {
             let server = try leftover(data, action: "startMember")
             let neighbour = try leftover(folder.path + "/n11", action: "syncGroup")
             defer { for process in [server, neighbour] { kill(-process, SIGKILL) } }
+            // Directly after its start, a process does not show its variables yet.
+            try await eventually("the processes can be found") {
+                let found = ProcessTable.processes { $0.contains("MUSTER_DATA=" + data) }
+                return Set(found).isSuperset(of: [copy, stubborn, server])
+            }
             let work = Task { try await agent.run() }
             var left: Set = [copy, stubborn]
             try await eventually("both processes have ended") {

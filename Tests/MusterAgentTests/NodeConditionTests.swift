@@ -41,7 +41,8 @@ struct NodeConditionTests {
                 files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
             try FileManager.default.createDirectory(
                 atPath: files.file("n1/etcd"), withIntermediateDirectories: true)
-            var options = EtcdOptions(endpoint: ClosedPort.urls[0], peer: ClosedPort.urls[2])
+            var options = EtcdOptions.patient(
+                endpoint: ClosedPort.urls[0], peer: ClosedPort.urls[2])
             options.security = try TLSFiles(authority: nil, certificate: path, key: nil)
             let seen = try await EtcdExecutor(options: options, folder: folder, hooks: nil)
                 .observe()
@@ -85,7 +86,7 @@ struct NodeConditionTests {
             try await FakeEtcd.with(bytes: { _ in nil }) { etcd in
                 let folder = try NodeFolder(
                     files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
-                var options = EtcdOptions(endpoint: etcd.url, peer: ClosedPort.urls[2])
+                var options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[2])
                 options.limit = .milliseconds(200)
                 let executor = EtcdExecutor(options: options, folder: folder, hooks: nil)
                 // Nothing is known of a server that this node has never seen.

@@ -12,14 +12,12 @@ import Testing
 @Suite(.timeLimit(.minutes(30)))
 struct KafkaErrorTests {
     private func withBrokers(
-        properties: [(String, String)] = [], timeout: Duration = .seconds(60),
         _ body: (MockBrokers, KafkaLog) async throws -> Void
     ) async throws {
         let brokers = try MockBrokers(1)
         for topic in Topic.allCases { brokers.create("m.\(topic.name)", 2) }
         var options = try KafkaOptions(url: "kafka://\(brokers.servers)/m")
-        options.timeout = timeout
-        for (name, value) in properties { try options.set(name, value) }
+        options.timeout = .seconds(120)
         let log = try await KafkaLog.open(options)
         do {
             try await body(brokers, log)
@@ -116,15 +114,25 @@ struct KafkaErrorTests {
     @Test func `an unreachable broker is a transient error, and an append succeeds afterwards`()
         async throws
     {
-        try await withBrokers(timeout: .seconds(10)) { brokers, log in
+        try await withBrokers { brokers, log in
             _ = try await log.append(record("a"))
-            brokers.setDown(1, true)
-            do {
-                _ = try await log.range(of: journal)
-                Issue.record("an unreachable broker answered")
-            } catch let error as LogError {
-                #expect(error.isTransient, "\(error)")
+            // Only the call that must fail has a short time limit.
+            var options = try KafkaOptions(url: "kafka://\(brokers.servers)/m")
+            options.timeout = .seconds(3)
+            var opened: KafkaLog?
+            try await eventually("a second handle is open") {
+                do throws(LogError) {
+                    opened = try await KafkaLog.open(options)
+                } catch {
+                    guard error.isTransient else { throw error }
+                }
+                return opened != nil
             }
+            let hasty = try #require(opened)
+            brokers.setDown(1, true)
+            let error = await #expect(throws: LogError.self) { try await hasty.range(of: journal) }
+            #expect(error?.isTransient == true, "\(String(describing: error))")
+            await hasty.close()
             async let late = log.append(record("b"))
             brokers.setDown(1, false)
             _ = try await late
