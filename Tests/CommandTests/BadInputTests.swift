@@ -84,6 +84,7 @@ struct BadInputTests {
             #expect(json["published"] as? Int == 2 && json["refused"] as? Int == 2)
             #expect(run.err.contains("standard input:2: "), "\(run.err)")
             #expect(run.err.contains("standard input:5: "), "\(run.err)")
+            #expect(try await scene.counts()["events"] == "\(scene.facts.count + 2)")
         }
     }
 

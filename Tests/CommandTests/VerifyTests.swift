@@ -75,7 +75,7 @@ struct VerifyTests {
             let whole = try await verify(scene)
             #expect(whole.run.status == 0, "\(whole.run.out) \(whole.run.err)")
             #expect(whole.verdict == "intact")
-            #expect(whole.json["accepted"] as? Int == whole.json["decided"] as? Int)
+            #expect(whole.json["accepted"] as? Int == 7 && whole.json["decided"] as? Int == 7)
             #expect(whole.count("checked") == 8)
             #expect(whole.count("decided") == 7 && whole.count("silent") == 1)
             #expect(whole.count("skipped") == 0 && whole.count("pending") == 0)

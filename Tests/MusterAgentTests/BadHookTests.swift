@@ -54,10 +54,9 @@ struct BadHookTests {
             text: "#!/bin/sh\necho '{\"blank\":\"no\"}'\n", cause: #""blank":false"#),
     ]
 
-    @Test(arguments: cases)
+    // Only root can give a file away.
+    @Test(arguments: cases.filter { $0.owner == nil || geteuid() == 0 })
     func `the agent and the check name the cause`(_ bad: Case) async throws {
-        // Only root can give a file away.
-        if bad.owner != nil, geteuid() != 0 { return }
         try await TemporaryFolder.with { folder in
             try folder.write(bad.text.utf8, to: "observe")
             try folder.setMode(bad.mode, of: "observe")

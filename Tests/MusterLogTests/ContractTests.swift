@@ -220,12 +220,14 @@ struct ContractTests {
             reader.assign(journal, from: .zero)
             #expect(try await reader.next(max: 1, waitingUpTo: .milliseconds(20)).isEmpty)
             #expect(try await reader.next(max: 1, waitingUpTo: .zero).isEmpty)
+            let start = ContinuousClock.now
             let cancelled = Task { try await reader.next(max: 1, waitingUpTo: .patience) }
             cancelled.cancel()
             #expect(try await cancelled.value.isEmpty)
             let closed = Task { try await reader.next(max: 1, waitingUpTo: .patience) }
             await reader.close()
             await #expect(throws: LogError.closed(log: handle.url)) { _ = try await closed.value }
+            #expect(ContinuousClock.now - start < Duration.patience, "it waited for its limit")
         }
     }
 }

@@ -6,9 +6,10 @@ import Testing
 
 /// The largest records on brokers that allow 8,388,608 bytes for a record with its overhead, as
 /// managed Kafka services do.
-@Suite(.timeLimit(.minutes(30)), .enabled(if: Engine.servers != nil))
+@Suite(.timeLimit(.minutes(30)))
 struct KafkaLimitTests {
-    @Test func `the largest record fits into the topics, also if it cannot be compressed`()
+    @Test(.enabled(if: Engine.servers != nil))
+    func `the largest record fits into the topics, also if it cannot be compressed`()
         async throws
     {
         let prefix = "t-\(UUID().uuidString.prefix(13))"

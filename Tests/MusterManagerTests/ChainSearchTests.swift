@@ -21,7 +21,9 @@ import Testing
         try await world.heal(keeping: nil)
         let log = try await world.engine()
         let reader = try await ProjectionLoader().load(log).reader
-        for cluster in reader.clusters where cluster.state.head.sequence.value > 0 {
+        let decided = reader.clusters.filter { $0.state.head.sequence.value > 0 }
+        #expect(!decided.isEmpty)
+        for cluster in decided {
             let id = cluster.state.id
             let decisions = try #require(world.audit.chains[id]?.decisions)
             let offset = try #require(cluster.headOffset)

@@ -3,12 +3,15 @@ import Synchronization
 import Testing
 
 struct HandOverTests {
-    @Test func `a manager works on a lost partition until the next manager has taken over`() async {
+    @Test func `a manager works on a lost partition for the length of the hand-over`() async {
         let received = Mutex<[Set<Int32>]>([])
-        let handOver = HandOver(length: .milliseconds(20)) { partitions in
+        let length = Duration.milliseconds(200)
+        let start = ContinuousClock.now
+        let handOver = HandOver(length: length) { partitions in
             received.withLock { $0.append(partitions) }
         }
         await handOver.follow(AsyncStream([[0, 1, 2], [1], [1, 3]].map(Set.init)))
+        #expect(ContinuousClock.now - start >= length)
         let all = received.withLock { $0 }
         #expect(all.prefix(2) == [[0, 1, 2], [0, 1, 2]])
         #expect(all.last == [1, 3])

@@ -1,3 +1,4 @@
+import Foundation
 import MusterCore
 import MusterJournal
 import MusterLog
@@ -223,14 +224,15 @@ import Testing
         }
     }
 
-    @Test func `a changed byte is found at any position of a record`() async throws {
+    @Test func `a changed byte is found in all parts of a record`() async throws {
         let (world, place) = try await story()
         var all = world.records
         let original = try #require(all[place])
         let middle = original.count / 2
         let value = try #require(original[middle].value)
         var unfound: [Int] = []
-        for index in stride(from: 0, to: value.count, by: 7) {
+        let isLong = ProcessInfo.processInfo.environment["MUSTER_LONG"] == "1"
+        for index in stride(from: 0, to: value.count, by: isLong ? 1 : 7) {
             var records = original
             records[middle].value?[index] ^= 1
             all[place] = records
