@@ -130,57 +130,6 @@ struct DecisionCheck {
     }
 }
 
-extension Event {
-    fileprivate var hasRecordedSteps: Bool {
-        switch self {
-        case .saga(.started(let saga, _)): saga.whole != nil || !saga.steps.isEmpty
-        case .move(.started(_, let move, _)): !move.change.steps.isEmpty
-        case .step(.started(_, nil, _)): true
-        default: false
-        }
-    }
-
-    /// The event without the way in which a version keeps track of steps. What is wanted, commanded,
-    /// proved and answered remains. Steps and commands name nobody: earlier versions name the node of
-    /// the change.
-    fileprivate var essence: [Event] {
-        switch self {
-        case .seats(let event):
-            guard case .wanted(let seats, _) = event, seats.map(\.want) == [.stopped] else {
-                return []
-            }
-            return [.step(.started(Self.anybody, nil, .stop))]
-        case .step(.started(_, let group, let name)):
-            return [.step(.started(Self.anybody, group, name))]
-        case .step(.done(_, let group, let name, _)):
-            return [.step(.done(Self.anybody, group, name, next: nil))]
-        case .step(.blocked(_, let group, let refusal, let proof)):
-            return [.step(.blocked(Self.anybody, group, refusal, proof: proof))]
-        case .step(.failed(_, let group, let name, let refusal)):
-            return [.step(.failed(Self.anybody, group, name, refusal))]
-        case .saga(.started(var saga, let proofs)):
-            (saga.whole, saga.steps) = (nil, SortedMap())
-            if saga.kind == .transfer { saga.groups = .all }
-            return [.saga(.started(saga, proofs: proofs))]
-        case .move(.started(let group, var move, let proofs)):
-            move.change.steps = SortedMap()
-            return [.move(.started(group, move, proofs: proofs))]
-
-        case .command(.reported(let id, _, let group)):
-            return [.command(.reported(id, Self.anybody, group))]
-        case .command(.inDoubt(let id, _, let group)):
-            return [.command(.inDoubt(id, Self.anybody, group))]
-        case .command(.doubtResolved(let id, _, let group, let effect)):
-            return [.command(.doubtResolved(id, Self.anybody, group, effect: effect))]
-        case .command(.failed(let id, _, let group, let failure, let notBefore)):
-            return [.command(.failed(id, Self.anybody, group, failure, notBefore: notBefore))]
-        default: return [self]
-        }
-    }
-
-    private static let anybody = NodeID(unchecked: "")
-}
-
 extension Input.Content {
     /// Whether the decision also depends on evidence that only its manager had.
     package var restsOnEvidence: Bool {

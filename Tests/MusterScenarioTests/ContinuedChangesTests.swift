@@ -31,6 +31,36 @@ import Testing
         }
     }
 
+    /// The frozen releases place no replicas. So the states of the scripts are written as a version
+    /// without seats keeps them: each move has its step.
+    @Test(arguments: [
+        "placed-node-dies", "placed-disk-lost", "placed-grows-from-one", "placed-drain",
+    ])
+    func `a manager completes moves that have recorded steps`(script: String) throws {
+        var runner = ScriptRunner()
+        _ = try runner.run(try ScenarioTests.script(script + ".txt"))
+        let states = runner.world.mischief.past.filter { !$0.moves.isEmpty }
+        try #require(states.count > 10)
+        for (index, seated) in states.enumerated() where index.isMultiple(of: min(3, Self.step)) {
+            var state = seated
+            for saga in seated.changes { state.sagas[saga.node] = saga }
+            for (group, move) in seated.movesByGroup {
+                state.groups.update(group) { $0.move = move }
+            }
+            state.seats = Seats()
+            #expect(state.hasRecordedSteps)
+            var world = ScriptWorld(continuing: state)
+            world.wait(.seconds(120))
+            #expect(world.output.count { $0.contains("seatsDerived") } == 1)
+            #expect(world.problems + world.output.filter { $0.hasPrefix("BROKEN") } == [])
+            for (group, move) in seated.movesByGroup {
+                let ended = world.output.first { $0.contains("moveEnded \(group)") }
+                #expect(
+                    ended?.hasSuffix(group.text) == true, "\(move) after \(state.head.sequence)")
+            }
+        }
+    }
+
     /// The states after each decision of all scripts.
     private static func states(of release: Int) async throws -> [ClusterState] {
         let release = try #require(FrozenRelease.all.first { $0.number == release })

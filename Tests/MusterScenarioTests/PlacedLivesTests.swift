@@ -4,7 +4,8 @@ import MusterTesting
 import Testing
 
 /// Clusters that place replicas live through random deaths, returns, lost disks, new nodes, drains and
-/// changes by hand. Whatever happens, every group ends as wanted.
+/// changes by hand. Whatever happens, every group ends as wanted. No change takes a majority away, or a
+/// living voter before its successor has come.
 @Suite struct PlacedLivesTests {
     private static let engines = [
         "engine", "engine startsAfterAdd addNeedsAllVoters", "engine learners0",
@@ -60,7 +61,7 @@ private struct PlacedLife {
 
     private mutating func disturb() throws {
         let node = "n\(1 + Int(random.next() % UInt64(count)))"
-        switch random.next() % 6 {
+        switch random.next() % 7 {
         case 0 where away.isEmpty, 1 where away.isEmpty:
             away.append(node)
             try run("silence \(node)")
@@ -75,6 +76,11 @@ private struct PlacedLife {
             try run("request drain \(node)")
         case 5 where away.isEmpty:
             try run("silence \(node)\nwait 45s\nwipe \(node)")
+        case 6
+        where away.isEmpty
+            && runner.world.groups[GroupID(unchecked: "g2")]?.members[NodeID(unchecked: node)]
+                == nil:
+            try run("hand learn \(node) g2")
         default:
             for node in drained { try run("request release \(node)") }
             drained = []
@@ -84,6 +90,16 @@ private struct PlacedLife {
     var mistakes: [String] {
         let state = runner.world.state
         var found = runner.world.problems + state.checkInvariants()
+        if runner.world.resized.isEmpty { found.append("no group was changed") }
+        for (command, before, after) in runner.world.resized {
+            let what = "\(command.action.name) \(command.node) makes \(after) of \(before)"
+            if before.living * 2 > before.voters && after.living * 2 <= after.voters {
+                found.append(what)
+            }
+            if before.living == before.voters && after.living < min(3, before.living) {
+                found.append(what)
+            }
+        }
         let able = state.nodes.values.count { $0.liveness == .up && $0.isAdmitted }
         for (group, known) in state.groups {
             if let move = known.move { found.append("\(group) still moves: \(move)") }

@@ -37,10 +37,25 @@ extension ScriptWorld {
                 take(.fact(.commandFailed(report, failure)))
                 continue
             }
+            let before = command.group.flatMap(strength)
             apply(command)
+            if let before, let after = command.group.flatMap(strength), after != before {
+                resized.append((command, before, after))
+            }
             let report = CommandReport(command: id, executor: command.executor, detail: "")
             take(.fact(.commandSucceeded(report)))
         }
+    }
+
+    /// The true numbers of a group's voters, and of those that live on their disk.
+    private func strength(of name: GroupID) -> Strength? {
+        guard let voters = groups[name]?.members.filter({ $0.value.role == .voter }) else {
+            return nil
+        }
+        let living = voters.count {
+            !silent.contains($0.key) && nodes[$0.key]?.identity.store == $0.value.store
+        }
+        return (voters.count, living)
     }
 
     mutating func apply(_ command: Command) {

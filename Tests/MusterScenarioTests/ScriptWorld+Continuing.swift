@@ -27,7 +27,7 @@ extension ScriptWorld {
             guard let configuration = known.configuration else { continue }
             found(name, known, configuration, commit: newest.max() ?? 0)
         }
-        for saga in state.sagas.values {
+        for saga in state.allChanges {
             let steps = saga.steps.map { $0.value } + (saga.whole.map { [$0] } ?? [])
             for step in steps {
                 guard let outstanding = step.outstanding else { continue }
@@ -63,8 +63,10 @@ extension ScriptWorld {
         group.versionIndex = configuration.version.index.value
         group.commit = max(commit, group.versionIndex, group.commit)
         groups[name] = group
+        let changes = state.allChanges
         for node in nodes.keys {
-            let step = state.sagas.values.first { $0.joiner.node == node }?.steps[name]?.name
+            let step = changes.first { $0.joiner.node == node && $0.steps[name] != nil }?.steps[
+                name]?.name
             let isStarted = [.learner, .catchUp, .promote].contains(step)
             if step != .start && seats[node] != nil || isStarted {
                 running.update(node, default: []) { $0.append(name) }

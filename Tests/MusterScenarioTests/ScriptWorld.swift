@@ -34,6 +34,9 @@ struct ScriptWorld {
     private(set) var interrupted: Timestamp?
     /// All commands with their issue times.
     var issued: [(at: Timestamp, command: Command)] = []
+    typealias Strength = (voters: Int, living: Int)
+    /// The commands that have changed the voters of a group.
+    var resized: [(command: Command, before: Strength, after: Strength)] = []
     var mischief = ScriptMischief()
     /// The journal that records the decisions, if there is one.
     private(set) var journal: ScriptJournal?

@@ -64,6 +64,11 @@ def ran_tests(output: str) -> Optional[str]:
     return None if re.search(r"Test run with [1-9]\d* tests?", output) else "it ran no test"
 
 
+def told_placement(output: str) -> Optional[str]:
+    missing = [text for text in ("gets a replica", "a replica moves from n2", "n2: is removed", "a replica moves from n1") if text not in output]
+    return f"the story lacks: {'; '.join(missing)}" if missing else None
+
+
 def suite(name: str) -> Step:
     """The tests of one test target.
 
@@ -110,6 +115,7 @@ def steps() -> list[Step]:
         early("console", PYTHON + "test_console.py {muster}"),
         early("packaging", PYTHON + "test_packaging.py {muster}"),
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "validate.py --log {work}/dev/muster.db {specs}'"),
+        early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
         early("guides", PYTHON + "test_guides.py {muster}"),
         early("docker-files", PYTHON + "test_docker.py {muster}"),
         early("simulation", simulation(250)),

@@ -8,6 +8,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 import unittest
 
 import released
@@ -91,6 +92,23 @@ class ReleasedTests(test_managers.JournalCase):
             muster.run("remove", "n4", "--cluster", "kv", "--timeout", "5m")
             self.assertNotIn("n4", group.members)
             self.assertEqual(muster.ask("node", "n4", "--cluster", "kv")["start"], "2")
+
+    def test_a_released_manager_stops_at_seats_and_asks_for_an_upgrade(self):
+        with test_agent_input.Muster() as muster:
+            muster.group("n1", "n2", "n3")
+            muster.settled("n1", "n2", "n3")
+            muster.agents["n4"] = muster.beside_file("n4")
+            muster.wait("kv", "node/n4=up")
+            muster.run("add", "n4", "--cluster", "kv", "--timeout", "5m")
+            before = muster.ask("verify")["accepted"]
+            with tempfile.TemporaryFile("w+") as output:
+                manager = subprocess.Popen([OLD, "manager", "--manager-group", "old"], env=muster.environment, stdout=output, stderr=output)
+                self.addCleanup(manager.wait)
+                self.addCleanup(manager.kill)
+                wait_for("it asks for an upgrade", lambda: output.seek(0) == 0 and "upgrade" in output.read().lower())
+            audit = muster.ask("verify")
+            self.assertEqual((audit["findings"], audit["void"]), ([], 0))
+            self.assertGreaterEqual(audit["accepted"], before)
 
     def say(self, world, rounds):
         """Publishes starts of nodes. Each must be decided."""

@@ -95,15 +95,8 @@ extension Decider {
 
     /// Whether the group's move may work: only some copies are made at the same time, and groups that
     /// tolerate the fewest failures come first.
-    func hasTurn(_ group: GroupID) -> Bool { !isWaiting(group) || turns[group] != nil }
-
-    /// Whether the next step of the group's move begins a copy.
-    private func isWaiting(_ group: GroupID) -> Bool {
-        let own = seats.of(group).lazy.filter { $0.owner == .move(group) }
-        return own.contains { $0.want.isEntry && $0.step.name.isEntry }
-            && !own.contains {
-                $0.want.isEntry ? $0.step.hasBegun : $0.hasLeft || $0.step.outstanding != nil
-            }
+    func hasTurn(_ group: GroupID) -> Bool {
+        !seats.isCopyWaiting(in: group) || turns[group] != nil
     }
 
     /// The waiting groups whose moves may begin.
@@ -113,7 +106,7 @@ extension Decider {
         var result = SortedMap<GroupID, Bool>()
         for seat in seats.all where seat.want.isEntry && seat.step.name.isEntry {
             guard case .move(let group)? = seat.owner else { continue }
-            guard isWaiting(group),
+            guard seats.isCopyWaiting(in: group),
                 let (voters, why) = groups.look(group, { ($0.voters, $0.move?.why) })
             else {
                 begun += 1

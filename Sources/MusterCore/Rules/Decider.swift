@@ -56,8 +56,8 @@ final class Decider {
         case .removal(let node): handingOver(decidePendingRemoval(of: node))
         case .saga(let node): handingOver(decideChange(of: node))
         case .placement: handingOver(decidePlacement())
-        case .seats(let group), .step(_, let group), .move(let group):
-            handingOver(decideSeats(of: group))
+        case .seats(let group), .move(let group): handingOver(decideSeats(of: group))
+        case .step(let node, let group): handingOver(decideSeats(of: group, only: .saga(node)))
         }
     }
 

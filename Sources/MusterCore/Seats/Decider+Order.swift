@@ -4,11 +4,13 @@ internal import MusterModel
 // make a move makes it. A seat that cannot says why, and keeps no other one waiting.
 
 extension Decider {
-    func decideSeats(of group: GroupID) -> [Event] {
+    /// - Parameter owner: the change whose seats count; nil: all.
+    func decideSeats(of group: GroupID, only owner: Seat.Owner? = nil) -> [Event] {
         let end = endOfMove(in: group)
         if !end.isEmpty { return end }
         var machines = seats.of(group)
-            .filter { cluster.isWorking($0) && ($0.owner != .move(group) || hasTurn(group)) }
+            .filter { cluster.isWorking($0) && (owner == nil || $0.owner == owner) }
+            .filter { $0.owner != .move(group) || hasTurn(group) }
             .map { StepMachine(self, $0) }
         machines.sort { ($0.rank, $0.saga.began, $0.node) < ($1.rank, $1.saga.began, $1.node) }
         for machine in machines {

@@ -71,11 +71,9 @@ package struct PlacedStory: Story {
 
     private func drain() async throws {
         if nodes.count - 2 < replicas { return }
-        say("an operator asks whether n1 can be emptied")
+        say("an operator empties n1")
         try await request(.drain(node: nodes[0])) { Self.passing.contains($0.code) }
-        try await wait("every group has its replicas again") {
-            isSettled($0)
-        }
+        try await wait("n1 is empty") { $0.groups(of: nodes[0]).isEmpty && isSettled($0) }
     }
 
     private func isSettled(_ state: ClusterState) -> Bool {

@@ -36,6 +36,15 @@ package struct Seats: Hashable, Sendable {
         return all.filter { $0.owner == owner }
     }
 
+    /// Whether the next step of the group's move begins a copy.
+    package func isCopyWaiting(in group: GroupID) -> Bool {
+        let own = of(group).lazy.filter { $0.owner == .move(group) }
+        return own.contains { $0.want.isEntry && $0.step.name.isEntry }
+            && !own.contains {
+                $0.want.isEntry ? $0.step.hasBegun : $0.hasLeft || $0.step.outstanding != nil
+            }
+    }
+
     /// Changes the seats of a change, and removes those for which `body` returns false.
     package mutating func update(of owner: Seat.Owner, _ body: (inout Seat) -> Bool) {
         var range = all.indices

@@ -35,12 +35,11 @@ package struct PlacementSurvey {
         for (group, move) in moves {
             if let node = move.newNode { traffic[node, default: Traffic()].coming += 1 }
             if let node = move.oldNode { traffic[node, default: Traffic()].going += 1 }
-            let own = state.seats.of(group).filter { $0.owner == .move(group) }
-            guard own.contains(where: { $0.want.isEntry && $0.step.name.isEntry }) else { continue }
-            let hasBegun = own.contains {
-                $0.want.isEntry ? $0.step.hasBegun : $0.hasLeft || $0.step.outstanding != nil
+            if state.seats.isCopyWaiting(in: group) {
+                queued.insert(group)
+            } else if state.seats.of(.move(group)).contains(where: \.step.name.isEntry) {
+                copying += 1
             }
-            if hasBegun { copying += 1 } else { queued.insert(group) }
         }
     }
 
