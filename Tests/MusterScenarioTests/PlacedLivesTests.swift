@@ -74,7 +74,9 @@ private struct PlacedLife {
         case 4 where drained.isEmpty && !away.contains(node):
             drained.append(node)
             try run("request drain \(node)")
-        case 5 where away.isEmpty:
+        // A group of two voters cannot lose a disk.
+        case 5
+        where away.isEmpty && runner.world.state.groups.values.allSatisfy { $0.voters.count > 2 }:
             try run("silence \(node)\nwait 45s\nwipe \(node)")
         case 6
         where away.isEmpty

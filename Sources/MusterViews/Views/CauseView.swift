@@ -24,7 +24,7 @@ package struct CauseView {
         switch decision.cause {
         case .timer(let subject):
             kind = .timer
-            (sentence, node) = Self.words(subject)
+            (sentence, node) = Self.words(decision.step(of: subject))
         case .manager(let cause):
             kind = .manager
             managerWord = "\(cause.kind)"
@@ -85,5 +85,16 @@ package struct CauseView {
         case .report(let report): return "a report of \(report.observer.node.text)"
         case .fact(let fact): return Messages.sentence(fact)
         }
+    }
+}
+
+extension Decision {
+    /// The step of the seat that has made a move, if the subject is the seats of a group. Otherwise the
+    /// subject itself.
+    package func step(of subject: Subject) -> Subject {
+        guard case .seats(let group) = subject, let node = events.first?.subject.node else {
+            return subject
+        }
+        return .step(node, group)
     }
 }

@@ -138,7 +138,7 @@ struct WhyOutcomes {
             for id in entry.commands {
                 issued[id] = entry.decision.at
                 if case .timer(let subject) = entry.decision.cause {
-                    running[Self.step(subject, entry)] = id
+                    running[entry.decision.step(of: subject)] = id
                 }
             }
             for event in entry.decision.events {
@@ -146,13 +146,6 @@ struct WhyOutcomes {
                 takeSaga(event, entry, &sagas)
             }
         }
-    }
-
-    /// The step that has issued the command of a decision.
-    private static func step(_ subject: Subject, _ entry: HistoryEntry) -> Subject {
-        guard case .seats(let group) = subject, let node = entry.decision.events.last?.subject.node
-        else { return subject }
-        return .step(node, group)
     }
 
     private mutating func takeOutcome(
