@@ -48,8 +48,9 @@ extension Decider {
     }
 
     private func committedMatch(_ identity: NodeIdentity, _ group: GroupID) -> LogMatch? {
-        // The commit index stays valid if the leader has lost its majority since.
-        guard let seen = evidence.group(group).view(of: identity.node),
+        // The commit index stays valid if the leader has lost its majority since. A manager that catches
+        // up may know a view from after this decision, and so from after the node's next start.
+        guard let seen = evidence.group(group).view(of: identity.node), seen.heard.appended <= now,
             let view = seen.view.members.first, view.member.isOn(identity.store),
             let match = view.match
         else { return nil }
