@@ -112,8 +112,14 @@ extension World {
     mutating func removeShort() -> Bool {
         let state = reference.state
         for (node, known) in state.nodes where known.regressed != nil && state.isMember(node) {
-            if let owner = state.owner(of: node), state.sagas[owner]?.kind != .join { continue }
-            if let group = groups.first(where: { isNeeded(node, $0.value.members) })?.key {
+            // Its own change cannot go on if the others are no majority any more.
+            let lost = state.seats.all.first {
+                $0.node == node && $0.step.blocked?.code == .quorumLost
+            }?.group
+            if lost == nil, let owner = state.owner(of: node), state.sagas[owner]?.kind != .join {
+                continue
+            }
+            if let group = lost ?? groups.first(where: { isNeeded(node, $0.value.members) })?.key {
                 drifted.insert(group)
                 madeByHand.insert(node)
                 _ = with(group) { $0.change(node, to: nil, &$1) }
