@@ -48,7 +48,7 @@ extension BrokerSight {
             NodeProblem(
                 .other, group: first.name.group,
                 "the members of \(counted(stopped.count, "queue")) do not run on this broker",
-                advice: "restart the broker")
+                advice: "restart the broker, or delete a queue whose deletion was interrupted")
         }
     }
 

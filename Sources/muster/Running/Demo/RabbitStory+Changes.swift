@@ -61,9 +61,10 @@ extension RabbitStory {
         say("an operator empties \(emptied) at the same time")
         try await ask(.drain(node: emptied))
         try await follow("\(gone) and \(emptied) have no replicas") { state in
-            state.membership(of: gone) == .removed && isWhole(state)
-                && queues(on: emptied).isEmpty
+            isWhole(state) && queues(on: gone).isEmpty && queues(on: emptied).isEmpty
         }
+        try await deleteRemains(of: gone)
+        try await wait("\(gone) is removed") { $0.membership(of: gone) == .removed }
         let (endangered, later) = try checkOrder(afterLossOf: gone)
         try await changeAtOnce(Self.movesMax)
         try await ask(.release(node: emptied))
@@ -72,6 +73,22 @@ extension RabbitStory {
             sentence:
                 "\(endangered) queues had lost a replica and came first, then \(later) others",
             look: gone)
+    }
+
+    /// If a broker dies while it deletes a queue, RabbitMQ may keep the queue without a running member.
+    /// Muster names such a queue, and only a person can decide to delete it.
+    private func deleteRemains(of gone: NodeID) async throws {
+        for queue in state?.groups(of: gone) ?? [] {
+            guard let node = members.first(where: { state?.nodes[$0]?.liveness == .up }) else {
+                return
+            }
+            let words = ["rabbitmqctl", "delete_queue", queue.text]
+            say(
+                "\(gone) died while it deleted a queue; somebody runs: \(words.joined(separator: " "))"
+            )
+            let tool = try servers.control(node, words)
+            try await until("the tool has ended") { tool.id == nil }
+        }
     }
 
     private func changeAtOnce(_ count: Int) async throws {
