@@ -74,7 +74,10 @@ extension Decider {
         // Rule 1.5: a store that lost entries leaves. The node comes in again when it is cleared.
         if saga.isOnOldStore { return [seat(saga.own, .out, instead: saga.node)] }
         let lacksVoter = state.voters.count < Int(state.desired)
-        let votes = state.member(saga.node)?.role == .voter || earlier?.voter == true || lacksVoter
+        // Rule 1.8: a replica that replaces its own disk stays a learner.
+        let votes =
+            state.member(saga.node)?.role == .voter || earlier?.voter == true
+            || lacksVoter && (!saga.isInPlace || saga.role == .voter)
         var successor = seat(new, votes ? .voter : .member, instead: saga.node)
         if saga.isInPlace { return [successor] }
         let isOver = !state.has(saga.node, on: saga.store) && earlier?.name != .remove
