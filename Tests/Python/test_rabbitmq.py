@@ -125,6 +125,7 @@ class BrokerTests(unittest.TestCase):
             self.observes(muster, cluster)
             self.checks_each_condition(cluster)
             self.waits_while_rabbitmq_reconciles(muster, cluster)
+            self.finds_a_server_without_a_seat(muster, cluster)
             for name, size in SIZES.items():
                 first.declare([name], size=size)
             fourth = self.joins(muster, cluster)
@@ -205,6 +206,17 @@ class BrokerTests(unittest.TestCase):
         self.assertEqual(muster.events("commandIssued"), [])
         switch("false")
         until("every broker leads", lambda: {each.get("leader") for each in muster.groups().values()} >= {*muster.agents})
+
+    def finds_a_server_without_a_seat(self, muster, cluster):
+        """A broker runs a server of a queue that it is no member of, as after an interrupted addition. It gets the replica."""
+        until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
+        seen = len(muster.events("driftDetected"))
+        # Nothing happens if the leader has just changed, or a change is in progress.
+        remove = """begin {ok, Q} = rabbit_amqqueue:lookup({resource, <<"/">>, queue, <<"orders">>}),
+            case ra:members(amqqueue:get_pid(Q)) of {ok, [_, _, _] = All, Leader} -> ra:remove_member(Leader, hd(All -- [Leader])); _ -> no end end"""
+        until("a member is removed", lambda: "{ok" in cluster.brokers[0].evaluate(" ".join(remove.split())))
+        until("Muster has seen that", lambda: len(muster.events("driftDetected")) > seen)
+        until("it is a member again", lambda: muster.is_placed(on=cluster.brokers))
 
     def joins(self, muster, cluster):
         """A broker on an empty disk starts when Muster says so, and joins the cluster of the others."""

@@ -176,10 +176,19 @@ package enum BrokerModule {
           IsMet = is_met(Kind, Node, Condition, View) andalso
             (Kind =/= transfer orelse can_lead(Id, Node, View)),
           case IsMet of
-            true -> {View, result(catch act(Kind, Q, Id, Node))};
+            true ->
+              catch clear_remains(Kind, Id, Node, View),
+              {View, result(catch act(Kind, Q, Id, Node))};
             false when Left > 0, is_tuple(View) -> attempt(Q, Id, Kind, Node, Condition, Left - 1);
             false -> {View, unmet}
           end.
+
+        %% A leader that dies while it adds a member leaves a server behind that is no member. RabbitMQ
+        %% could not start that server again.
+        clear_remains(Kind, {Name, _}, Node, {_, _, _, _, _, _, Members}) ->
+          lists:member(Kind, [voter, learner]) andalso not lists:keymember(Node, 1, Members) andalso
+            is_pid(rpc:call(Node, erlang, whereis, [Name], 1000)) andalso
+            ra:force_delete_server(quorum_queues, {Name, Node}).
 
         is_met(Kind, Node, {Term, Index, IndexTerm, Least},
             {Term, _, Index, IndexTerm, true, true, Members}) ->
