@@ -14,7 +14,11 @@ extension Decider {
     func identityBar(_ known: NodeState) -> Refusal? {
         if let conflict = known.conflict { return conflict }
         if let foreign = foreignness(known) { return foreign }
-        return tombstones[known.identity.store] == nil ? known.regressed : nil
+        guard let short = known.regressed else { return nil }
+        // A removed store can be cleared, unless somebody has made it a member again.
+        let isOut =
+            tombstones[known.identity.store] != nil && !cluster.isMemberAnywhere(known.identity)
+        return isOut ? nil : short
     }
 
     // MARK: The shorter log
