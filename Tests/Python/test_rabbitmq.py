@@ -213,8 +213,9 @@ class BrokerTests(unittest.TestCase):
         seen = len(muster.events("driftDetected"))
         # Nothing happens if the leader has just changed, or a change is in progress.
         remove = """begin {ok, Q} = rabbit_amqqueue:lookup({resource, <<"/">>, queue, <<"orders">>}),
-            case ra:members(amqqueue:get_pid(Q)) of {ok, [_, _, _] = All, Leader} -> ra:remove_member(Leader, hd(All -- [Leader])); _ -> no end end"""
-        until("a member is removed", lambda: "{ok" in cluster.brokers[0].evaluate(" ".join(remove.split())))
+            {ok, [_, _, _] = All, Leader} = ra:members(amqqueue:get_pid(Q)),
+            element(1, ra:remove_member(Leader, hd(All -- [Leader]))) =:= ok end"""
+        until("a member is removed", lambda: cluster.brokers[0].evaluate(f"(catch {' '.join(remove.split())}) =:= true"))
         until("Muster has seen that", lambda: len(muster.events("driftDetected")) > seen)
         until("it is a member again", lambda: muster.is_placed(on=cluster.brokers))
 
