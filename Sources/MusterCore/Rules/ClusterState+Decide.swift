@@ -37,7 +37,8 @@ extension ClusterState {
     }
 
     consuming func decider(_ evidence: Evidence, at moment: Timestamp) -> Decider {
-        Decider(cluster: self, evidence: EvidenceReader(evidence), now: moment)
+        if hasRecordedSteps { return handingOver(evidence, at: moment) }
+        return Decider(cluster: self, evidence: EvidenceReader(evidence), now: moment)
     }
 }
 

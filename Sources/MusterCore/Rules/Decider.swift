@@ -19,10 +19,12 @@ final class Decider {
     /// The groups whose moves may begin.
     private(set) lazy var turns = nextTurns()
 
-    init(cluster: consuming ClusterState, evidence: EvidenceReader, now: Timestamp) {
-        handover = cluster.handover
-        if case .seats(let event)? = handover { cluster.apply(event) }
+    init(
+        cluster: consuming ClusterState, evidence: EvidenceReader, now: Timestamp,
+        handover: Event? = nil
+    ) {
         self.cluster = cluster
+        self.handover = handover
         self.evidence = evidence
         self.now = now
     }

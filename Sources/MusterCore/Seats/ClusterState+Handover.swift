@@ -6,9 +6,11 @@ package import MusterModel
 extension ClusterState {
     /// Whether the record of a change contains steps.
     package var hasRecordedSteps: Bool {
-        seats.all.isEmpty
-            && (sagas.hasValue { $0.whole != nil || !$0.steps.isEmpty }
-                || isPlaced && groups.hasValue { $0.move?.change.steps.isEmpty == false })
+        guard seats.all.isEmpty else { return false }
+        if sagas.hasValue({ $0.whole != nil || !$0.steps.isEmpty }) { return true }
+        // Every decision asks, and reading `policy` would copy the state.
+        return storedPolicy.wrappedValue?.replicas ?? 0 > 0
+            && groups.hasValue { $0.move?.change.steps.isEmpty == false }
     }
 
     /// The state with seats instead of recorded steps.
@@ -16,9 +18,9 @@ extension ClusterState {
         hasRecordedSteps ? decider(Evidence(), at: at).cluster : self
     }
 
-    /// The event that derives the seats; nil if there are no recorded steps.
-    var handover: Event? {
-        guard hasRecordedSteps else { return nil }
+    /// A decider for the state with derived seats.
+    @inline(never)
+    func handingOver(_ evidence: Evidence, at moment: Timestamp) -> Decider {
         var bare = self
         bare.apply(SeatEvent.derived([]))
         let decider = bare.decider(Evidence(), at: at)
@@ -27,7 +29,10 @@ extension ClusterState {
         let seats =
             changes.flatMap { decider.derivedSeats($0, .saga($0.node)) }
             + movesByGroup.flatMap { decider.derivedSeats($1.change, .move($0)) }
-        return .seats(.derived(Seats(seats).all))
+        let event = SeatEvent.derived(Seats(seats).all)
+        bare.apply(event)
+        return Decider(
+            cluster: bare, evidence: EvidenceReader(evidence), now: moment, handover: .seats(event))
     }
 }
 
