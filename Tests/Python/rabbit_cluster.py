@@ -126,7 +126,8 @@ class Broker:
         """Evaluates an Erlang expression in the broker. Returns its value, which must be one that JSON has."""
         # erl_call succeeds if the expression is wrong. The marks show that there is a value.
         text = f'io:format("@@~ts@@", [rabbit_json:encode({expression})]).\n'
-        words = [program("erl_call"), "-address", f"127.0.0.1:{self.distribution}", "-h", f"test{os.getpid()}",
+        # A broker refuses a name whose last connection it has not yet seen end, so each call has its own.
+        words = [program("erl_call"), "-address", f"127.0.0.1:{self.distribution}", "-h", f"test{secrets.token_hex(8)}",
                  "-c", self.cluster.cookie.read_text(), "-fetch_stdout", "-no_result_term", "-timeout", str(PATIENCE), "-e"]
         done = subprocess.run(words, input=text, env=self.cluster.environment, capture_output=True, text=True, timeout=PATIENCE)
         parts = done.stdout.split("@@")
