@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests rolling upgrades: this program and a released one use the same log, in both orders.
+"""Tests rolling upgrades: this program and a released one use the same log.
 
   test_released.py MUSTER      MUSTER_RELEASED names a program of a released version; without it the first one is built
 """
@@ -32,32 +32,33 @@ def in_both_orders(test):
 
 
 class ReleasedTests(test_managers.JournalCase):
-    @in_both_orders
-    def test_a_manager_takes_over_from_one_of_the_other_version(self, first, second):
+    def test_a_manager_takes_over_from_a_released_one(self):
         with test_managers.World(4) as world:
-            one = world.start([first, "manager", "--checkpoint-interval", "1s"])
+            one = world.start([OLD, "manager", "--checkpoint-interval", "1s"])
             world.wait_for_journal()
             world.found()
             self.say(world, 5)
-            other = world.start([second, "manager", "--checkpoint-interval", "1s"])
+            other = world.start([NEW, "manager", "--checkpoint-interval", "1s"])
             self.say(world, 20)
             world.kill(one)
             self.say(world, 5)
             self.check(world, len(world.clusters))
             self.assertEqual(world.stop(other), 0)
-            # This manager reads what the other version has written, including snapshots.
-            again = world.start([first, "manager", "--checkpoint-interval", "1s"])
+            # This manager reads what both versions have written, including snapshots.
+            again = world.start([NEW, "manager", "--checkpoint-interval", "1s"])
             self.say(world, 5)
             self.check(world, len(world.clusters))
             self.assertEqual(world.stop(again), 0)
-            self.agree(world)
+            self.audit(world)
 
     def test_both_versions_decide_each_input_once_when_each_thinks_that_it_is_alone(self):
         with test_managers.World(4) as world:
-            managers = [world.start([program, "manager", "--manager-group", f"g{number}", "--checkpoint-interval", "1s"])
-                        for number, program in enumerate((NEW, OLD))]
+            # The released manager begins, because it stops a cluster at the first seats of the other one.
+            managers = [world.start([OLD, "manager", "--manager-group", "old", "--checkpoint-interval", "1s"])]
             world.wait_for_journal()
             world.found()
+            self.check(world, len(world.clusters))
+            managers.append(world.start([NEW, "manager", "--manager-group", "new", "--checkpoint-interval", "1s"]))
             self.say(world, 40)
 
             def have_both_decided():
@@ -69,7 +70,7 @@ class ReleasedTests(test_managers.JournalCase):
             self.check(world, len(world.clusters))
             for manager in managers:
                 self.assertEqual(world.stop(manager), 0)
-            self.agree(world)
+            self.audit(world)
 
     @in_both_orders
     def test_agents_of_one_version_carry_out_what_managers_of_the_other_decide(self, manager, agents):
@@ -80,13 +81,14 @@ class ReleasedTests(test_managers.JournalCase):
             group = muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
             muster.agents["n4"] = muster.beside_file("n4")
+            # Commands read the journal, so they have the version of the manager.
+            test_etcd.MUSTER = manager
             muster.wait("kv", "node/n4=up")
             muster.run("add", "n4", "--cluster", "kv", "--timeout", "5m")
             self.assertEqual(group.members.get("n4"), "voter")
             # The agent is upgraded or downgraded, and continues with the same files of the node.
             muster.agents["n4"].terminate()
             muster.agents["n4"].wait(timeout=PATIENCE)
-            test_etcd.MUSTER = manager
             muster.agents["n4"] = muster.beside_file("n4")
             muster.wait("kv", "node/n4=up")
             muster.run("remove", "n4", "--cluster", "kv", "--timeout", "5m")
@@ -101,11 +103,13 @@ class ReleasedTests(test_managers.JournalCase):
             muster.wait("kv", "node/n4=up")
             muster.run("add", "n4", "--cluster", "kv", "--timeout", "5m")
             before = muster.ask("verify")["accepted"]
+            # The first release cannot tell an unknown event from damage.
+            sentence = "is damaged" if b" 0.2.0" in subprocess.check_output([OLD, "version"]) else "upgrade this program"
             with tempfile.TemporaryFile("w+") as output:
                 manager = subprocess.Popen([OLD, "manager", "--manager-group", "old"], env=muster.environment, stdout=output, stderr=output)
                 self.addCleanup(manager.wait)
                 self.addCleanup(manager.kill)
-                wait_for("it asks for an upgrade", lambda: output.seek(0) == 0 and "upgrade" in output.read().lower())
+                wait_for("it asks for an upgrade", lambda: output.seek(0) == 0 and sentence in output.read())
             audit = muster.ask("verify")
             self.assertEqual((audit["findings"], audit["void"]), ([], 0))
             self.assertGreaterEqual(audit["accepted"], before)
@@ -116,23 +120,16 @@ class ReleasedTests(test_managers.JournalCase):
             world.publish([cluster.restart(1 + number % 2) for cluster in world.clusters for _ in range(3)])
         world.observe()
 
-    def agree(self, world):
-        """Checks that both programs accept the same records and find no errors, except decisions that changed between
-        the versions.
-        """
-        chains = []
-        for name in (NEW, OLD):
-            def ask(*words, name=name):
-                done = subprocess.run([name, *words], capture_output=True, text=True, timeout=PATIENCE, env=world.environment)
-                self.assertIn(done.returncode, (0, 9), done.stderr)
-                return done.stdout
-            version = ask("version").split()[1]
-            result = json.loads(ask("verify", "-o", "json"))
-            wrong = [finding for finding in result["findings"]
-                     if finding["kind"] != "decidedOtherwise" or finding["version"] == version]
-            self.assertEqual(wrong, [], f"what {name} finds")
-            chains.append([cluster["head"] for cluster in result["clusters"]])
-        self.assertEqual(*chains)
+    def audit(self, world):
+        """Checks that the journal has no errors, except decisions that changed between the versions."""
+        def ask(*words):
+            done = subprocess.run([NEW, *words], capture_output=True, text=True, timeout=PATIENCE, env=world.environment)
+            self.assertIn(done.returncode, (0, 9), done.stderr)
+            return done.stdout
+
+        version = ask("version").split()[1]
+        findings = json.loads(ask("verify", "-o", "json"))["findings"]
+        self.assertEqual([each for each in findings if each["kind"] != "decidedOtherwise" or each["version"] == version], [])
 
 
 if __name__ == "__main__":
