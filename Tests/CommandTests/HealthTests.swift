@@ -106,10 +106,12 @@ struct HealthTests {
                 try await scene.publish(all.map { Scene.nodeUp($0) } + [view])
                 try await scene.withHeartbeats(all, without: []) {
                     try await scene.waitUntilDecided()
+                    // The manager is blind from the first to the fourth lease of the silence, and
+                    // the nodes are down after the third. The test must see both at once.
                     try await scene.prepare(
-                        "configure", "--cluster", "orders", "--lease", "5s", "--heartbeat-interval",
-                        "500ms", "--removal-delay", "10m", "--observation-age-max", "20s",
-                        "--timeout", "10m")
+                        "configure", "--cluster", "orders", "--lease", "20s",
+                        "--heartbeat-interval", "500ms", "--removal-delay", "10m",
+                        "--observation-age-max", "20s", "--timeout", "10m")
                 }
                 try await scene.withHeartbeats(Array(1...7), without: Array(8...12)) {
                     try await checkBlindness(scene)
@@ -131,6 +133,8 @@ struct HealthTests {
         let thawed = try await scene.muster(
             "wait", "--for", "cluster/orders=thawed", "--timeout", "100ms")
         #expect(thawed.status == 8 && thawed.out.contains("fell silent at once"), "\(thawed.out)")
+        let diff = try await scene.muster("diff", "1", "now").out
+        #expect(diff.contains(/cluster +orders +sight +- +5 of the 12 nodes/), "\(diff)")
         var removals = ""
         try await eventually("the removal of n8 is listed") {
             removals = try await scene.muster("removals").out
@@ -141,8 +145,6 @@ struct HealthTests {
         // On a busy machine, the nodes may be suspected in more than one decision.
         #expect(why.contains(/also +the same events for (n9|n1[0-2])/), "\(why)")
         #expect(!why.contains("n9 is suspected"), "\(why)")
-        let diff = try await scene.muster("diff", "1", "now").out
-        #expect(diff.contains(/cluster +orders +sight +- +5 of the 12 nodes/), "\(diff)")
     }
 
     @Test func `wait checks the cluster that its condition names`() async throws {
