@@ -35,6 +35,7 @@ struct AnswerTests {
             // The configuration shrinks without Muster, and `adopt` accepts two voters.
             let two = Scene.event("groupObserved", Scene.report([1, 2], index: 8))
             try await scene.publish([two, two])
+            try await scene.waitUntilDecided()
             try await scene.muster("adopt")
             var found: [String: Any] = [:]
             try await eventually("the cluster is degraded") {

@@ -7,7 +7,8 @@ import Testing
 struct ClusterNameTests {
     private func up(_ scene: Scene, _ cluster: String) async throws -> Muster.Run {
         try await scene.muster(
-            "publish", "node-up", "--cluster", cluster, "--node", "n1", "--store", Scene.stores[0])
+            "publish", "node-up", "--cluster", cluster, "--node", "n1", "--store", Scene.stores[0],
+            "--boot", Scene.stores[0])
     }
 
     @Test func `a similar cluster name gives a warning, and a name with outer spaces is refused`()
@@ -45,12 +46,15 @@ struct ClusterNameTests {
     @Test func `forget removes a cluster that was created by mistake`() async throws {
         try await Scene.withManager { scene in
             _ = try await up(scene, "oders")
-            try await scene.muster("wait", "--cluster", "oders", "--for", "node/n1=up")
-            let early = try await scene.muster("forget", "--cluster", "oders")
-            #expect(early.status == 6 && early.out.contains("n1 is up"), "\(early.out)")
+            try await scene.withHeartbeats([1], without: [], index: nil, of: "oders") {
+                try await scene.muster("wait", "--cluster", "oders", "--for", "node/n1=up")
+                let early = try await scene.muster("forget", "--cluster", "oders")
+                #expect(early.status == 6 && early.out.contains("n1 is up"), "\(early.out)")
+            }
             try await scene.muster(
                 "publish", "node-stopping", "--cluster", "oders", "--node", "n1", "--store",
                 Scene.stores[0])
+            try await scene.waitUntilDecided()
             let done = try await scene.muster("forget", "--cluster", "oders", "-m", "a slip")
             #expect(done.status == 0, "\(done.out) \(done.err)")
             #expect(try await scene.muster("clusters", "-o", "name").lines == ["orders"])

@@ -21,7 +21,10 @@ struct HoldingBackTests {
                         "--heartbeat-interval", "500ms", "--removal-delay", "15s",
                         "--observation-age-max", "20s", "--change-limit", "2h", "--timeout", "10m")
                 }
-                try await body(scene)
+                // The other nodes are also heard if the test stalls between two of its phases.
+                try await scene.withHeartbeats([1, 2, 3], without: [], index: nil) {
+                    try await body(scene)
+                }
             }
         }
     }

@@ -14,18 +14,22 @@ struct LookingTests {
         try await Scene.with { scene in
             try await scene.muster("topics", "create", "--partitions", "2")
             try await scene.running {
-                try await scene.withDecidedFacts {
-                    let run = try await scene.muster(
-                        "configure", "--cluster", "orders", "--voters-min", "2", "--lease", "5s",
-                        "--heartbeat-interval", "500ms", "--removal-delay", "10m",
-                        "--observation-age-max", "20s")
-                    try #require(run.status == 0, "\(run.out) \(run.err)")
-                }
-                try await scene.withHeartbeats([1, 2], without: [3]) {
-                    try await eventually("the removal of n3 is scheduled") {
-                        try await !scene.muster("removals", "-o", "name").out.isEmpty
+                try await scene.publish(scene.facts)
+                // n1 and n2 are also heard if the test stalls between the two phases.
+                try await scene.withHeartbeats([1, 2], without: [], index: nil) {
+                    try await scene.withHeartbeats([3], without: [], index: nil) {
+                        try await scene.waitUntilDecided()
+                        try await scene.prepare(
+                            "configure", "--cluster", "orders", "--voters-min", "2", "--lease",
+                            "5s", "--heartbeat-interval", "500ms", "--removal-delay", "10m",
+                            "--observation-age-max", "20s", "--timeout", "10m")
                     }
-                    try await body(scene)
+                    try await scene.withHeartbeats([1, 2], without: [3]) {
+                        try await eventually("the removal of n3 is scheduled") {
+                            try await !scene.muster("removals", "-o", "name").out.isEmpty
+                        }
+                        try await body(scene)
+                    }
                 }
                 try await then(scene)
             }
@@ -268,11 +272,12 @@ struct LookingTests {
             #expect(well.status == 0, "\(well.out)")
         }
         try await Scene.withFacts { scene in
-            try await scene.running {
+            // If the nodes were down before the manager stops, no decision would become due.
+            try await scene.runningWithHeartbeats {
+                try await scene.waitUntilDecided()
                 try await scene.muster(
                     "configure", "--cluster", "orders", "--lease", "4s", "--heartbeat-interval",
                     "1s")
-                try await scene.publish(scene.beats)
             }
             // No manager runs, and no heartbeat arrives. A decision is due after the lease.
             try await eventually("status reports the missing manager") {
