@@ -130,9 +130,15 @@ class World:
     def lose(self, node: str) -> None:
         """Ends a node and waits until it is down. The lease is short only meanwhile."""
         self.nodes.die(node)
-        self.muster("configure", "--lease", "4s", *WAIT)
-        self.muster("wait", "--for", f"node/{node}=down", *WAIT)
-        self.muster("configure", "--lease", LEASE, *WAIT)
+
+        def is_down_without_a_freeze() -> bool:
+            self.muster("configure", "--lease", "4s", *WAIT)
+            self.muster("wait", "--for", f"node/{node}=down", "--for", "cluster/c=thawed", *WAIT)
+            self.muster("configure", "--lease", LEASE, *WAIT)
+            return not json.loads(self.muster("clusters", "-o", "json"))["clusters"][0].get("frozen")
+
+        # A stall of the other nodes freezes removals, and the thaw takes a lease.
+        wait_for(f"{node} is down, and removals are not frozen", is_down_without_a_freeze)
         for other in self.nodes.up:
             self.muster("wait", "--for", f"node/{other}=up", *WAIT)
 
