@@ -16,7 +16,7 @@ from strange_kafka import ADD, CLUSTER, StrangeKafka
 
 DISKS = {1: "4pWtx8myRmyHflX8f4EAjQ", 2: "VjkpcODkTdyrKkEcFteF8g"}
 POLICY = ["--heartbeat-interval", "500ms", "--lease", "10m", "--removal-delay", "1h", "--observation-interval", "500ms", "--observation-age-max", "10m",
-          "--stabilization", "500ms", "--voters-min", "1", "--change-limit", "5s", "--backoff-min", "100ms"]
+          "--stabilization", "500ms", "--voters-min", "1", "--change-limit", "10m", "--backoff-min", "100ms"]
 
 
 class Muster(test_etcd.Muster):
