@@ -89,8 +89,11 @@ class ServeTests(unittest.TestCase):
         found, query = [], "?cluster=c&limit=3"
         while query:
             _, text, headers = self.world.server.get(f"/api/v1/log{query}")
-            found += json.loads(text)
+            part = json.loads(text)
+            self.assertLessEqual(len({row["seq"] for row in part}), 3)
+            found += part
             query = (headers.get("Link") or "").partition("<")[2].partition(">")[0]
+        self.assertGreater(int(whole[-1]["seq"]), 3, "one part is not enough")
         self.assertEqual(found[:len(whole)], whole)
         self.assertEqual(len(json.loads(self.world.server.get("/api/v1/managers")[1])["managers"]), 1)
 
