@@ -262,7 +262,7 @@ let package = Package(
             [
                 "muster", "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterEngines",
                 "MusterRuntime", "MusterManager", "MusterAgent", "MusterCommandLine",
-                "MusterReleases", "MusterTesting",
+                "MusterReleases", "MusterTableChecks", "MusterTesting",
             ]),
         tests(
             "MusterGuidesTests",

@@ -1,5 +1,6 @@
 import Foundation
 import MusterCommandLine
+import MusterTableChecks
 import Synchronization
 import muster
 
@@ -19,16 +20,12 @@ extension Muster {
     ///
     /// - Parameter now: the time in milliseconds since 1970; nil: the real time.
     func runInProcess(_ words: [String], at now: Int64? = nil) async -> Run {
-        let (output, folder) = (Output(), folder)
+        let output = Output()
         var context = ProcessContext(words: words)
         context.environment = environment
         context.environment["MUSTER_LOG"] = url
         if let now { context.now = { now } }
-        context.readFile = { (path) throws(FileProblem) in
-            let path = path.hasPrefix("/") ? path : folder.appending(path: path).path()
-            guard let data = FileManager.default.contents(atPath: path) else { throw .missing }
-            return [UInt8](data)
-        }
+        context.readFiles(in: folder)
         context.writeOutput = { text in output.text.withLock { $0.out += text } }
         context.writeError = { text in output.text.withLock { $0.err += text } }
         let code = await Table.program.run(context)

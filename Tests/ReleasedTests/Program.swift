@@ -1,5 +1,6 @@
 import Foundation
 import MusterCommandLine
+import MusterTableChecks
 import Synchronization
 import muster
 
@@ -31,15 +32,11 @@ struct Program: Sendable {
     }
 
     private func context(_ words: [String], _ output: Output) -> ProcessContext {
-        let (now, folder) = (self.now, self.folder)
+        let now = self.now
         var context = ProcessContext(words: words)
         context.environment = ["MUSTER_LOG": "sqlite:" + log.path()]
         context.now = { now ?? Int64(Date.now.timeIntervalSince1970 * 1000) }
-        context.readFile = { (path) throws(FileProblem) in
-            let path = path.hasPrefix("/") ? path : folder.appending(path: path).path()
-            guard let data = FileManager.default.contents(atPath: path) else { throw .missing }
-            return [UInt8](data)
-        }
+        context.readFiles(in: folder)
         context.writeOutput = { text in output.text.withLock { $0.out += text } }
         context.writeError = { text in output.text.withLock { $0.err += text } }
         return context
