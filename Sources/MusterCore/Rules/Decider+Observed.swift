@@ -56,10 +56,12 @@ extension Decider {
     }
 
     /// Whether a report comes from the server of another node: it leads, and names that node as the
-    /// leader. The observer then has the wrong address.
+    /// leader. The observer then has the wrong address. That node may not be announced yet.
     private func isOfAnother(_ entry: GroupReport, by observer: NodeID) -> Bool {
-        guard entry.state == .leader, let named = entry.leader else { return false }
-        return named != observer && nodes[named] != nil
+        guard entry.state == .leader, let named = entry.leader, named != observer
+        else { return false }
+        let members = entry.view?.members.map(\.member.node) ?? []
+        return nodes[named] != nil || members.contains(named) && members.contains(observer)
     }
 
     private func configuration(_ view: LeaderView, _ group: GroupID, _ known: GroupState) -> [Event]
