@@ -26,7 +26,7 @@ class UpgradeTests(unittest.TestCase):
             self.assertTrue(all(first.publish("orders", text) for text in texts))
             for broker in cluster.brokers:
                 muster.beside(broker)
-            muster.wait("mq", *(f"node/{broker.name}=member" for broker in cluster.brokers))
+            muster.wait("mq", *(f"node/{broker.name}={wish}" for broker in cluster.brokers for wish in ("member", "up")))
             until("the queues are known", lambda: len(muster.voters()) > 1)
             muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
             for broker in (first, second):
@@ -43,7 +43,7 @@ class UpgradeTests(unittest.TestCase):
 
     def upgrades_empty(self, muster, cluster, broker):
         """A broker is upgraded while it has no replicas, and gets its share again."""
-        until("drain is accepted", lambda: muster.run("drain", broker.name, "--cluster", "mq", check=False).returncode == 0)
+        muster.run("drain", broker.name, "--cluster", "mq")
         until("its replicas are elsewhere", lambda: muster.is_placed(on=[each for each in cluster.brokers if each != broker]))
         self.upgrade(broker)
         muster.run("release", broker.name, "--cluster", "mq")

@@ -38,7 +38,7 @@ extension Decider {
         let others = placement.hosts.count { $0.key != node && $0.value.keeps }
         let short = groups.first { $0.value.has(node) && others < cluster.replicas(of: $0.value) }
         return short.map { group, state in
-            Refusal.floor(
+            Refusal.tooFewNodes(
                 in: group, node, UInt32(clamping: others),
                 UInt32(clamping: cluster.replicas(of: state)))
         }

@@ -65,6 +65,13 @@ extension Refusal {
         "without \(node), \(place) has \(counted(left, "voter")), but it must keep \(needed)"
     }
 
+    package static let tooFewNodes = RefusalReason(
+        .floor, text: "nodes", floor.rule, override: .belowFloor
+    ) { (place, node: NodeID, left: UInt32, needed: UInt32) in
+        "without \(node), \(place) has \(counted(left, "node")) for its replicas, but it must keep "
+            + "\(needed); nodes that are drained, or whose agent has never started, do not count"
+    }
+
     package static let votersMax = RefusalReason(
         .votersMax,
         .init("4.8", "a group has at most the number of voters in the policy", \Policy.votersMax),
