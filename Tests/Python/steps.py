@@ -145,6 +145,7 @@ def steps() -> list[Step]:
         Step("etcd-stories-3.5", on_etcd_3_5(etcd_stories), 600),
         # Debian 13 has RabbitMQ 4.0, whose queues can have members without a vote.
         Step("rabbitmq-4", PYTHON + "on_debian_rabbitmq.py trixie {python} Tests/Python/test_rabbitmq.py {muster}", 1800),
+        Step("rabbitmq-2000-queues", PYTHON + "on_debian_rabbitmq.py trixie {python} Tests/Python/rabbit_figures.py {muster} repair 2000 200", 1800),
         Step("rabbitmq-upgrade", PYTHON + "on_conda_rabbitmq.py 4.1.3 4.2.5 {python} Tests/Python/test_rabbit_upgrade.py {muster}", 1800),
         Step("large-clusters", PYTHON + "test_large_clusters.py {muster}", 1200),
         # If the packages cannot be installed, the test prints what it skips.

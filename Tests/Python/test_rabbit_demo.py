@@ -19,13 +19,14 @@ from demo_case import DemoCase
 from patience import PATIENCE, wait_for
 
 MUSTER = "muster"
-QUEUES = 30
+# The first part alone, with few queues.
+SHORT = ["--part", "form", "--queues", "30"]
 
 
 class DemoTests(DemoCase):
     def setUp(self):
         super().setUp()
-        self.words = [MUSTER, "demo", "rabbitmq", *self.place, "--queues", str(QUEUES)]
+        self.words = [MUSTER, "demo", "rabbitmq", *self.place]
         self.environment = {**os.environ, "PATH": f"{rabbit_cluster.PROGRAMS}:{os.environ['PATH']}"}
 
     def test_brokers_join_die_and_return_and_no_confirmed_message_is_lost(self):
@@ -41,9 +42,12 @@ class DemoTests(DemoCase):
             self.assertLessEqual({"addMember", "removeMember"}, actions[name], name)
         self.assertGreater(told["written"], 200)
         self.assertIn("none lost", done.stderr)
+        self.assertIn("200 queues are declared", done.stderr)
+        # The demonstration fails if the commands have another order.
+        self.assertRegex(done.stderr, r"[1-9]\d+ queues had lost a replica and came first, then [1-9]\d* others")
 
     def test_a_missing_message_is_an_error(self):
-        with subprocess.Popen([*self.words, "--part", "form"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+        with subprocess.Popen([*self.words, *SHORT], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
                               env=self.environment) as demo:
             while demo.poll() is None:
                 self.purge("orders-1")
@@ -60,7 +64,7 @@ class DemoTests(DemoCase):
             pass
 
     def test_a_stopped_demonstration_leaves_no_process(self):
-        with subprocess.Popen([*self.words, "--part", "form"], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
+        with subprocess.Popen([*self.words, *SHORT], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
                               env=self.environment) as demo:
             wait_for("the servers are started", lambda: len(self.left()) > 4)
             demo.send_signal(signal.SIGINT)

@@ -124,6 +124,7 @@ class BrokerTests(unittest.TestCase):
             self.assertTrue(all(first.publish("orders", text) for text in texts))
             self.observes(muster, cluster)
             self.checks_each_condition(cluster)
+            self.keeps_namesakes_apart(muster, first, second)
             self.waits_while_rabbitmq_reconciles(muster, cluster)
             self.finds_a_server_without_a_seat(muster, cluster)
             for name, size in SIZES.items():
@@ -150,7 +151,7 @@ class BrokerTests(unittest.TestCase):
         first = cluster.brokers[0]
         refused = muster.beside(first, "other", cookie)
         said = [muster.beside(broker) for broker in cluster.brokers]
-        muster.wait("mq", *(f"node/{broker.name}=member" for broker in cluster.brokers))
+        muster.wait("mq", *(f"node/{broker.name}={wish}" for broker in cluster.brokers for wish in ("member", "up")))
         until("the queues are known", lambda: {*muster.voters()} == {*QUEUES.values()})
         self.assertTrue(muster.is_placed(on=cluster.brokers))
         self.assertEqual(muster.commands("mq"), [])
@@ -188,6 +189,27 @@ class BrokerTests(unittest.TestCase):
             end end"""
         results = until("the leader has answered", lambda: next(filter(None, (each.evaluate(change) for each in cluster.brokers)), None))
         self.assertEqual(results, ["unmet"] * 3 + ["not_found"] * 200)
+
+    def keeps_namesakes_apart(self, muster, first, second):
+        """RabbitMQ gives the servers of two queues the same name. None counts for the other queue, or is deleted for it."""
+        namesakes = {("a", "b_c"): first, ("a_b", "c"): second}
+        for (host, name), broker in namesakes.items():
+            broker.ask(f"vhosts/{host}", method="PUT")
+            broker.declare([name], host, size=1)
+        self.assertTrue(second.publish("c", "kept", "a_b"))
+        wanted = {f"{host}:{name}": [broker.name] for (host, name), broker in namesakes.items()}
+        until("each has its member", lambda: {group: muster.voters().get(group) for group in wanted} == wanted)
+        add = f"""begin
+            [Module] = [Each || {{Each, _}} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
+            Add = fun(If) -> Module:change([{{0, <<"a">>, <<"b_c">>, voter, <<"{second.name}">>, If}}]) end,
+            [{{_, {{Term, _, Index, IndexTerm, _, _, _}}, _}}] = Add({{0, 0, 0, 0}}),
+            element(3, hd(Add({{Term, Index, IndexTerm, 1}}))) end"""
+        self.assertEqual(until("the condition is met", lambda: {first.evaluate(add)} - {"unmet"}), {"name_taken"})
+        self.assertEqual(second.messages("c", "a_b"), ["kept"])
+        self.assertEqual(muster.events("identityConflict"), [])
+        for (host, name), broker in namesakes.items():
+            broker.ask(f"queues/{host}/{name}", method="DELETE")
+        until("their groups are gone", lambda: {*muster.voters()} == {*QUEUES.values()})
 
     def waits_while_rabbitmq_reconciles(self, muster, cluster):
         """One broker leads all queues. The others get their share only when RabbitMQ's own reconciliation is off."""
@@ -255,12 +277,18 @@ class BrokerTests(unittest.TestCase):
         until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
 
     def is_cut_off_and_emptied(self, muster, cluster, broker):
-        """A broker that does not work is named. Its replicas move when somebody asks for that."""
+        """A broker that does not work is named. Its replicas move when somebody asks for that, also if an agent is killed meanwhile."""
         broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
         self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster; restart the broker")
         broker.kill()
         self.names(muster, f"run `muster drain {broker.name}`")
+        count = len(muster.events("commandIssued"))
         self.requests(muster, "drain", broker)
+        wait_for("a command", lambda: len(muster.events("commandIssued")) > count)
+        killed = muster.agents[cluster.brokers[0].name]
+        killed.kill()
+        killed.wait()
+        muster.beside(cluster.brokers[0])
         until("its replicas are elsewhere", lambda: muster.is_placed(on=[each for each in cluster.brokers if each != broker]))
         self.requests(muster, "release", broker)
         broker.start(cluster.brokers)
@@ -328,7 +356,10 @@ class OptionTests(unittest.TestCase):
     def test_the_options_are_checked_before_anything_starts(self):
         with Muster() as muster:
             agent = ["agent", "--cluster", "c", "--data", muster.folder / "data"]
+            for name in ("rabbit@mq1", "rabbit@mq1-plugins-expand"):
+                (muster.folder / "data" / name).mkdir(parents=True)
             for more, sentence in (
+                    (["--rabbitmq", "rabit@mq1"], "has the data of the broker rabbit@mq1, not of rabit@mq1"),
                     (["--rabbitmq", "rabbit"], "--rabbitmq needs NAME@HOST, not rabbit"),
                     (["--rabbitmq", "r@h", "--node", "n1"], "--node is n1, but the broker is r@h"),
                     (["--rabbitmq-port", "25672"], "--rabbitmq-port is given without --rabbitmq"),

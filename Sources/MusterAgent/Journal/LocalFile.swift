@@ -154,7 +154,7 @@ package final class LocalFile: Sendable {
     }
 
     /// The names in a folder, sorted, without `.` and `..`.
-    static func names(in folder: String) throws(LocalProblem) -> [String] {
+    package static func names(in folder: String) throws(LocalProblem) -> [String] {
         guard let stream = opendir(folder) else { throw .last(folder) }
         defer { closedir(stream) }
         var names: [String] = []

@@ -29,7 +29,9 @@ package enum BrokerModule {
             || P <- rabbit_runtime_parameters:list_global()],
           Disks = [{Node, Value} || {Key, Value} <- Globals, is_binary(Value),
             <<"muster-disk ", Node/binary>> <- [atom_to_binary(Key, utf8)]],
-          Here = lists:append([here(Q, element(1, amqqueue:get_pid(Q))) || Q <- queues(), is_quorum(Q)]),
+          Queues = [Q || Q <- queues(), is_quorum(Q)],
+          Owners = owners(node(), Queues),
+          Here = lists:append([here(Q, server(Q)) || Q <- Queues, not is_taken(Q, Owners)]),
           Led = [{Name, node()} || {_, {Name, leader, _}} <- Here],
           Sure = confirm(Led),
           Led =/= [] andalso timer:sleep(50),
@@ -50,6 +52,15 @@ package enum BrokerModule {
         is_quorum(Q) -> amqqueue:get_type(Q) =:= rabbit_quorum_queue.
 
         name(Q) -> {resource, VHost, queue, Queue} = amqqueue:get_name(Q), {VHost, Queue}.
+
+        server(Q) -> element(1, amqqueue:get_pid(Q)).
+
+        %% The name of a server joins virtual host and queue with "_", so two queues may have the same. On
+        %% one broker, it belongs to the queue that has a member there.
+        owners(Node, Queues) ->
+          maps:from_list([{server(Q), name(Q)} || Q <- Queues, lists:member(Node, recorded(Q))]).
+
+        is_taken(Q, Owners) -> maps:get(server(Q), Owners, name(Q)) =/= name(Q).
 
         queues() ->
           case code:ensure_loaded(rabbit_db_queue) of
@@ -160,7 +171,7 @@ package enum BrokerModule {
           {View, Result} = case [Q || {ok, Q} <- [Found], is_quorum(Q)] of
             [Q] ->
               catch rabbit_quorum_queue:repair_amqqueue_nodes(Q),
-              Id = {element(1, amqqueue:get_pid(Q)), node()},
+              Id = {server(Q), node()},
               case confirm([Id]) of
                 [true] -> attempt(Q, Id, Kind, Node, Condition, 10);
                 [false] -> {view_now(Id, false), unmet}
@@ -177,18 +188,23 @@ package enum BrokerModule {
             (Kind =/= transfer orelse can_lead(Id, Node, View)),
           case IsMet of
             true ->
-              catch clear_remains(Kind, Id, Node, View),
-              {View, result(catch act(Kind, Q, Id, Node))};
+              case catch make_room(Kind, Q, Node, View) of
+                name_taken -> {View, name_taken};
+                _ -> {View, result(catch act(Kind, Q, Id, Node))}
+              end;
             false when Left > 0, is_tuple(View) -> attempt(Q, Id, Kind, Node, Condition, Left - 1);
             false -> {View, unmet}
           end.
 
         %% A leader that dies while it adds a member leaves a server behind that is no member. RabbitMQ
-        %% could not start that server again.
-        clear_remains(Kind, {Name, _}, Node, {_, _, _, _, _, _, Members}) ->
+        %% could not start that server again. The server of another queue stays.
+        make_room(Kind, Q, Node, {_, _, _, _, _, _, Members}) ->
           lists:member(Kind, [voter, learner]) andalso not lists:keymember(Node, 1, Members) andalso
-            is_pid(rpc:call(Node, erlang, whereis, [Name], 1000)) andalso
-            ra:force_delete_server(quorum_queues, {Name, Node}).
+            is_pid(rpc:call(Node, erlang, whereis, [server(Q)], 1000)) andalso
+            case is_taken(Q, owners(Node, [Each || Each <- queues(), is_quorum(Each), Each =/= Q])) of
+              true -> name_taken;
+              false -> ra:force_delete_server(quorum_queues, {server(Q), Node})
+            end.
 
         is_met(Kind, Node, {Term, Index, IndexTerm, Least},
             {Term, _, Index, IndexTerm, true, true, Members}) ->

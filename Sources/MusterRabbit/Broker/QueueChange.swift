@@ -71,6 +71,10 @@ package struct QueueChange: Hashable, Sendable {
             return .failed(
                 .failed, "\(node) does not run, or is not in the cluster of RabbitMQ")
         case .atom("not_answering"): return .failed(.failed, "\(node) does not answer")
+        case .atom("name_taken"):
+            return .failed(
+                .rejected, retryable: false,
+                "\(node) has another queue to which RabbitMQ gives the same internal name")
         case .atom("unknown_member"), .atom("last_node"), .atom("not_found"),
             .atom("not_quorum_queue"), .atom("classic_queue_not_supported"):
             return .failed(.rejected, retryable: false, "RabbitMQ refuses it: \(answer.sentence)")

@@ -48,12 +48,26 @@ struct RabbitEngine: AgentEngine {
                 "--rabbitmq needs NAME@HOST, not \(text)",
                 advice: "`rabbitmqctl status` prints the name of the broker")
         }
+        try Self.checkName(node, of: data)
         self.node = node
         cookie =
             call.text("rabbitmq-cookie").map { ErlangCookie(path: $0) }
             ?? ErlangCookie(ofOwner: data)
         port = call.text("rabbitmq-port").flatMap { UInt16($0) }
         security = call.text("rabbitmq-tls")
+    }
+
+    /// RabbitMQ names the directory of a broker after it. A mistyped name would become a node that
+    /// waits for its broker for ever.
+    private static func checkName(_ node: NodeID, of data: String) throws {
+        // A directory that cannot be read is named when the agent opens it.
+        guard NodeFolder.mark(in: data) == nil, let names = try? LocalFile.names(in: data),
+            !names.contains(node.text),
+            let other = names.filter({ $0.contains("@") }).min(by: { $0.count < $1.count })
+        else { return }
+        throw CommandError.usage(
+            "\(data) has the data of the broker \(other), not of \(node)",
+            advice: "correct --rabbitmq or --data; `rabbitmqctl status` prints both")
     }
 
     /// The name is that of the broker, because brokers know each other only by name.
