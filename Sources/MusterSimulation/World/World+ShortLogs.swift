@@ -121,9 +121,14 @@ extension World {
             }
             if let group = lost ?? groups.first(where: { isNeeded(node, $0.value.members) })?.key {
                 drifted.insert(group)
-                madeByHand.insert(node)
-                _ = with(group) { $0.change(node, to: nil, &$1) }
-                return note("takes a voter out by hand whose log is short")
+                // The group accepts no change that leaves its majority to a voter whose disk is gone.
+                let gone = groups[group]?.members.first { member in
+                    place(of: member.key).map { nodes[$0].identity.store } != member.value.store
+                }
+                let first = gone?.key ?? node
+                madeByHand.insert(first)
+                _ = with(group) { $0.change(first, to: nil, &$1) }
+                return note("takes a voter out by hand whose log is short or gone")
             }
             request(.remove(node: node), [.belowFloor, .damped])
             return note("removes a voter whose log is short")
