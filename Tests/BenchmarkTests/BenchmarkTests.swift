@@ -43,6 +43,11 @@ import Testing
         #expect(loop.alone > 0 && loop.beside > 0)
     }
 
+    @Test func `each replica of a lost node gets one move`() {
+        var placement = PlacementBenchmark()
+        #expect(placement.loseNode().moves == 150)
+    }
+
     @Test func `a fleet without changes gives no decisions`() throws {
         #expect(try LoopBenchmark().fleet(2, nodeCount: 3, groupCount: 4, seconds: 6) > 0)
     }

@@ -9,24 +9,26 @@ import Testing
         var (random, tried) = (SeededGenerator(seed: 1), 0)
         for count in 1...5 {
             let nodes = PlacedCluster.names(count)
-            let groups = Self.subsets(of: nodes, upTo: 3)
+            let groups = Self.subsets(of: nodes, upTo: 4)
             for zones in Self.zones(count) {
                 for lost in 0..<min(count, 3) {
                     for (index, first) in groups.enumerated() {
-                        let second = groups[(index * 7 + tried) % groups.count]
-                        var cluster = PlacedCluster(nodes, zones, replicas: 3)
-                        for node in nodes.prefix(lost) {
-                            cluster.lose(node, isUp: random.happens(perMille: 500))
+                        for second in groups[index...] {
+                            var cluster = PlacedCluster(nodes, zones, replicas: 3)
+                            for node in nodes.prefix(lost) {
+                                cluster.lose(node, isUp: random.happens(perMille: 500))
+                            }
+                            cluster.groups = [first, second]
+                            cluster.settle(&random)
+                            #expect(
+                                cluster.mistake == nil, "\(first) \(second) of \(nodes), \(zones)")
+                            tried += 1
                         }
-                        cluster.groups = [first, second]
-                        cluster.settle(&random)
-                        #expect(cluster.mistake == nil, "\(first) \(second) of \(nodes), \(zones)")
-                        tried += 1
                     }
                 }
             }
         }
-        #expect(tried > 1000)
+        #expect(tried > 30_000)
     }
 
     @Test func `a death moves only what was lost, and a new node gets no more than its share`() {
@@ -91,6 +93,8 @@ private struct PlacedCluster {
     private var placement: Placement
     private var hosts = SortedMap<NodeID, Placement.Host>()
     var groups: [[NodeID]] = []
+    /// Whether a change was no improvement.
+    private var isEndless = false
 
     static func names(_ count: Int) -> [NodeID] {
         (1...count).map { NodeID(unchecked: $0 < 10 ? "n\($0)" : "o\($0)") }
@@ -129,28 +133,42 @@ private struct PlacedCluster {
                     make(change, index, &changes)
                 }
             }
+            if isEndless { return changes }
             if changes > before { continue }
             for index in groups.indices.shuffled(using: &random) {
                 if let change = placement.balance(groups[index], of: replicas) {
                     make(change, index, &changes)
                 }
             }
-            if changes == before || changes > 100_000 { return changes }
+            if changes == before { return changes }
         }
     }
 
     private mutating func make(
         _ change: Placement.Change, _ index: Int, _ changes: inout Int
     ) {
+        let before = cost(of: index)
         groups[index].removeAll { $0 == change.old }
         if let new = change.new { groups[index].append(new) }
         groups[index].sort()
         placement.count(change)
         changes += 1
+        if !cost(of: index).lexicographicallyPrecedes(before) { isEndless = true }
+    }
+
+    /// What every change lowers: the group's missing replicas, its size, its crowded zones, and the
+    /// difference between nodes. So placement always ends.
+    private func cost(of index: Int) -> [Int] {
+        let group = groups[index]
+        let missing = max(0, replicas - group.count { hosts[$0]?.keeps ?? false })
+        var loads: [NodeID: Int] = [:]
+        for node in groups.joined() { loads[node, default: 0] += 1 }
+        return [missing, group.count, squares(group), loads.values.reduce(0) { $0 + $1 * $1 }]
     }
 
     /// What is wrong with the final placement; nil if nothing is.
     var mistake: String? {
+        if isEndless { return "a change was no improvement" }
         let able = hosts.filter { $0.value.keeps }
         for group in groups {
             let here = group.filter { hosts[$0]?.keeps ?? false }

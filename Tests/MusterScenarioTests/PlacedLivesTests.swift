@@ -1,6 +1,7 @@
 import MusterCore
 import MusterModel
 import MusterTesting
+import MusterViews
 import Testing
 
 /// Clusters that place replicas live through random deaths, returns, lost disks, new nodes, drains and
@@ -102,6 +103,8 @@ private struct PlacedLife {
                 found.append(what)
             }
         }
+        found += PlacementSurvey(state, at: runner.world.now).problems.map(\.sentence)
+            .filter { !$0.contains("no other zone") }
         let able = state.nodes.values.count { $0.liveness == .up && $0.isAdmitted }
         for (group, known) in state.groups {
             if let move = known.move { found.append("\(group) still moves: \(move)") }

@@ -184,4 +184,69 @@ import muster
         }
         #expect(words.joined(separator: " ") == line)
     }
+
+    @Test(arguments: [2, 70])
+    func `the group that tolerates the fewest failures gets the first copy`(others: Int) throws {
+        let script =
+            "cluster n1 n2 n3 n4 n5 n6 n7 n8\n"
+            + (1...others).map { "found g\(100 + $0) n3 n4 n5 n1 n6\n" }.joined()
+            + "found g999 n3 n4 n5 n1 n2\n"
+            + "policy join=open replicas=5 movesMax=1 placement=observe removalDelay=1m\n"
+            + "wait 5s\nsilence n1 n2\nwait 40s\ncarry off\npolicy placement=act\nwait 90s"
+        let first = try world(script).issued.first { $0.command.action != .observeGroup }
+        #expect(first?.command.group == GroupID(unchecked: "g999"))
+    }
+
+    @Test func `a group that nobody reports is a problem, and nothing moves`() throws {
+        let survey = try survey(
+            "views none\ncluster n1 n2 n3 groups g1\npolicy replicas=3\nwait 1m")
+        #expect(survey.problems.map(\.kind) == [.unreported] && survey.moves.isEmpty)
+    }
+
+    @Test func `two nodes are drained at the same time`() throws {
+        let script = many(3, "placement=observe") + "request drain n1\nrequest drain n2\nwait 5m"
+        let survey = try survey(script)
+        #expect(survey.moves.isEmpty && survey.problems.isEmpty)
+        #expect(survey.state.groups.count == 3)
+        for group in survey.state.groups.values {
+            #expect(group.voters.map(\.text) == ["n3", "n4", "n5"])
+        }
+    }
+
+    @Test(arguments: [
+        ("", "b", "without a zone"), ("zone a n1 n2 n3 n4\n", "", "without a zone"),
+        ("zone a n1 n2 n3 n4\n", "b", "no other zone has a node"),
+    ])
+    func `replicas follow a zone that appears, disappears or changes`(
+        before: String, zone: String, reason: String
+    ) throws {
+        var runner = ScriptRunner()
+        _ = try runner.run(
+            before + "cluster n1 n2 n3 n4\nfound g1 n1 n2 n3\npolicy join=open replicas=3\nwait 20s"
+        )
+        let node = NodeID(unchecked: "n4")
+        runner.world.nodes.update(node) { $0.zone = zone }
+        _ = try runner.run("restart n4\nwait 5m")
+        let survey = PlacementSurvey(runner.world.state, at: runner.world.now)
+        #expect(survey.moves.isEmpty)
+        #expect(survey.state.groups.values.map { $0.voters.contains(node) } == [true])
+        let told = survey.notes + survey.problems.map(\.sentence)
+        #expect(told.contains { $0.contains(reason) }, "\(told)")
+    }
+
+    @Test func `a group whose engine cannot add keeps its voters and says why`() throws {
+        var runner = ScriptRunner()
+        _ = try runner.run(
+            "cluster n1 n2 n3\nfound g1 n1 n2\nfail addMember unsupported always\n"
+                + "policy join=open replicas=3\nwait 10m")
+        var sentences: [String] = []
+        for _ in 0..<60 {
+            _ = try runner.run("wait 1s")
+            let survey = PlacementSurvey(runner.world.state, at: runner.world.now)
+            sentences += survey.problems.map(\.sentence)
+        }
+        let named = sentences.count { $0.contains("n3 could not get a replica") }
+        #expect(named > 30, "\(Set(sentences))")
+        #expect(runner.world.state.groups.values.map(\.voters.count) == [2])
+    }
 }

@@ -15,6 +15,8 @@ import unittest
 
 import large_fleet
 import stoppable
+from browser import Browser
+from served import WAIT, World
 
 MUSTER = "muster"
 POLICY = ["--join-policy", "listed", "--heartbeat-interval", "1s", "--lease", "3s", "--trust-delay", "1s", "--removal-delay", "10s",
@@ -87,6 +89,31 @@ class LargeClusterTests(unittest.TestCase):
             print(f"  {time.monotonic() - begun:6.1f} s  a request is answered")
             self.wait("the node is removed", lambda: self.node(unwanted)["membership"] == "removed")
             self.assertEqual(self.muster("quarantine", "list")["records"], [])
+
+    def test_placement_shows_the_progress_and_the_end_of_a_copy(self):
+        with large_fleet.LargeFleet(MUSTER, self.folder / "muster.db", 4, 1, 3, self.environment) as fleet:
+            say, copy = fleet.say, {"group": "group-00000", "bytes": "25", "bytesTotal": "100"}
+            fleet.receive = lambda command: None
+            fleet.say = lambda kind, node, **data: say(kind, node, **data, **({"copies": [copy]} if (kind, node) == ("heartbeat", "n003") else {}))
+            self.wait("the group is known", self.groups)
+            self.muster("configure", "--join-policy", "open", "--replicas", "3", "--trust-delay", "1s")
+            self.wait("the move is accepted", lambda: self.muster("move", "group-00000", "--from", "n001", "--to", "n003", "--no-wait", may_fail=True)
+                      and self.muster("placement")["moves"])
+            self.wait("the copy is shown", lambda: self.muster("placement")["moves"][0].get("copied") == 25)
+            page = self.muster("placement")
+            self.assertGreater(page["moves"][0]["end"], page["moves"][0]["began"])
+            self.assertEqual([(node["coming"], node["going"]) for node in page["nodes"]], [(0, 0), (0, 1), (0, 0), (1, 0)])
+
+    def test_the_console_shows_the_replicas_of_5000_groups_on_100_nodes(self):
+        world = World(MUSTER, members=False)
+        self.addCleanup(world.close)
+        with large_fleet.LargeFleet(MUSTER, world.file, 100, 5000, 3, world.environment), Browser() as page:
+            world.muster("configure", "--replicas", "3", "--placement", "observe", *WAIT)
+            self.wait("all groups are known", lambda: json.loads(world.server.get("/api/v1/placement?cluster=c")[1]).get("groups") == 5000)
+            page.open(f"http://127.0.0.1:{world.server.port}/#/c/replicas")
+            page.shows("3 replicas each")
+            page.until("each node has a square", lambda: page.run("document.querySelectorAll('.map a').length") == 100)
+            self.assertEqual(page.complaints, [])
 
     def test_few_nodes_in_many_groups(self):
         self.live(6, 2000, 3, joined=2000)

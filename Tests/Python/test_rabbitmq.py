@@ -361,7 +361,7 @@ class OptionTests(unittest.TestCase):
             for more, sentence in (
                     (["--rabbitmq", "rabit@mq1"], "has the data of the broker rabbit@mq1, not of rabit@mq1"),
                     (["--rabbitmq", "rabbit"], "--rabbitmq needs NAME@HOST, not rabbit"),
-                    (["--rabbitmq", "r@h", "--node", "n1"], "--node is n1, but the broker is r@h"),
+                    (["--rabbitmq", "rabbit@mq1", "--node", "n1"], "--node is n1, but the broker is rabbit@mq1"),
                     (["--rabbitmq-port", "25672"], "--rabbitmq-port is given without --rabbitmq"),
                     (["--rabbitmq", "r@h", "--etcd", "http://h:1"], "a node has either --etcd or --rabbitmq")):
                 with self.subTest(sentence):

@@ -131,7 +131,7 @@ extension Decider {
     }
 
     /// How many voters may fail, as far as the state shows.
-    private func spare(in voters: [NodeID]) -> Int {
+    func spare(in voters: [NodeID]) -> Int {
         let up = voters.count { node in nodes.look(node) { $0.liveness == .up } ?? false }
         return up - Proof.quorum(of: voters.count)
     }

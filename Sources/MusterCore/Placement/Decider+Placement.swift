@@ -53,16 +53,21 @@ extension Decider {
         }
     }
 
-    /// A move in each group that needs a change, and that nobody else changes. Each sees those before it.
+    /// A move in each group that needs a change, and that nobody else changes, first in those that
+    /// tolerate the fewest failures. Each sees those before it.
     private func moves(
         atMost limit: Int, _ needed: (borrowing GroupState, Placement) -> Placement.Change?
     ) -> Moves {
         var (placement, moves) = (placement, Moves())
-        for (index, group) in groups.keys.enumerated() where moves.count < limit {
-            let change = groups.look(at: index) {
-                $0.move == nil && $0.configuration != nil ? needed($0, placement) : nil
+        let due = groups.keys.enumerated().compactMap { index, group in
+            groups.look(at: index) {
+                $0.move == nil && $0.configuration != nil && needed($0, placement) != nil
+                    ? (spare(in: $0.voters), index, group) : nil
             }
-            guard let change, !seats.of(group).contains(where: isChanging),
+        }
+        for (_, index, group) in due.sorted(by: <) where moves.count < limit {
+            guard let change = groups.look(at: index, { needed($0, placement) }),
+                !seats.of(group).contains(where: isChanging),
                 change.why != .leaders || capabilities(of: group).transfer,
                 let move = move(change, in: group)
             else { continue }

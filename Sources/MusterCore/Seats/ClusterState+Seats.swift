@@ -39,14 +39,6 @@ extension ClusterState {
         return seat.want == .voter ? 1 : 0
     }
 
-    /// The nodes that are to vote in the group, in order.
-    package func wantedVoters(of group: GroupID) -> [NodeID] {
-        let open = seats.of(group).filter(isOpen)
-        let (going, coming) = (open.filter { gain(of: $0) < 0 }, open.filter { gain(of: $0) > 0 })
-        let staying = groups[group]?.voters.filter { voter in !going.contains { $0.node == voter } }
-        return ((staying ?? []) + coming.map(\.node)).sorted()
-    }
-
     /// Whether a server runs on that disk for some group: the node has announced data there, or one of
     /// its seats is past the start.
     func isServing(_ who: Saga.Newcomer) -> Bool {
