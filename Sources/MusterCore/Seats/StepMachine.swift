@@ -43,7 +43,8 @@ struct StepMachine {
 
     private func ready() -> [Event] {
         // The disk is cleared, or its server stopped, before the node enters a group.
-        if step.name.isEntry, let chore = decider.seats[node, nil], !chore.isDone { return [] }
+        let isEntering = seat.want.isEntry && step.name.isEntry
+        if isEntering, let chore = decider.seats[node, nil], !chore.isDone { return [] }
         if let over = lostSuccessor { return fail(over) }
         // A reason from its earlier turn does not apply any more.
         if seat.want == .out && waitsForOtherSeat {
