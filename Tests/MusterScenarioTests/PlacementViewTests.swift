@@ -197,10 +197,11 @@ import muster
         #expect(first?.command.group == GroupID(unchecked: "g999"))
     }
 
-    @Test func `a group that nobody reports is a problem, and nothing moves`() throws {
+    @Test func `a group that nobody reports is named, and nothing moves`() throws {
         let survey = try survey(
             "views none\ncluster n1 n2 n3 groups g1\npolicy replicas=3\nwait 1m")
-        #expect(survey.problems.map(\.kind) == [.unreported] && survey.moves.isEmpty)
+        #expect(survey.notes.contains { $0.hasSuffix("no leader's agent has reported: g1") })
+        #expect(survey.moves.isEmpty)
     }
 
     @Test func `two nodes are drained at the same time`() throws {

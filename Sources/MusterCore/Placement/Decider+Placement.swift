@@ -41,32 +41,35 @@ extension Decider {
         }
     }
 
-    /// A move in each group that has lost a replica, lacks one or has too many.
+    /// A move in each group that has lost a replica, lacks one or has too many, the weakest first.
     ///
     /// - Parameter onlyAsked: whether only nodes are emptied that a person wants to be empty.
     private func repairs(atMost limit: Int, onlyAsked: Bool) -> Moves {
         if onlyAsked && !nodes.keys.contains(where: isToBeEmptied) { return [] }
-        return moves(atMost: limit) { state, placement in
-            if state.has(cluster.replicas(of: state), as: placement) { return nil }
+        let due = (0..<groups.count).compactMap { index in
+            groups.look(at: index) {
+                $0.move != nil || $0.has(cluster.replicas(of: $0), as: placement)
+                    ? nil : (spare(in: $0.voters), index)
+            }
+        }
+        return moves(atMost: limit, in: due.sorted(by: <).map(\.1)) { state, placement in
             let change = repair(of: state, placement)
             return !onlyAsked || change?.old.map(isToBeEmptied) ?? false ? change : nil
         }
     }
 
-    /// A move in each group that needs a change, and that nobody else changes, first in those that
-    /// tolerate the fewest failures. Each sees those before it.
+    /// A move in each group that needs a change, and that nobody else changes. Each sees those before it.
+    /// `order` has the places of the groups; nil: all.
     private func moves(
-        atMost limit: Int, _ needed: (borrowing GroupState, Placement) -> Placement.Change?
+        atMost limit: Int, in order: [Int]? = nil,
+        _ needed: (borrowing GroupState, Placement) -> Placement.Change?
     ) -> Moves {
         var (placement, moves) = (placement, Moves())
-        let due = groups.keys.enumerated().compactMap { index, group in
-            groups.look(at: index) {
-                $0.move == nil && $0.configuration != nil && needed($0, placement) != nil
-                    ? (spare(in: $0.voters), index, group) : nil
+        for index in order ?? Array(0..<groups.count) where moves.count < limit {
+            let change = groups.look(at: index) {
+                $0.move == nil && $0.configuration != nil ? needed($0, placement) : nil
             }
-        }
-        for (_, index, group) in due.sorted(by: <) where moves.count < limit {
-            guard let change = groups.look(at: index, { needed($0, placement) }),
+            guard let change, case let group = groups.keys[index],
                 !seats.of(group).contains(where: isChanging),
                 change.why != .leaders || capabilities(of: group).transfer,
                 let move = move(change, in: group)

@@ -140,6 +140,13 @@ extension PlacementSurvey {
                     + "\(Self.brief(silent.map(\.text))); "
                     + "`\(CommandText("removals", of: named))` shows when")
         }
+        let listed = state.nodes.values.filter { $0.liveness == .up }.flatMap(\.groups)
+        let unknown = Set(listed.map(\.group).filter { state.groups[$0] == nil })
+        if !unknown.isEmpty {
+            notes.append(
+                "nothing moves in groups that nodes list, but no leader's agent has reported: "
+                    + Self.brief(unknown.sorted().map(\.text)))
+        }
         if state.guarded != nil || state.isPaused(at: now), let standstill {
             notes.append(standstill)
         } else if isUneven, let balanceObstacle {
