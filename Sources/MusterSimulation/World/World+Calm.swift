@@ -231,7 +231,9 @@ extension World {
         for saga in state.changes where saga.kind.takesOut && saga.reason == .request {
             let node = saga.node
             let codes = saga.steps.compactMap { $0.value.blocked?.code }
-            if codes.contains(.quorumAfter) {
+            // Such a removal cannot be cancelled. The voters that it waits for need a person instead.
+            let hasLeftOne = saga.kind.isRemoval && saga.steps.contains { $0.value.name == .done }
+            if codes.contains(.quorumAfter), !hasLeftOne {
                 request(.cancel(node: node))
                 return note("gives up a removal after which no majority would be left")
             }
@@ -243,7 +245,7 @@ extension World {
                 return note("gives up to take out the only voter")
             }
             guard codes.contains(.floor) else { continue }
-            if saga.kind.isRemoval, saga.steps.contains(where: { $0.value.name == .done }) {
+            if hasLeftOne {
                 request(.remove(node: node), [.belowFloor])
                 return note("removes below the floor what has left a group already")
             }
