@@ -6,20 +6,20 @@ import subprocess
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 # The commits of the released versions, by the number of their folder in Tests/Released.
 RELEASES = {1: "c09fb0f", 2: "29c9f78"}
-COMMIT = RELEASES[1]
 
 
-def program() -> pathlib.Path:
-    """The path of the program. The first call builds it, which takes minutes."""
-    folder = ROOT / ".build/released" / COMMIT
+def program(number: int) -> pathlib.Path:
+    """The path of the program of a release. The first call builds it, which takes minutes."""
+    commit = RELEASES[number]
+    folder = ROOT / ".build/released" / commit
     built = folder / ".build/debug/muster"
     if built.exists():
         return built
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
-    archive = subprocess.run(["git", "archive", COMMIT], cwd=ROOT, capture_output=True)
+    archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True)
     if archive.returncode:
-        raise SystemExit(f"the history lacks the released commit {COMMIT} (a shallow clone?): set MUSTER_RELEASED to a released program")
+        raise SystemExit(f"the history lacks the released commit {commit} (a shallow clone?): set MUSTER_RELEASED to a released program")
     subprocess.run(["tar", "-x"], cwd=folder, input=archive.stdout, check=True)
     subprocess.run(["swift", "build", "--product", "muster", "--disable-index-store"], cwd=folder, check=True)
     return built

@@ -9,6 +9,7 @@ import re
 from typing import Callable, Optional
 
 import reach
+import released
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PYTHON = "{python} Tests/Python/"
@@ -154,7 +155,7 @@ def steps() -> list[Step]:
              "swift build --static-swift-stdlib --scratch-path .build/static --product muster-simulate && "
              "{python} Tests/Python/test_deb.py .build/static/debug/muster'", 1200),
         Step("external-package", PYTHON + "test_external_package.py", 600),
-        Step("rolling-upgrade", PYTHON + "test_released.py {muster}", 1200),
+        *(Step(f"rolling-upgrade-{number}", PYTHON + f"test_released.py {{muster}} {number}", 1200) for number in released.RELEASES),
         Step("managers-killed", PYTHON + "test_managers.py {muster} {build}/EmbeddedManager", 600),
         Step("managers-killed-in-steps", PYTHON + "test_steps.py {muster}"),
         Step("kafka-commands", "{swift_test} --experimental-maximum-parallelization-width 4 --filter "

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests rolling upgrades: this program and a released one use the same log.
 
-  test_released.py MUSTER      MUSTER_RELEASED names a program of a released version; without it the first one is built
+  test_released.py MUSTER NUMBER      the release with this number is built, unless MUSTER_RELEASED names a program
 """
 import json
 import os
@@ -133,9 +133,10 @@ class ReleasedTests(test_managers.JournalCase):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 2:
+    if len(sys.argv) < 3:
         sys.exit(__doc__)
     NEW = pathlib.Path(sys.argv.pop(1)).resolve()
-    OLD = pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program()).resolve()
+    number = int(sys.argv.pop(1))
+    OLD = pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(number)).resolve()
     test_managers.MUSTER = test_etcd.MUSTER = NEW
     stoppable.main()
