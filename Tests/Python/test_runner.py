@@ -124,7 +124,7 @@ class RunnerTests(unittest.TestCase):
         self.root = pathlib.Path(folder.name)
         tests = self.root / "Tests/Python"
         tests.mkdir(parents=True)
-        for name in ("run_steps.py", "failures.py", "only.py", "steps.py", "reach.py"):
+        for name in ("run_steps.py", "failures.py", "only.py", "steps.py", "reach.py", "released.py"):
             shutil.copy(HERE / name, tests)
         (tests / "planted.py").write_text(PYTHON)
         (self.root / ".build/test/debug").mkdir(parents=True)
