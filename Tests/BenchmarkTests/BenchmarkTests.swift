@@ -25,7 +25,7 @@ import Testing
         #expect(fold.decideAndEvolve(100) == 113)
     }
 
-    @Test func `an observation with changes gives one decision, and one without changes none`() {
+    @Test func `the observation benchmark applies all facts, and a known view decides nothing`() {
         let benchmark = ObservationBenchmark()
         let made = benchmark.facts(0)
         #expect(benchmark.facts(250) == made + 250)

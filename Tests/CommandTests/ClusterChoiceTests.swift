@@ -62,7 +62,7 @@ struct ClusterChoiceTests {
                     run.err.contains("read just now (")
                         && run.err.contains("the last decision was "))
                 #expect(
-                    !run.out.contains("records read)"), "standard output contains only the data")
+                    !run.out.contains("read just now"), "standard output contains only the data")
             }
         }
     }

@@ -22,11 +22,13 @@ struct ExitCodeTests {
         }
     }
 
-    @Test func `status ends with 3 if old inputs wait for a manager`() async throws {
+    @Test func `status counts old inputs that wait for a manager, and ends with 3`() async throws {
         try await Scene.withFacts { scene in
             try scene.sqlite("UPDATE records SET time = time - 3600000 WHERE topic = 'events'")
             let run = try await scene.muster("status")
             #expect(run.status == 3 && run.out.contains("check that a manager runs"), "\(run.out)")
+            #expect(run.out.contains("4 inputs wait, the oldest since "), "\(run.out)")
+            #expect(run.out.contains(/inputs waiting +4\n/), "\(run.out)")
         }
     }
 

@@ -92,9 +92,10 @@ struct HistoryTests {
 
     @Test func `backtest reports each error in a policy file with its cause`() async throws {
         try await withHistory { scene in
+            let nearest = #"did you mean "removal-delay"?"#
             let cases = [
-                ("removal-dely: 5m", "line 1", "removal-delay"),
-                ("removalDlay: 5m", "line 1", "removal-delay"),
+                ("removal-dely: 5m", "policy.yaml, line 1", nearest),
+                ("removalDlay: 5m", "policy.yaml, line 1", nearest),
                 ("lease: 5s\nremoval-delay: soon", "line 2", "duration"),
                 ("removal: acts", "line 1", "\"act\""), ("votersMin: -1", "line 1", "whole number"),
                 ("- removal-delay", "line 1", "mapping"),

@@ -88,6 +88,29 @@ struct PartialAuditTests {
         }
     }
 
+    /// Both clusters have such a decision, so the order of reading does not matter.
+    @Test func `a decision in an unknown format is reported, and other clusters are still checked`()
+        async throws
+    {
+        try await withClusters { scene in
+            try scene.sqlite(
+                """
+                UPDATE records SET value = replace(value, '"decision":{"format":"1"', \
+                '"decision":{"format":"2"') WHERE topic = 'journal' AND offset = 2
+                """)
+            let found = try await verify(scene)
+            #expect(found.status == 9, "\(found)")
+            let findings = try #require(found.json["findings"] as? [[String: Any]])
+            let unreadable = findings.filter { $0["kind"] as? String == "unreadable" }
+            let places = unreadable.compactMap { $0["place"] as? String }
+            #expect(places.sorted() == ["journal/0/2", "journal/1/2"], "\(found)")
+            for finding in unreadable {
+                let sentence = try #require(finding["sentence"] as? String)
+                #expect(sentence.contains("format"), "\(sentence)")
+            }
+        }
+    }
+
     @Test func `heads of clusters in partitions that were not read are no sign of a change`()
         async throws
     {

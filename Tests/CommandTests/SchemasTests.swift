@@ -4,16 +4,16 @@ import Testing
 /// Compares the output of `muster schemas` with the documents in the repository.
 @Suite(.timeLimit(.minutes(30)))
 struct SchemasTests {
-    @Test func `every document that muster schemas writes is equal to the one in schemas/`()
-        async throws
-    {
+    @Test func `the documents in schemas/ are those that muster schemas writes`() async throws {
         let tree = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent().appending(path: "schemas")
         try await Scene.with { scene in
             #expect(try await scene.muster("schemas", "written").status == 0)
             let folder = scene.folder.appending(path: "written")
             let names = try FileManager.default.contentsOfDirectory(atPath: folder.path())
-            #expect(names.contains("asyncapi.yaml") && names.contains("types.json"))
+            let all = try FileManager.default.contentsOfDirectory(atPath: tree.path())
+            let notGenerated = ["README.md", "names.json", "partitioner-vectors.json"]
+            #expect(Set(all).subtracting(names).sorted() == notGenerated)
             for name in names {
                 let written = try String(
                     contentsOf: folder.appending(path: name), encoding: .utf8)

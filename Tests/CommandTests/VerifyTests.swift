@@ -387,21 +387,6 @@ struct VerifyTests {
         }
     }
 
-    @Test func `a decision in an unknown format is reported`() async throws {
-        try await withJournal { scene, partition in
-            try scene.sqlite(
-                """
-                UPDATE records SET value = replace(value, '"decision":{"format":"1"', \
-                '"decision":{"format":"2"') WHERE \(Self.journal) AND offset = 3
-                """)
-            let found = try await verify(scene)
-            #expect(found.run.status == 9)
-            #expect(
-                found.has("unreadable", at: "journal/\(partition)/3", saying: "format"),
-                "\(found.run.out)")
-        }
-    }
-
     @Test func `decisions in the wrong partition are reported`() async throws {
         try await withJournal { scene, partition in
             let other = partition == "0" ? 1 : 0

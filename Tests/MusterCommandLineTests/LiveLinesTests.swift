@@ -28,7 +28,7 @@ struct LiveLinesTests {
         #expect(!lines.isShown && process.error.isEmpty)
     }
 
-    @Test func `long lines are cut to the terminal's width, and long lists to its height`() {
+    @Test func `long lines are cut to the terminal's width, and long lists to 12 lines`() {
         let process = TestProcess(environment: ["NO_COLOR": "1"], isTerminal: true)
         let lines = LiveLines(process.context())
         let long = EscapedText(String(repeating: "界", count: 100))

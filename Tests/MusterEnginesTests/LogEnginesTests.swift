@@ -64,10 +64,12 @@ struct LogEnginesTests {
         let error = await #expect(throws: LogError.self) {
             _ = try await LogEngines.open(url, for: .read)
         }
-        guard case .badURL(url, _) = error else {
+        guard case .badURL(url, let reason) = error else {
             Issue.record("not a bad URL but \(String(describing: error))")
             return
         }
-        #expect("\(error.map(String.init(describing:)) ?? "")".contains(word))
+        // The message also repeats the URL, which may contain the word.
+        #expect(reason.contains(word), "\(reason)")
+        #expect("\(error.map(String.init(describing:)) ?? "")".contains(reason))
     }
 }

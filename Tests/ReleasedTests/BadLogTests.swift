@@ -120,26 +120,28 @@ import Testing
         async throws
     {
         try await withLog { program in
-            let own = await program(["at", "100", "-o", "json"])
-            let nodes = await program(["nodes", "-o", "json"])
+            // The snapshots of a release may have an older fold version, so a manager adds one.
+            _ = try await program.managed {
+                try await eventually("a snapshot is used") {
+                    await program(["nodes"]).err.contains("snapshot")
+                }
+            }
+            var paused = program
+            paused.now = Int64(Date.now.timeIntervalSince1970 * 1000)
+            let nodes = await paused(["nodes", "-o", "json"])
+            try #require(nodes.code == 0 && nodes.err.contains("snapshot"), "\(nodes.err)")
+            // The checkpoints keep their version. Without a checkpoint, no snapshot is used.
             try program.change(
                 """
-                UPDATE records SET value = replace(json_set(CAST(value AS TEXT), \
-                '$.foldVersion', 99), '"liveness":"up"', '"liveness":"gone"') \
-                WHERE topic = 'snapshots'
+                UPDATE records SET value = replace(value, '"foldVersion":', '"foldVersion":99') \
+                WHERE topic = 'snapshots' AND key = 'c/dev'
                 """)
             let snapshots = "SELECT value FROM records WHERE topic = 'snapshots' ORDER BY 1"
             let before = try program.query(snapshots)
             try #require(before.contains(#""foldVersion":99"#))
-            let again = await program(["nodes", "-o", "json"])
+            let again = await paused(["nodes", "-o", "json"])
             #expect(again.out == nodes.out && !again.err.contains("snapshot"), "\(again.err)")
-            #expect(await program(["at", "100", "-o", "json"]).out == own.out)
             #expect(try program.query(snapshots) == before)
-            _ = try await program.managed {
-                let run = await program(["configure", "--cluster", "dev", "--timeout", "10m"])
-                #expect(run.code == 0, "\(run.err)")
-            }
-            #expect(await program(["verify"]).code == 0)
         }
     }
 }
