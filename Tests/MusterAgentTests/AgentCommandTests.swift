@@ -170,6 +170,26 @@ import Testing
         #expect(clock.latest(.seconds(8)) == Timestamp(milliseconds: 108_000))
     }
 
+    @Test func `a slow append does not make a late command valid`() {
+        var world = AgentWorld()
+        let command = world.command(7, validFor: .seconds(5))
+        world.give()
+        world.settle(steps: 1)
+        // The broker dates the announcement now, and its acknowledgement takes eight seconds.
+        world.now += .seconds(8)
+        world.settle(steps: 1)
+        world.broker = world.broker + .seconds(8)
+        #expect(world.loop.phase == .working)
+        // No later append corrects the estimate.
+        world.logError = .unavailable(log: "w", reason: "away")
+        world.give(.command(command))
+        world.settle()
+        world.logError = nil
+        world.wait(.seconds(10))
+        #expect(world.executed.isEmpty)
+        #expect(world.failure(command.id)?.code == .expired)
+    }
+
     @Test func `a command that expires while its beginning is written is not executed`() {
         var world = AgentWorld()
         world.begin()

@@ -114,6 +114,7 @@ import Testing
             if case .commandSucceeded(let report) = $0 { report.executor.store } else { nil }
         }
         #expect(stores.allSatisfy { $0 == AgentWorld.store })
+        #expect(stores.isEmpty || result.world.renewals == 1, "success without a new store")
         // The last crash is after the report.
         #expect(steps < Self.points.count / 2 - 1 || stores.count == 1)
     }

@@ -143,7 +143,7 @@ import Testing
         #expect((10...12).contains(world.heartbeats), "\(world.heartbeats)")
     }
 
-    @Test func `an observation is a fact if the term is new, and otherwise a report`() {
+    @Test func `an observation is a fact if term, leader or members are new, else a report`() {
         var world = AgentWorld()
         world.observation = observation(report(3))
         world.begin()
@@ -153,9 +153,21 @@ import Testing
         world.observation = observation(report(3, applied: 99))
         world.wait(.seconds(2))
         #expect(factCount(world) == 1)
-        world.observation = observation(report(4))
+        var changed = report(4)
+        world.observation = observation(changed)
         world.wait(.seconds(2))
         #expect(factCount(world) == 2)
+        changed.leader = NodeID(unchecked: "n3")
+        world.observation = observation(changed)
+        world.wait(.seconds(2))
+        #expect(factCount(world) == 3)
+        for members in [2, 3] {
+            let before = factCount(world)
+            changed.view = leaderObservation(1, members: members, named: "n").groups[0].view
+            world.observation = observation(changed)
+            world.wait(.seconds(2))
+            #expect(factCount(world) == before + 1)
+        }
     }
 
     /// The observation of a leader of this number of groups. All numbers have the maximum length.
@@ -259,7 +271,9 @@ import Testing
             _ = world.loop.handle([.appended(token: token, at: world.broker)], now: world.now)
         }
         #expect(send(report(5), &world) == nil)
-        #expect(send(report(4), &world) != nil)
+        // The older report may be the last one in the log.
+        world.now += .seconds(10)
+        #expect(send(report(5), &world) != nil)
     }
 
     @Test func `a group that changes back is reported if the change may have reached the log`()
@@ -539,14 +553,6 @@ import Testing
         world.observation.engine = EngineIdentity(cluster: "newer", recoveryEpoch: 0)
         world.wait(.seconds(5))
         #expect(world.halted?.contains("another cluster, newer") == true)
-    }
-
-    @Test func `the agent stops with the reason if the server belongs to another cluster`() {
-        var world = AgentWorld()
-        world.begin()
-        world.give(.failed(.halted("etcd is of the cluster 7")))
-        world.settle()
-        #expect(world.halted == "etcd is of the cluster 7")
     }
 
     @Test func `a stop is announced, and the agent waits for commands in progress`() {

@@ -25,6 +25,8 @@ struct AgentWorld {
     var halted: String?
     /// The engine clusters to which the store was bound again.
     var boundAnew: [String] = []
+    /// How often the disk got a new store.
+    var renewals = 0
     var hasEnded = false
     var now: Duration = .zero
     /// The clock of the broker. It advances with `now`.
@@ -125,6 +127,7 @@ struct AgentWorld {
         case .observe: return [.observed(observation)]
         case .renewStore(let id):
             if let remainingData { return [.storeKept(id, reason: remainingData)] }
+            renewals += 1
             let new = NodeIdentity(
                 node: Self.node, store: Identifier(high: 9, low: 9), start: Incarnation(1))
             return [.storeRenewed(id, new)]

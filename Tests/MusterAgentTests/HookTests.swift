@@ -249,8 +249,15 @@ struct HookTests {
 
     @Test func `a cancelled copy is ended even if it makes progress`() async throws {
         try await TemporaryFolder.with { folder in
+            // The program does not end when its output is closed.
             try folder.program(
-                "syncGroup", "while :; do echo '{\"bytes\":\"1\"}'; sleep 0.1; done")
+                "syncGroup",
+                #"""
+                echo $$ >"$MUSTER_DATA/pid"; trap '' PIPE; i=0
+                while [ -d "$MUSTER_DATA" ]; do
+                  i=$((i + 1)); echo "{\"bytes\":\"$i\"}"; sleep 0.1
+                done
+                """#)
             let executor = HookExecutor(
                 folder: try HookFolder(folder.path), data: folder.path, timeMax: .patience)
             let (moves, moved) = AsyncStream.makeStream(of: Void.self)
@@ -261,6 +268,9 @@ struct HookTests {
             let outcome = await copy.value
             guard case .unknown = outcome else { return #expect(Bool(false), "\(outcome)") }
             #expect(outcome.detail.contains("ended with the agent"))
+            let text = String(decoding: try folder.bytes("pid"), as: UTF8.self)
+            let process = try #require(pid_t(text.dropLast()))
+            #expect(!isAlive(process))
         }
     }
 

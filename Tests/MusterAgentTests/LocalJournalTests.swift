@@ -127,8 +127,12 @@ import Testing
             var journal = try LocalJournal(folder.file("j"), compactAt: 10)
             let year: Int64 = 365 * 24 * 60 * 60 * 1000
             try journal.append([began(1, notAfter: 0), began(2, notAfter: year)])
+            try journal.append([began(3, notAfter: 0), .ended(id(3), .succeeded(detail: ""))])
+            try journal.append([began(4, notAfter: 0), .ended(id(4), .succeeded(detail: ""))])
+            try journal.append([.reported(id(4))])
             try journal.compact()
-            #expect(try LocalJournal(folder.file("j")).memory.commands.keys == [id(1), id(2)])
+            let again = try LocalJournal(folder.file("j"))
+            #expect(again.memory.commands.keys == [id(1), id(2), id(3)])
         }
     }
 

@@ -2,6 +2,7 @@ import MusterCore
 import MusterLog
 import MusterModel
 import MusterTesting
+import Synchronization
 import Testing
 
 /// The contract of all engines about topics, offset ranges, times, retention, partition ownership
@@ -273,19 +274,24 @@ struct ContractKeepingTests {
     }
 
     @Test(arguments: Engine.all)
-    func `a closed log refuses operations, ends its streams and keeps its records`(engine: Engine)
-        async throws
-    {
+    func `a closed log completes submitted appends, ends its streams and refuses operations`(
+        engine: Engine
+    ) async throws {
         try await engine.withLog { log in
             let handle = try await log.open()
             let first = await log.handle
             async let replaced: Void = { for await _ in handle.producerReplacements {} }()
-            let appends = (0..<50).map { number in
-                Task { try await handle.append(record("\(number)")) }
-            }
-            for append in appends { _ = try await append.value }
+            _ = try await handle.append(record("first"))
             let reader = try await handle.makeReader()
+            let stored = Mutex(0)
+            for number in 0..<500 {
+                handle.submit(record("\(number)")) { result in
+                    if case .success = result { stored.withLock { $0 += 1 } }
+                }
+            }
             await handle.close()
+            let completed = stored.withLock { $0 }
+            #expect(completed == 500)
             await replaced
             let closed = LogError.closed(log: handle.url)
             await #expect(throws: closed) { _ = try await handle.append(record("no")) }
@@ -296,7 +302,7 @@ struct ContractKeepingTests {
             }
             var owned = handle.assignments(group: "g", member: "m").makeAsyncIterator()
             #expect(await owned.next() == nil)
-            #expect(try await first.range(of: journal).upperBound == Offset(50))
+            #expect(try await first.range(of: journal).upperBound == Offset(501))
         }
     }
 }

@@ -128,11 +128,10 @@ struct ContractTests {
     {
         try await engine.withLog { log in
             let handle = await log.handle
-            let big = (1..<NewRecord.bytesMax).map { UInt8(truncatingIfNeeded: $0 / 251) }
+            let limit = engine == .kafka ? NewRecord.bytesMax : NewRecord.storedBytesMax
+            let big = (1..<limit).map { UInt8(truncatingIfNeeded: $0 / 251) }
             _ = try await handle.append(NewRecord(journal, key: [1], value: big))
-            let tooBig = NewRecord(
-                journal, key: nil,
-                value: [UInt8](repeating: 1, count: NewRecord.storedBytesMax + 1))
+            let tooBig = NewRecord(journal, key: [1, 2], value: big)
             await #expect(throws: LogError.self) { _ = try await handle.append(tooBig) }
             _ = try await handle.append(record("after"))
             let read = try await handle.read(2, of: journal)

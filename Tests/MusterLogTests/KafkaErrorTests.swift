@@ -88,9 +88,10 @@ struct KafkaErrorTests {
         }
     }
 
-    @Test func `the newer protocol of consumer groups is refused`() throws {
+    @Test func `the newer protocol of consumer groups is refused with the reason`() throws {
         var options = try KafkaOptions(url: "kafka://localhost/m")
-        #expect(throws: LogError.self) { try options.set("group.protocol", "consumer") }
+        let error = #expect(throws: LogError.self) { try options.set("group.protocol", "consumer") }
+        #expect(error?.description.contains("by the classic protocol") == true)
     }
 
     @Test func `transient errors of the brokers are not visible to callers`() async throws {

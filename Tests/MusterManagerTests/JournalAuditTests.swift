@@ -214,6 +214,7 @@ import Testing
         change(&records[place, default: []])
         let audit = audit(records, passed: passed(world))
         let first = try #require(audit.findings.first, "nothing was found")
+        #expect(first.isHarmless == (first.kind == .repeated), "only a repetition is harmless")
         return (first.kind, first.position?.offset.value, first.sequence?.value)
     }
 
@@ -252,7 +253,7 @@ import Testing
         #expect(dropped == (.missing, 5, 4))
     }
 
-    @Test func `a repeated record is reported as a repetition with its offset`() async throws {
+    @Test func `a repeated record is harmless, and reported with its offset`() async throws {
         let repeated = try await finding { records in
             records.insert(records[3], at: 6)
             renumber(&records)

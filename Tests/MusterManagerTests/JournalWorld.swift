@@ -173,7 +173,8 @@ struct JournalWorld {
         case .say(let remark):
             // No input of this world should be left out.
             if remark.level == .error && audit.unfollowed.isEmpty { throw violation(remark.text) }
-        case .restart(let reason), .halt(let reason): throw violation("stops: \(reason)")
+        case .restart(let reason): throw violation("restarts: \(reason)")
+        case .halt(let reason): throw violation("halts: \(reason)")
         case .ended: manager.hasEnded = true
         }
     }

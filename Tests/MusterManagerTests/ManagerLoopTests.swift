@@ -419,7 +419,7 @@ import Testing
 
     // MARK: Checks of the log
 
-    @Test func `a recreated topic of inputs ends the loop with an instruction`() async throws {
+    @Test func `a recreated topic of inputs halts the loop with an instruction`() async throws {
         var world = try await world()
         for start in 1...3 { world.start(0, start) }
         try world.rest(0)
@@ -430,6 +430,7 @@ import Testing
             try world.tell(1, [.assigned([0, 1])])
             try world.rest(1)
         }
+        #expect(error?.sentence.hasPrefix("halts: ") == true)
         #expect(error?.sentence.contains("created again or has lost records") == true)
         let name = "muster rebase --lost events/\(world.home(0).partition):0"
         #expect(error?.sentence.contains(name) == true)
@@ -554,7 +555,7 @@ import Testing
         #expect(view.sequence == world.managers[0]?.loop.reader.state(of: cluster)?.head.sequence)
     }
 
-    @Test func `the loop ends when it reads that lost inputs were given up`() async throws {
+    @Test func `the loop restarts when it reads that lost inputs were given up`() async throws {
         var world = try await world()
         for start in 1...3 { world.start(0, start) }
         try world.rest(0)
@@ -586,10 +587,11 @@ import Testing
             value: record.bytes, hash: SHA256.hash(of: record.bytes))
         _ = world.log.append(NewRecord(outgoing, home.partition), at: world.now)
         let error = #expect(throws: JournalWorld.Violation.self) { try world.rest(0) }
+        #expect(error?.sentence.hasPrefix("restarts: ") == true)
         #expect(error?.sentence.contains("given up by request") == true)
     }
 
-    @Test func `inputs that were deleted before they were considered end the loop`()
+    @Test func `inputs that were deleted before they were considered halt the loop`()
         async throws
     {
         var world = try await world()
@@ -604,11 +606,12 @@ import Testing
             try world.rest(1)
             try world.tell(1, [.outOfRange(Position(home, Offset(1)), kept: Offset(5)..<Offset(6))])
         }
+        #expect(error?.sentence.hasPrefix("halts: ") == true)
         #expect(error?.sentence.contains("inputs from 1 on were deleted") == true)
         #expect(error?.sentence.contains("muster rebase --lost events/\(home.partition):5") == true)
     }
 
-    @Test func `a journal that lost its last records ends the loop`() async throws {
+    @Test func `a journal that lost its last records restarts the loop`() async throws {
         var world = try await world()
         world.start(0, 1)
         try world.rest(0)
@@ -619,6 +622,7 @@ import Testing
             try world.tell(0, [])
             try world.rest(0)
         }
+        #expect(error?.sentence.hasPrefix("restarts: ") == true)
         #expect(error?.sentence.contains("lost its tail") == true)
     }
 

@@ -66,6 +66,25 @@ import Testing
         }
     }
 
+    @Test(.timeLimit(.minutes(30)))
+    func `a manager reads the journal again if its last record has changed`() async throws {
+        let base = Self.memoryLog()
+        try await JournalFounder(log: base, partitions: 1).found()
+        var fleet = SmallFleet(log: base, cluster: "orders", partitions: 1)
+        try await fleet.up()
+        let starts = Mutex(0)
+        var options = ManagerOptions()
+        options.partitions = 1
+        options.checkpointInterval = .milliseconds(20)
+        options.onReady = { starts.withLock { $0 += 1 } }
+        let manager = Manager(log: ChangingLog(base), options: options, logger: .silent)
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await manager.run() }
+            try await eventually("the journal is read again") { starts.withLock { $0 } > 1 }
+            group.cancelAll()
+        }
+    }
+
     private static var policy: PolicyPatch {
         var patch = PolicyPatch()
         patch.lease = .seconds(30)
@@ -139,6 +158,22 @@ private final class GrowingLog: WrappedLog {
             topic.partitions = 1
             return topic
         }
+    }
+}
+
+/// A log in which the first decision that is looked up has another value.
+private final class ChangingLog: WrappedLog {
+    let base: any EventLog
+    private let hasChanged = Atomic(false)
+
+    init(_ base: any EventLog) { self.base = base }
+
+    func readOne(_ position: Position) async throws(LogError) -> LogRecord? {
+        var record = try await base.readOne(position)
+        // The first record of the journal is its header.
+        guard position.partition.topic == .journal, position.offset > .zero else { return record }
+        if !hasChanged.exchange(true, ordering: .relaxed) { record?.value = [0x78] }
+        return record
     }
 }
 

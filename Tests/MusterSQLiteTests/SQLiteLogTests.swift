@@ -78,7 +78,7 @@ struct SQLiteLogTests {
         }
     }
 
-    @Test func `the error for an invalid number of partitions has the number`() async throws {
+    @Test func `an invalid number of partitions is reported as damage`() async throws {
         try await withTemporaryDirectory { directory in
             let file = directory.appending(path: "muster.db")
             let log = try await SQLiteLog.open(path: file.path())
@@ -90,7 +90,11 @@ struct SQLiteLogTests {
                     let log = try await SQLiteLog.open(path: file.path())
                     _ = try await log.partitions(of: .heartbeats)
                 }
-                #expect("\(String(describing: error))".contains("\(count) partitions"))
+                guard case .damaged(_, let reason) = error else {
+                    Issue.record("\(count): \(String(describing: error))")
+                    continue
+                }
+                #expect(reason.contains("\(count) partitions"))
             }
         }
     }
