@@ -67,6 +67,18 @@ import Testing
         #expect(!many.isDamped(name, at: minutes(30) + .seconds(2)))
     }
 
+    @Test func `damping begins at a score of 2500 and ends below 1000`() {
+        var flaps = FlapScore()
+        flaps.add(2499, at: Self.start)
+        #expect(!flaps.isDamped(at: Self.start))
+        flaps.add(1, at: Self.start)
+        #expect(flaps.isDamped(at: Self.start))
+        flaps.points = 1000
+        #expect(flaps.isDamped(at: Self.start))
+        flaps.points = 999
+        #expect(!flaps.isDamped(at: Self.start))
+    }
+
     @Test func `the end of damping is predicted to the millisecond`() {
         for points in stride(from: Int64(2500), through: 8000, by: 137) {
             let flaps = FlapScore(points: points, since: Self.start, isDamped: true)

@@ -27,9 +27,9 @@ struct NameTests {
         #expect(names.count == Set(Self.texts.map { Array($0.utf8) }).count)
     }
 
-    @Test func `the limits of each forbidden character range are refused anywhere`() throws {
+    @Test func `every forbidden character is refused anywhere in a name`() throws {
         for range in NameError.forbiddenRanges {
-            for value in [range.lowerBound, range.upperBound] {
+            for value in range {
                 let scalar = try #require(Unicode.Scalar(value))
                 for text in ["\(scalar)", "ab\(scalar)", "\(scalar)ab", "é\(scalar)"] {
                     #expect(throws: NameError.self) { try NodeID(text) }

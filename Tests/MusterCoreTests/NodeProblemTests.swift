@@ -54,12 +54,14 @@ struct NodeProblemTests {
     }
 
     @Test func `a report cannot fill the journal`() {
-        let many = (0..<500).map { number in
-            let name = String(repeating: "x", count: number)
-            return NodeProblem(.other, name + String(repeating: "é", count: 9000))
+        let long = String(repeating: "é", count: 9000)
+        let many = (0..<40).map { number in
+            NodeProblem(.other, String(repeating: "x", count: number) + long, advice: long)
         }
-        let limited = (many + [Self.silent]).limited
-        #expect(limited.count == 16 && limited.first == Self.silent)
-        #expect(limited.allSatisfy { $0.text.utf8.count <= 510 })
+        var state = VotingGroup(count: 3, healthy: 7, desired: 3).state
+        #expect(Self.decide(many + [Self.silent], in: &state, after: .seconds(1)).count == 1)
+        let known = state.nodes[Self.node]?.problems ?? []
+        #expect(known.count == 16 && known.first?.code == .serverSilent)
+        #expect(known.allSatisfy { max($0.text.utf8.count, $0.advice.utf8.count) <= 510 })
     }
 }

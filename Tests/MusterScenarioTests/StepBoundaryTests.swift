@@ -143,7 +143,7 @@ import Testing
                     answers.count == 1
                     && answers[0].hasSuffix("requestRejected interruption (expired)")
                 let others = world.output.filter { !$0.contains(" interruption") }
-                return (isRefused ? [] : answers)
+                return (isRefused ? [] : ["the answers are \(answers)"])
                     + (others == undisturbed ? [] : ["the other events differ"])
             }
         }

@@ -28,6 +28,21 @@ import Testing
         #expect(none.failure == nil)
     }
 
+    /// Later faults may differ, because they depend on the situation of the world.
+    @Test func `an omitted fault is not applied, and the faults before it stay the same`()
+        async throws
+    {
+        let found = await Self.found.value
+        let longest = found.failures.max { $0.story.count < $1.story.count }
+        let all = try #require(longest)
+        let numbers = all.numbers
+        try #require(numbers.count > 1)
+        let early = await Self.simulation().run(all.seed, only: Array(numbers.dropLast()))
+        #expect(early.story == Array(all.story.dropLast()))
+        let late = await Self.simulation().run(all.seed, only: Array(numbers.dropFirst()))
+        #expect(!late.numbers.contains(numbers[0]))
+    }
+
     @Test func `the story of a failure uses the script notation and ends with the failure`()
         async throws
     {
@@ -60,5 +75,7 @@ import Testing
         let three = await Self.simulation(jobs: 3, isFirst: true).run()
         #expect(one.failures.count == 1 && one.failures.map(\.seed) == three.failures.map(\.seed))
         #expect(one.steps == three.steps && one.schedules == three.schedules)
+        let all = await Self.found.value
+        #expect(one.failures.first?.seed == all.failures.first?.seed)
     }
 }

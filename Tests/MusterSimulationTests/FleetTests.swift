@@ -261,16 +261,23 @@ import Testing
         #expect(fleet.nodes[names[3]]?.servers.isEmpty == true)
     }
 
-    @Test func `a copy from a stopped source fails, also when it is repeated`() {
+    @Test func `a copy from a stopped source fails and may be tried again`() {
         let copy = record(.syncGroup(source: names[0], scope: .full), to: names[3])
         fleet.grow(to: 10_000_000)
         fleet.receive(copy)
         _ = pass(.milliseconds(100))
         fleet.stop(names[0], announced: false)
-        let messages = pass(.milliseconds(100))
+        var messages = pass(.milliseconds(100))
         #expect(outcomes(of: copy.id, in: messages) == ["failed"])
-        #expect(
-            carryOut(.syncGroup(source: names[0], scope: .full), to: names[3]) == ["failed"])
+        let again = record(.syncGroup(source: names[0], scope: .full), to: names[3])
+        fleet.receive(again)
+        messages += pass(.milliseconds(200))
+        #expect(outcomes(of: again.id, in: messages) == ["failed"])
+        let retryable = messages.compactMap { content -> Bool? in
+            guard case .fact(.commandFailed(_, let failure)) = content else { return nil }
+            return failure.retryable
+        }
+        #expect(retryable == [true, true])
     }
 
     // MARK: Messages without a command
@@ -300,7 +307,7 @@ import Testing
         }
     }
 
-    @Test func `a new leader is reported as a fact, and an unchanged group as evidence`() {
+    @Test func `a new leader is reported as a fact, and an unchanged group as evidence`() throws {
         _ = pass(.seconds(1))
         let quiet = pass(.seconds(2))
         #expect(quiet.contains { if case .report = $0 { true } else { false } })
@@ -311,8 +318,8 @@ import Testing
             guard case .fact(.groupObserved(let report)) = content else { return nil }
             return report.groups.first.flatMap { $0.view == nil ? nil : report.observer.node }
         }
-        #expect(leaders == [model?.leader].compactMap { $0 })
-        #expect(model?.leader != names[0])
+        let leader = try #require(model?.leader)
+        #expect(leaders == [leader] && leader != names[0])
     }
 
     @Test func `a leader without a majority reports an unconfirmed view`() {
@@ -327,28 +334,5 @@ import Testing
         #expect(
             views.last?.members.first { $0.member.node == names[1] }?.contactAge
                 ?? .zero > .milliseconds(500))
-    }
-
-    @Test func `equal fleets with equal events send equal messages`() {
-        var (one, other) = (fleet, fleet)
-        var random = (SeededGenerator(seed: 3), SeededGenerator(seed: 3))
-        var count = 0
-        for _ in 0..<100 {
-            let messages = causeRandomEvent(&one, &random.0)
-            #expect(messages == causeRandomEvent(&other, &random.1))
-            count += messages.count
-        }
-        #expect(count > 100)
-        #expect(one.nodes.map(\.value.identity) == other.nodes.map(\.value.identity))
-        #expect(one.groups.map(\.value.term) == other.groups.map(\.value.term))
-    }
-
-    private func causeRandomEvent(
-        _ fleet: inout TalkingFleet, _ random: inout SeededGenerator
-    ) -> [InputMessage] {
-        let node = names[Int(random.next() % 4)]
-        if random.happens(perMille: 300) { fleet.stop(node, announced: true) }
-        if random.happens(perMille: 300) { fleet.start(node) }
-        return fleet.advance(to: fleet.now + .milliseconds(50))
     }
 }

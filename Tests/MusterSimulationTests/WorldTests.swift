@@ -52,12 +52,4 @@ import Testing
             #expect(outcome.failure == nil, "seed \(seed)")
         }
     }
-
-    @Test func `omitted faults do not change the remaining faults`() async {
-        let all = await Simulation().run(5)
-        let none = await Simulation().run(5, only: [])
-        #expect(!all.numbers.isEmpty && none.numbers.isEmpty)
-        let first = await Simulation().run(5, only: [all.numbers[0]])
-        #expect(first.story == [all.story[0]])
-    }
 }

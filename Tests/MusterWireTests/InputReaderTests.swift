@@ -144,12 +144,29 @@ struct InputReaderTests {
         #expect(refusal("{\(data)}", type: "muster.nodeStopping.v1") == nil)
     }
 
-    @Test func `a duplicate group in a list is refused`() {
-        let data = "{\(Self.identity),\(Self.up),\"role\":\"voter\"}"
-            .replacing(
-                "\"groups\":[]",
-                with: #""groups":[{"group":"b"},{"group":"a"},{"group":"b"}]"#)
-        #expect(refusal(data, type: "muster.nodeUp.v1")?.pointer == "/groups/2")
+    /// A golden input, the name and the pointer of a list in it, and the key of the elements.
+    private static let lists = [
+        ("nodeUp", "groups", "/groups", "group"), ("nodeGroups", "groups", "/groups", "group"),
+        ("groupObserved", "groups", "/groups", "group"),
+        ("groupObserved", "members", "/groups/0/view/members", "node"),
+        ("heartbeat", "copies", "/copies", "group"),
+    ]
+
+    @Test func `lists of groups, members and copies are sorted, and refuse a duplicate`() throws {
+        for (name, list, pointer, key) in Self.lists {
+            let input = try #require(GoldenMessages.inputs.first { $0.name == name })
+            let record = input.message.outgoing(GoldenMessages.origin)
+            let text = String(decoding: record.value ?? [], as: UTF8.self)
+            // The elements are g1 and g2, or n1 and n2. The second one is renamed.
+            let start = "{\"\(key)\":\"\(key.prefix(1))"
+            let twice = Array(text.replacing("\(start)2", with: "\(start)1").utf8)
+            let error = #expect(throws: JSONReadError.self) { try read(record, value: twice) }
+            #expect(error?.pointer == "\(pointer)/1", "\(name)")
+            let unsorted = Array(text.replacing("\(start)2", with: "\(start)0").utf8)
+            let again = try read(record, value: unsorted).message.outgoing(GoldenMessages.origin)
+            let sorted = String(decoding: again.value ?? [], as: UTF8.self)
+            #expect(sorted.contains("\"\(list)\":[\(start)0"), "\(sorted)")
+        }
     }
 
     @Test func `groups are sorted by name, and the event id is the default correlation`() throws {

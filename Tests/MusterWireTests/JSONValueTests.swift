@@ -180,6 +180,10 @@ struct JSONValueTests {
                 _ = try Identifier(reading: value)
             }
             #expect(error?.sentence.hasPrefix("expected 32 hex digits in lower case") == true)
+            let ofHash = refusal(in: "\"\(hex)\(wrong)\"") { value throws(JSONReadError) in
+                _ = try Hash(reading: value)
+            }
+            #expect(ofHash?.sentence.hasPrefix("expected 64 hex digits in lower case") == true)
         }
     }
 

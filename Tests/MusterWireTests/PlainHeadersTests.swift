@@ -68,7 +68,7 @@ struct PlainHeadersTests {
     /// each other.
     @Test func `a remembered heartbeat is never returned for another one`() {
         let reader = InputReader()
-        var (read, wrong) = (0, 0)
+        var (remembered, wrong) = (0, 0)
         for number in (0..<40_000).lazy.flatMap({ [$0, $0] }) + Array(0..<40_000) {
             let identity = NodeIdentity(
                 node: NodeID(unchecked: "n\(number % 9)"),
@@ -83,14 +83,18 @@ struct PlainHeadersTests {
                     header.value?.withUnsafeBytes { plain.note(name, $0) }
                 }
             }
-            let found = record.value?.withUnsafeBytes {
-                reader.knownHeartbeat($0).map { InputMessage($0.cluster, .heartbeat($0.heartbeat)) }
-                    ?? reader.signOfLife(plain, keyBytes: 0, value: $0)
+            let value = record.value ?? []
+            let found: InputMessage?
+            if let known = value.withUnsafeBytes({ reader.knownHeartbeat($0) }) {
+                remembered += 1
+                found = InputMessage(known.cluster, .heartbeat(known.heartbeat))
+            } else {
+                found = value.withUnsafeBytes { reader.signOfLife(plain, keyBytes: 0, value: $0) }
             }
-            read += 1
             if found != message { wrong += 1 }
         }
-        #expect(read == 120_000 && wrong == 0)
+        // Each immediate repetition is remembered.
+        #expect(remembered >= 40_000 && wrong == 0)
     }
 
     @Test func `the fast path refuses requests, and facts that only the topic events may have`() {
