@@ -21,7 +21,6 @@ extension Decider {
     /// Why a move is not needed any more, or can never succeed; nil if it continues.
     func whyOver(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
         let change = move.change
-
         let replicas = cluster.replicas(of: group)
         if let new = move.newNode {
             if nodes[new]?.identity.store != change.joiner.store {

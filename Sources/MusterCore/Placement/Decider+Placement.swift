@@ -145,6 +145,8 @@ extension Decider {
         let saga: Saga
         switch (change.old, change.new) {
         case (_, let new?) where change.why == .leaders:
+            // The journal may not know the new leader yet. The move would end and begin until then.
+            if evidence.group(group).view?.leader.node == new { return nil }
             saga = newSaga(.transfer, new, store(of: new), .voter, .policy)
         case (let old?, let new?):
             var replacement = newSaga(

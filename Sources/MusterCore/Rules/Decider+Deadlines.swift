@@ -34,7 +34,7 @@ extension StepMachine {
         guard case .ready = step.phase else { return }
         consider(step.notBefore)
         if let limit = successorLimit ?? transferLimit { consider(limit) }
-        if step.name == .promote { consider(patience) }
+        if step.name == .promote || step.blocked?.code == .notSeeded { consider(patience) }
         guard step.name == .catchUp else { return }
         consider(catchUpLimit)
         if let since = context.seen.member(node)?.caughtUpSince {

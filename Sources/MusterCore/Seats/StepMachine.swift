@@ -62,7 +62,7 @@ struct StepMachine {
         do {
             return try attempt()
         } catch {
-            if error.refusal.code == .notHealthy, isServerStopped {
+            if [.notHealthy, .notSeeded].contains(error.refusal.code), isServerStopped {
                 return [.step(.started(node, group, .start))]
             }
             return report(error)
@@ -104,12 +104,11 @@ struct StepMachine {
         return isInside && !context.register.has(node) ? .notMember(in: group, node) : nil
     }
 
-    /// Whether a learner that has caught up and is not reached has to be started again: its own agent
-    /// says that its server has ended, or it had seen another node's server and says nothing now.
+    /// Whether a node that waits for its vote has to be started again: its own agent says that its
+    /// server has ended, or it had seen another node's server and says nothing now.
     private var isServerStopped: Bool {
-        guard step.name == .promote, saga.kind != .promote, context.isHeard(node) else {
-            return false
-        }
+        let isWaiting = step.name == .learner || step.name == .promote && saga.kind != .promote
+        guard isWaiting, context.isHeard(node) else { return false }
         let isSaid = context.seen.own(node).map {
             $0.state == .stopped && $0.heard.appended > step.since
         }
