@@ -5,8 +5,8 @@ import MusterSimulation
 /// The result of a run as it is printed.
 struct SimulationView {
     let summary: Simulation.Summary
-    let isCalm: Bool
-    let isRough: Bool
+    /// The flags of the run that change what happens with a seed.
+    let kinds: [String]
     let elapsed: Duration
     let commit: String
     /// The story of each failed schedule, by its seed.
@@ -39,9 +39,7 @@ struct SimulationView {
 
     /// The command line that repeats the schedule with its remaining faults.
     private func again(_ outcome: Simulation.Outcome) -> String {
-        var again = "muster simulate --seed \(outcome.seed)"
-        if isCalm { again += " --calm" }
-        if isRough { again += " --rough" }
+        var again = "muster simulate --seed \(outcome.seed)" + kinds.map { " --\($0)" }.joined()
         if let only = outcome.options.only {
             again += " --only " + (only.isEmpty ? "0" : only.map { "\($0)" }.joined(separator: ","))
         }

@@ -25,7 +25,7 @@ struct Simulator {
         let run = SimulationRun(call)
         let found = try await run.run()
         let view = SimulationView(
-            summary: found.summary, isCalm: call.flag("calm"), isRough: call.flag("rough"),
+            summary: found.summary, kinds: ["calm", "rough", "placed"].filter { call.flag($0) },
             elapsed: run.elapsed, commit: call.text("commit") ?? "unknown",
             stories: found.stories)
         try call.show(view.value)

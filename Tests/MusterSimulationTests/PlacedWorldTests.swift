@@ -6,6 +6,7 @@ import Testing
     /// Schedules with moves that are easily repeated for ever, or wait for a repair of their own group.
     private static let kept: [UInt64] = [
         2140, 2190, 2570, 76_000_697, 92_000_175, 92_000_289, 92_000_350, 92_000_843,
+        164_000_449, 164_001_014, 164_002_304, 165_000_920, 165_002_083, 166_001_614,
     ]
 
     @Test func `schedules with placed groups keep all promises and move replicas`() async {
@@ -22,5 +23,6 @@ import Testing
         for name in ["moveStarted", "seatsWanted", "moveEnded", "nodeDrained"] {
             #expect(events[name, default: 0] > 0, "\(name)")
         }
+        #expect(summary.coverage.branches["nodeRemoved silence", default: 0] > 0)
     }
 }

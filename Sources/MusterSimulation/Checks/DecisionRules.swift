@@ -213,12 +213,25 @@ struct DecisionRules {
         if decision.at < before.gapHandled + delay {
             fail(.gapsRestartDeadlines, "\(node) is removed too early after a gap")
         }
-        for (group, state) in before.groups where state.member(node) != nil {
+        let groups = before.groups.filter { $0.value.member(node) != nil }.map(\.key)
+        let unproved = groups.filter { group in
             let since = decision.evidence?.groups[group]?.members[node]?.outOfContactSince
-            if since.map({ decision.at - $0 < delay }) ?? true {
-                fail(.silenceIsProved, "\(node) is removed, which the leader of \(group) reaches")
-            }
+            return since.map { decision.at - $0 < delay } ?? true
         }
+        // Rule 8.4: among placed groups, one proof is enough if no leader contradicts it.
+        let isExcused = before.isPlaced && unproved.count < groups.count
+        for group in unproved where !isExcused || isReached(node, in: group) {
+            fail(.silenceIsProved, "\(node) is removed, which the leader of \(group) reaches")
+        }
+    }
+
+    /// Whether a confirmed leader has reported contact with the node, both within a lease.
+    private func isReached(_ node: NodeID, in group: GroupID) -> Bool {
+        guard let lease = before.policy?.lease, let seen = decision.evidence?.groups[group]?.view,
+            let age = seen.view.members.first(where: { $0.member.node == node })?.contactAge
+        else { return false }
+        return seen.view.confirmed && seen.leader.node != node && age <= lease
+            && decision.at - seen.heard.appended <= lease
     }
 
     private func isSaid(_ refusal: Refusal, _ owner: NodeID, _ group: GroupID?) -> Bool {

@@ -143,6 +143,7 @@ package struct ScheduleOptions: Sendable {
         nodes = max(nodes, more)
         groups = 2 + dice.pick(3)
         founders = dice.one(of: [1, 3, 3])
+        planDeath(seed)
         // Half of the schedules have the plain cluster.
         if dice.happens(perMille: 500) { return }
         if dice.happens(perMille: 200) { replicas = dice.one(of: [4, 7]) }
@@ -156,6 +157,19 @@ package struct ScheduleOptions: Sendable {
             capabilities = Capabilities(seed: seed, learnersMax: 0)
         default: break
         }
+    }
+
+    /// In one of four schedules, a node is down until its removal is overdue. Other faults are
+    /// rarer then, because most of them restart the deadline.
+    private mutating func planDeath(_ seed: UInt64) {
+        var dice = SeededGenerator(seed: seed ^ 0xDEAD_0DE5_0000_001B)
+        guard dice.happens(perMille: 250) else { return }
+        let death = WorldFault(
+            kind: .nodeCrash, victim: dice.pick(60), after: dice.time(6000, 14_000),
+            length: removalDelay + dice.time(4000, 14_000))
+        planned.append(death)
+        faultInterval = .seconds(8)
+        calmAfter = max(calmAfter, death.after + death.length)
     }
 
     /// In one of five schedules, chooses the kinds of faults again and prefers those that were

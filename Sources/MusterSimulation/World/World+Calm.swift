@@ -45,6 +45,9 @@ extension World {
 
     /// Regularly checks whether the final state has been reached.
     mutating func look() throws {
+        if let moves = coverage.events["moveStarted"], moves > 15 * groups.count {
+            throw violation(.everythingConverges, "\(moves) moves were started")
+        }
         guard let text = unsettled else {
             let since = settledSince ?? now
             settledSince = since
@@ -96,7 +99,7 @@ extension World {
         {
             return
         }
-        if endDispute() || startByHand() { return }
+        if endDispute() || startByHand() || startOverlooked() { return }
         _ = makeRoom() || decideBlocked() || removeLost() || removeShort() || bringIn()
     }
 
@@ -258,13 +261,15 @@ extension World {
     /// Removes a voter that lost its disk if automation must not, because others lost theirs too, or
     /// because the node leaves and nobody can take its place.
     private mutating func removeLost() -> Bool {
-        for (node, known) in state.nodes where state.isMember(node) && state.holder(of: node) == nil
-        {
-            if known.refused?.code == .floor, known.leaving, known.blank {
+        for (node, known) in state.nodes where state.isMember(node) {
+            let isFree = state.holder(of: node) == nil
+            // The leave of a node with placed replicas waits for other nodes.
+            let isStuck = isFree ? known.refused?.code == .floor : state.isPlaced
+            if isStuck, known.leaving, known.blank {
                 request(.remove(node: node), [.belowFloor])
                 return note("removes a voter below the floor that lost its disk and leaves")
             }
-            guard known.refused?.code == .othersUnhealthy else { continue }
+            guard isFree, known.refused?.code == .othersUnhealthy else { continue }
             request(.remove(node: node))
             return note("removes a voter that lost its disk as others did")
         }

@@ -34,7 +34,7 @@ extension World {
     mutating func make(_ fault: WorldFault) {
         if isCalm { return }
         let (kind, length) = (fault.kind, fault.length)
-        // Each fault has its own random numbers. If one is left out, the others stay the same.
+        // Each fault has its own random numbers, so that leaving one out changes little else.
         let others = SeededGenerator(seed: dice.next())
         faults += 1
         if options.only?.contains(faults) ?? true {

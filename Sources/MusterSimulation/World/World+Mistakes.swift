@@ -73,6 +73,23 @@ extension World {
         return note("returns to the data that the cluster had before")
     }
 
+    /// Starts the server of a voter that seemed to run because its agent observed another one. Only
+    /// an engine without learners gives such a member a vote.
+    mutating func startOverlooked() -> Bool {
+        guard options.capabilities.learnersMax == 0 else { return false }
+        for (group, model) in groups {
+            for (node, seat) in model.members where strayed.contains(node) {
+                guard let index = place(of: node), nodes[index].identity.store == seat.store,
+                    nodes[index].servers[group]?.isRunning != true
+                else { continue }
+                nodes[index].servers[group] = .init(
+                    isRunning: true, log: model.commit, term: model.term)
+                return note("starts the server of a voter whose agent observed another one")
+            }
+        }
+        return false
+    }
+
     /// A follower may report the term of a new leader together with the earlier leader.
     func outdated(_ report: GroupReport) -> GroupReport {
         guard leadersLateUntil > now, report.state != .leader,
