@@ -235,10 +235,11 @@ import muster
         #expect(told.contains { $0.contains(reason) }, "\(told)")
     }
 
-    @Test func `a group whose engine cannot add keeps its voters and says why`() throws {
+    @Test(arguments: ["n1 n2 n3", "n1 n2 n3 n4 n5"])
+    func `a group whose engine cannot add keeps its voters and says why`(nodes: String) throws {
         var runner = ScriptRunner()
         _ = try runner.run(
-            "cluster n1 n2 n3\nfound g1 n1 n2\nfail addMember unsupported always\n"
+            "cluster \(nodes)\nfound g1 n1 n2\nfail addMember unsupported always\n"
                 + "policy join=open replicas=3\nwait 10m")
         var sentences: [String] = []
         for _ in 0..<60 {
@@ -246,7 +247,7 @@ import muster
             let survey = PlacementSurvey(runner.world.state, at: runner.world.now)
             sentences += survey.problems.map(\.sentence)
         }
-        let named = sentences.count { $0.contains("n3 could not get a replica") }
+        let named = sentences.count { $0.contains(" could not get a replica") }
         #expect(named > 30, "\(Set(sentences))")
         #expect(runner.world.state.groups.values.map(\.voters.count) == [2])
     }

@@ -16,7 +16,9 @@ extension ClusterState {
             release(.move(group))
             let until = at + (policy ?? Policy()).stallRetry
             groups.update(group) { state in
-                if let refusal, refusal.code.isOfAttempt, let node = state.move?.change.joiner.node
+                // A move that is no longer needed has not failed.
+                if let refusal, refusal.code != .superseded,
+                    let node = state.move?.change.joiner.node
                 {
                     state.setback = Setback(node: node, refusal: refusal, until: until)
                 }
@@ -43,9 +45,4 @@ extension ClusterState {
         for node in members { nodes.update(node) { $0.isAdmitted = isPlaced } }
         if !isPlaced { nodes.updateAll { $0.drained = nil } }
     }
-}
-
-extension Refusal.Code {
-    /// Whether a move failed with that node, and not because it was no longer needed.
-    fileprivate var isOfAttempt: Bool { self != .superseded }
 }

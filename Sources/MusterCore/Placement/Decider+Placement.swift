@@ -33,12 +33,14 @@ extension Decider {
                 state.voters, of: cluster.replicas(of: state), without: state.failed(at: now))
         }
         if !balance.isEmpty { return balance }
-        return moves(atMost: limit) { state, placement in
+        let transfers = moves(atMost: limit) { state, placement in
             guard let old = state.leader, state.failed(at: now) == nil else { return nil }
             return placement.leader(of: state.voters, insteadOf: old).map {
                 .init(old: old, new: $0, why: .leaders)
             }
         }
+        // The journal may not know a new leader yet. Its move would end and begin until then.
+        return transfers.filter { evidence.group($0).view?.leader.node != $1.change.node }
     }
 
     /// A move in each group that has lost a replica, lacks one or has too many, the weakest first.
@@ -71,6 +73,7 @@ extension Decider {
             }
             guard let change, case let group = groups.keys[index],
                 !seats.of(group).contains(where: isChanging),
+                groups[group]?.setback?.pauses(at: now, policy ?? Policy()) != true,
                 change.why != .leaders || capabilities(of: group).transfer,
                 let move = move(change, in: group)
             else { continue }
@@ -145,8 +148,6 @@ extension Decider {
         let saga: Saga
         switch (change.old, change.new) {
         case (_, let new?) where change.why == .leaders:
-            // The journal may not know the new leader yet. The move would end and begin until then.
-            if evidence.group(group).view?.leader.node == new { return nil }
             saga = newSaga(.transfer, new, store(of: new), .voter, .policy)
         case (let old?, let new?):
             var replacement = newSaga(

@@ -74,8 +74,7 @@ extension Decider {
             let isOn =
                 known.liveness == .up && !known.stopAnnounced && known.leaving != isInPlace
                 && cluster.hasLostItsSeat(known)
-            return isOn && cluster.holder(of: node) == nil
-                ? nil : Refusal.superseded(node)
+            return isOn && !isTakenCareOf(node) ? nil : Refusal.superseded(node)
         case .removal, .replacement:
             guard let removal = known.removal, known.liveness == .down else {
                 return .inContactAgain(node)
@@ -97,7 +96,8 @@ extension Decider {
             return .nodeDown(node)
         }
         if let tombstone = tombstones[known.identity.store],
-            tombstone.reason != .silence || !tombstone.stopped
+            tombstone.reason != .silence
+                || !tombstone.stopped && !cluster.isMemberAnywhere(known.identity)
         {
             return .tombstoned(node, tombstone.reason.rawValue)
         }

@@ -107,8 +107,10 @@ struct StepMachine {
     /// Whether a node that waits for its vote has to be started again: its own agent says that its
     /// server has ended, or it had seen another node's server and says nothing now.
     private var isServerStopped: Bool {
-        let isWaiting = step.name == .learner || step.name == .promote && saga.kind != .promote
-        guard isWaiting, context.isHeard(node) else { return false }
+        let startsFirst = !decider.capabilities(of: context.group, for: node).startsAfterAdd
+        guard step.name == .learner ? startsFirst : step.name == .promote && saga.kind != .promote,
+            context.isHeard(node)
+        else { return false }
         let isSaid = context.seen.own(node).map {
             $0.state == .stopped && $0.heard.appended > step.since
         }

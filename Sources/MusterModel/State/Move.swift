@@ -76,4 +76,10 @@ package struct Setback: Hashable, Sendable {
     package func again(_ policy: Policy) -> Timestamp {
         min(until, until - policy.stallRetry + policy.backoffMax)
     }
+
+    /// Whether no move of the group begins yet. A rejection takes no time, so without a pause an
+    /// engine that rejects every node would be asked again and again.
+    package func pauses(at moment: Timestamp, _ policy: Policy) -> Bool {
+        refusal.code == .commandRejected && moment < again(policy)
+    }
 }

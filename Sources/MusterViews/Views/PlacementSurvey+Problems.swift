@@ -78,10 +78,11 @@ extension PlacementSurvey {
             return "no other node can take one: the cluster has only "
                 + "\(counted(placement.hosts.count, "node")); add a node"
         }
+        let policy = state.policy ?? Policy()
         guard standstill == nil, let setback = group.setback, !setback.isOfLeader,
-            able.allSatisfy({ $0.key == setback.node })
+            setback.pauses(at: now, policy) || able.allSatisfy({ $0.key == setback.node })
         else { return reasons.repair }
-        let again = setback.again(state.policy ?? Policy())
+        let again = setback.again(policy)
         if again <= now { return reasons.repair }
         return "\(setback.node.text) could not get a replica: "
             + "\(Messages.sentence(setback.refusal)); it is tried again at "
