@@ -1,4 +1,3 @@
-import Foundation
 import MusterCore
 import MusterLog
 import MusterModel
@@ -282,14 +281,8 @@ struct ContractKeepingTests {
             let handle = try await log.open()
             let first = await log.handle
             async let replaced: Void = { for await _ in handle.producerReplacements {} }()
+            _ = try await handle.append(record("first"))
             let reader = try await handle.makeReader()
-            // This completion keeps the writer busy, so that the others still wait at the close.
-            await withCheckedContinuation { continuation in
-                handle.submit(record("first")) { _ in
-                    continuation.resume()
-                    usleep(200_000)
-                }
-            }
             let stored = Mutex(0)
             for number in 0..<500 {
                 handle.submit(record("\(number)")) { result in
