@@ -54,6 +54,9 @@ extension World {
     /// The mistake is noticed: the node gets an empty disk.
     mutating func endApart(_ index: Int) {
         guard nodes[index].mistakes.apart != nil else { return }
+        // It may have got a vote meanwhile, without which a group has no majority.
+        let node = nodes[index].identity.node
+        if groups.values.contains(where: { isNeeded(node, $0.latest) }) { hasLostWrites = true }
         crashNode(index)
         crashAgent(index)
         nodes[index].mistakes.apart = nil
