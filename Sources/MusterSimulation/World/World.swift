@@ -57,7 +57,7 @@ package struct World {
     /// The nodes whose announcement reached the log late, after it had seemed lost.
     var announcedLate: Set<NodeIdentity> = []
     var committed = SortedMap<GroupID, UInt64>()
-    /// Whether a group lost acknowledged writes because of the vote of a short log.
+    /// Whether a group lost acknowledged writes by the vote of a short log, or a disk that it needs.
     var hasLostWrites = false
     var faults = 0
     /// The applied faults with their numbers, for failure reports.
