@@ -313,7 +313,9 @@ extension World {
         for (group, move) in state.movesByGroup {
             return "\(group) moves (\(move.why)): \(move.change.told)"
         }
-        for saga in state.allChanges where !saga.waitsForOthers { return saga.told }
+        for saga in state.allChanges where !saga.waitsForOthers && !waitsForNodes(saga) {
+            return saga.told
+        }
         if let text = misplaced { return text }
         for (node, known) in state.nodes where place(of: node) != nil {
             if known.liveness != .up { return "\(node) is \(known.liveness)" }

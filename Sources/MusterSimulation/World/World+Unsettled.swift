@@ -5,6 +5,13 @@ internal import MusterModel
 // What has not reached its final state yet, for failure reports.
 
 extension World {
+    /// Whether a removal waits for a new node, because too few others can keep the replicas.
+    func waitsForNodes(_ saga: Saga) -> Bool {
+        guard state.isPlaced, saga.kind == .remove, saga.steps.isEmpty else { return false }
+        let able = state.placement(at: logNow).hosts.count { $0.value.keeps }
+        return state.groups(of: saga.node).contains { able < state.replicas(of: $0) }
+    }
+
     /// A group that does not have its replicas on nodes that keep them; nil if there is none.
     var misplaced: String? {
         guard state.isPlaced else { return nil }
