@@ -197,7 +197,13 @@ class ChangeTests(unittest.TestCase):
         muster.run("configure", "--cluster", "kafka", *POLICY)
         muster.beside("kafka", 2, other.address, properties)
         muster.wait("kafka", "node/controller-2=up")
-        muster.run("add", "controller-2", "--cluster", "kafka", "--no-wait")
+
+        def has_begun():
+            # The request is refused while the leader's view cannot be used yet. A repeated one is part of the same join.
+            muster.run("add", "controller-2", "--cluster", "kafka", "--no-wait")
+            return "sagaStarted" in muster.run("log", "--cluster", "kafka").stdout
+
+        wait_for("the join begins", has_begun)
 
 
 if __name__ == "__main__":
