@@ -26,9 +26,14 @@ extension ClusterState {
         let others =
             sagas.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
         for node in others where !changes.contains(.saga(node)) { changes.append(.saga(node)) }
-        result += busyGroups(heard) + changes
+        let disputed = (heard ?? groups.keys).filter(isDisputed)
+        result += disputed.map(Subject.seats) + busyGroups(heard) + changes
         if heard == nil && isPlaced { result.append(.placement) }
         return result
+    }
+
+    private func isDisputed(_ group: GroupID) -> Bool {
+        groups.look(group) { $0.disputed != nil } ?? false
     }
 
     /// The groups with a seat that is not reality yet, or with a move.

@@ -64,6 +64,17 @@ extension Decider {
         return nodes[named] != nil || members.contains(named) && members.contains(observer)
     }
 
+    /// Rule 2.4: a newer version ends a dispute. If only the version is new, no agent reports it as a
+    /// fact, so the view comes from the evidence.
+    func endOfDispute(in group: GroupID) -> [Event] {
+        guard let known = groups[group], let disputed = known.disputed else { return [] }
+        let context = GroupContext(self, group, mover: nil)
+        guard let seen = context.observation, seen.term >= context.term, context.leader != nil,
+            seen.view.confirmed, seen.view.version > disputed
+        else { return [] }
+        return configuration(seen.view, group, known)
+    }
+
     private func configuration(_ view: LeaderView, _ group: GroupID, _ known: GroupState) -> [Event]
     {
         let members = view.members.map(\.member).sorted { $0.node < $1.node }

@@ -6,7 +6,8 @@ internal import MusterModel
 extension Decider {
     /// - Parameter owner: the change whose seats count; nil: all.
     func decideSeats(of group: GroupID, only owner: Seat.Owner? = nil) -> [Event] {
-        let end = endOfMove(in: group)
+        let newer = endOfDispute(in: group)
+        let end = newer.isEmpty ? endOfMove(in: group) : newer
         if !end.isEmpty { return end }
         var machines = seats.of(group)
             .filter { cluster.isWorking($0) && (owner == nil || $0.owner == owner) }
