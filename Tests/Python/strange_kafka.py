@@ -75,7 +75,8 @@ class StrangeKafka:
     `faults` may contain "silent" (no answers), "static" (the voters cannot change), "broker" (the listener of a broker),
     "combined" (it is a broker too), "old" (it does not know the newest requests), "garbage", "huge" (the size of the
     answer), "late" (changes end with a time-out and have no effect yet), and "joins" (a removed controller makes itself a voter again).
-    With "address" it names ports that do not exist. `users` are the passwords by name; none: no login. `tls` is the context of a server with TLS.
+    With "address" it names ports that do not exist, and while it is "idle" its log does not grow. `users` are the passwords by name;
+    none: no login. `tls` is the context of a server with TLS.
     """
 
     def __init__(self, controller, disk, *faults, cluster=CLUSTER, users=None, mechanism="PLAIN", leader=None, tls=None):
@@ -169,8 +170,8 @@ class StrangeKafka:
 
     @property
     def end(self):
-        """The end of the log, which grows all the time."""
-        return 100 + int((time.monotonic() - self.began) * 2)
+        """The end of the log, which grows all the time, as Kafka writes an empty entry every half second."""
+        return 100 if "idle" in self.faults else 100 + int((time.monotonic() - self.began) * 2)
 
     def quorum(self):
         if self.leader is not self:

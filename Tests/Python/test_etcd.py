@@ -46,9 +46,7 @@ class Muster:
 
     def __exit__(self, kind, *_):
         if kind:
-            for cluster in ("two", "three", "grown"):
-                print(self.run("log", "--cluster", cluster, check=False).stdout[-6000:], file=sys.stderr)
-            print(self.said(), file=sys.stderr)
+            print(self.decided(), self.said(), file=sys.stderr)
         for process in reversed(self.processes):
             process.terminate()
         for process in self.processes:
@@ -77,6 +75,12 @@ class Muster:
 
     def ask(self, *arguments):
         return json.loads(self.run(*arguments, "-o", "json").stdout)
+
+    def decided(self):
+        """The newest decisions of each cluster."""
+        status = self.run("status", "-o", "json", check=False).stdout
+        names = [each["cluster"] for each in json.loads(status or "{}").get("clusters", [])]
+        return "".join(f"== {name}\n{self.run('log', '--cluster', name, check=False).stdout[-9000:]}" for name in names)
 
     def said(self):
         return "".join(f"== {path.name}\n{path.read_text()[-9000:]}" for path in sorted(self.folder.glob("*.txt")))

@@ -5,6 +5,7 @@
 """
 import contextlib
 import pathlib
+import re
 import ssl
 import subprocess
 import sys
@@ -191,19 +192,26 @@ class ChangeTests(unittest.TestCase):
             muster.wait("kafka", "saga/controller-2=ended")
             self.assertEqual(len(leader.changes), 1)
 
+    def test_members_that_change_before_the_log_grows_are_reported_with_the_next_version(self):
+        with Muster() as muster, StrangeKafka(1, DISKS[1], "idle") as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
+            def reports():
+                return re.findall(r"configuration(?:Observed|Disputed)", muster.run("log", "--cluster", "kafka").stdout)
+
+            self.join(muster, leader, other)
+            wait_for("the learner was added within the first version", lambda: len(reports()) > 1)
+            self.assertEqual(leader.changes, [])
+            leader.faults.remove("idle")
+            muster.wait("kafka", "saga/controller-2=ended")
+            self.assertEqual(len(leader.voters), 2)
+            self.assertEqual(set(reports()), {"configurationObserved"})
+
     def join(self, muster, leader, other, properties=""):
         muster.beside("kafka", 1, leader.address, properties)
         muster.wait("kafka", "node/controller-1=member", "group/controllers=leader")
         muster.run("configure", "--cluster", "kafka", *POLICY)
         muster.beside("kafka", 2, other.address, properties)
         muster.wait("kafka", "node/controller-2=up")
-
-        def has_begun():
-            # The request is refused while the leader's view cannot be used yet. A repeated one is part of the same join.
-            muster.run("add", "controller-2", "--cluster", "kafka", "--no-wait")
-            return "sagaStarted" in muster.run("log", "--cluster", "kafka").stdout
-
-        wait_for("the join begins", has_begun)
+        muster.run("add", "controller-2", "--cluster", "kafka", "--no-wait")
 
 
 if __name__ == "__main__":

@@ -39,14 +39,14 @@ package final class KraftExecutor: Executor {
         let roster = try await roster()
         var seen = memory.withLock { memory in
             memory.note(quorum)
-            return observation(disk, quorum, memory, among: roster)
+            return observation(disk, quorum, &memory, among: roster)
         }
         seen.problems = sight.problems(of: disk.seat)
         return await folder.tidy(seen)
     }
 
     private func observation(
-        _ disk: KraftDisk, _ quorum: KraftQuorum, _ memory: KraftMemory,
+        _ disk: KraftDisk, _ quorum: KraftQuorum, _ memory: inout KraftMemory,
         among roster: SortedMap<NodeID, MemberRecord>
     ) -> NodeObservation {
         let voter = quorum.voters.first { $0.seat == disk.seat }
@@ -59,7 +59,7 @@ package final class KraftExecutor: Executor {
             state: isLeader
                 ? .leader : voter != nil ? .follower : own != nil ? .learner : .candidate,
             term: Term(UInt64(max(0, quorum.epoch))), leader: KraftSeat.node(of: quorum.leader),
-            applied: applied, view: isLeader ? memory.view(quorum, among: roster) : nil)
+            applied: applied, view: isLeader ? memory.report(quorum, among: roster) : nil)
         let entry = NodeGroup(
             group: KraftOptions.group, capabilities: KraftOptions.capabilities, applied: applied)
         // Kafka gives a vote only to controllers that were added. So the data of one without a vote

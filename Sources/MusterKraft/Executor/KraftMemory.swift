@@ -11,6 +11,8 @@ struct KraftMemory: Sendable {
     private var end: Int64 = 0
     /// Whether the controllers on these disks are learners, until the members view shows it.
     private var changed: [StoreID: Bool] = [:]
+    /// The first view that was reported with the present members and their `pending`.
+    private var reported: LeaderView?
 
     /// Notes the voters of the leader's newest view.
     mutating func note(_ quorum: KraftQuorum) {
@@ -56,26 +58,55 @@ struct KraftMemory: Sendable {
     func view(
         _ quorum: KraftQuorum, among roster: SortedMap<NodeID, MemberRecord>
     ) -> LeaderView {
-        func seen(_ replica: KraftQuorum.Replica, _ role: MemberRole) -> MemberView {
-            MemberView(
-                member: Member(
-                    node: replica.seat.node, store: replica.seat.directory, role: role),
-                match: replica.end < 0 ? nil : LogIndex(UInt64(replica.end)),
-                contactAge: quorum.age(of: replica))
+        func member(_ replica: KraftQuorum.Replica, _ role: MemberRole) -> Member {
+            Member(node: replica.seat.node, store: replica.seat.directory, role: role)
         }
         let members =
-            quorum.voters.map { seen($0, .voter) }
-            + learners(quorum, among: roster).map { seen($0, .learner) }
-        let (isConfirmed, isPending) = (quorum.isConfirmed, isPending(quorum))
-        return LeaderView(
-            confirmed: isConfirmed,
-            changePermitted: isConfirmed && !isPending && quorum.commit >= 0, pending: isPending,
-            version: quorum.version, commit: quorum.version.index, firstIndex: nil,
-            members: members.sorted { $0.member.node < $1.member.node })
+            quorum.voters.map { member($0, .voter) }
+            + learners(quorum, among: roster).map { member($0, .learner) }
+        return quorum.view(of: members, isPending: isPending(quorum))
+    }
+
+    /// The view for the manager, which accepts only one list of members for each version.
+    ///
+    /// A learner is not in Kafka's log, and a voter is listed before its entry is committed. So the
+    /// members can change within a version. Until the next one, the earlier members are reported with
+    /// a pending change.
+    mutating func report(
+        _ quorum: KraftQuorum, among roster: SortedMap<NodeID, MemberRecord>
+    ) -> LeaderView {
+        let view = view(quorum, among: roster)
+        if let reported {
+            let earlier = reported.members.map(\.member)
+            let isSame = earlier == view.members.map(\.member)
+            if !isSame && reported.version == view.version {
+                return quorum.view(of: earlier, isPending: true)
+            }
+            if isSame && reported.pending == view.pending { return view }
+        }
+        reported = view
+        return view
     }
 }
 
 extension KraftQuorum {
+    fileprivate func view(of members: [Member], isPending: Bool) -> LeaderView {
+        let replicas = voters + observers
+        let seen = members.sorted { $0.node < $1.node }.map { member in
+            let replica = replicas.first {
+                $0.seat.node == member.node && $0.seat.directory == member.store
+            }
+            return MemberView(
+                member: member,
+                match: replica.flatMap { $0.end < 0 ? nil : LogIndex(UInt64($0.end)) },
+                contactAge: replica.flatMap(age))
+        }
+        return LeaderView(
+            confirmed: isConfirmed, changePermitted: isConfirmed && !isPending && commit >= 0,
+            pending: isPending, version: version, commit: version.index, firstIndex: nil,
+            members: seen)
+    }
+
     /// Kafka has no version of the voters, so the end of the committed log orders the views.
     fileprivate var version: ConfigurationVersion {
         ConfigurationVersion(
