@@ -84,6 +84,7 @@ extension Messages {
         case .syncChanged(let node, let group, let status):
             "the copy of \(group.text) on \(node.text): \(sync(status))"
         case .held(let node, let interval): "\(node.text) is held \(words(interval))"
+        case .released(let node, .request): "\(node.text) is released from its hold or its drain"
         case .released(let node, let why):
             "the hold of \(node.text) has ended (\(why.rawValue))"
         case .forgotten(let node): "\(node.text) is forgotten"
