@@ -18,7 +18,11 @@ import Testing
             try world.tell(index, [.assigned([0, 1])])
         }
         for _ in 0..<400 { try await world.takeStep() }
+        for _ in 0..<4000 where world.audit.journaled == world.audit.acceptedCount {
+            try await world.takeStep()
+        }
         try await world.heal(keeping: nil)
+        #expect(world.audit.journaled > world.audit.acceptedCount, "no record is void")
         let log = try await world.engine()
         let reader = try await ProjectionLoader().load(log).reader
         let decided = reader.clusters.filter { $0.state.head.sequence.value > 0 }

@@ -4,6 +4,7 @@ import MusterLog
 import MusterModel
 import MusterSQLite
 import MusterTesting
+import Synchronization
 import Testing
 
 /// Guarantees of the SQLite engine in addition to the contract of all engines.
@@ -211,6 +212,41 @@ struct SQLiteLogTests {
                 return
             }
             await log.close()
+        }
+    }
+
+    @Test func `closing commits the appends that wait behind a running transaction`() async throws {
+        try await withTemporaryDirectory { directory in
+            let commits = Mutex(0)
+            let goOn = DispatchSemaphore(value: 0)
+            var options = SQLiteLog.Options()
+            options.onCommit = { _ in
+                let isFirst = commits.withLock { count in
+                    count += 1
+                    return count == 1
+                }
+                if isFirst { goOn.wait() }
+            }
+            let path = directory.appending(path: "muster.db").path()
+            let log = try await SQLiteLog.open(path: path, options: options)
+            try await log.createTopics(TopicSettings.standard(partitions: 1))
+            log.submit(record("running")) { _ in }
+            try await eventually("the transaction runs") { commits.withLock { $0 > 0 } }
+            let isStored = Mutex(false)
+            let isRefused = Mutex(false)
+            log.submit(record("waiting")) { result in
+                if case .success = result { isStored.withLock { $0 = true } }
+            }
+            async let closed: Void = log.close()
+            try await eventually("the log refuses new appends") {
+                log.submit(record("late")) { result in
+                    if case .failure(.closed) = result { isRefused.withLock { $0 = true } }
+                }
+                return isRefused.withLock { $0 }
+            }
+            goOn.signal()
+            await closed
+            #expect(isStored.withLock { $0 })
         }
     }
 
