@@ -157,13 +157,25 @@ class EncryptionTests(AccessCase):
         path = self.certificate("renewed")
         server = self.serve("--listen-certificate", str(path))
         first = self.der(path)
+        renewed = self.certificate("next")
+        second = self.der(renewed)
         wait_for("the server", lambda: self.shown(server) == first)
-        with self.connect(server, self.context()) as open_since_before:
-            path = self.certificate("renewed")
-            second = self.der(path)
-            wait_for("the new certificate", lambda: self.shown(server) == second)
-            open_since_before.sendall(b"GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n")
-            self.assertIn(b"200 OK", open_since_before.recv(4096))
+        with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", server.port, timeout=PATIENCE, context=self.context())) as older:
+            def ask() -> tuple[int, bytes]:
+                older.request("GET", "/livez")
+                with older.getresponse() as answer:
+                    answer.read()
+                    return answer.status, older.sock.getpeercert(binary_form=True)
+
+            def is_renewed() -> bool:
+                # The connection stays open only while it is used. A new one would show the second certificate.
+                is_new = self.shown(server) == second
+                self.assertEqual(ask(), (200, first))
+                return is_new
+
+            self.assertEqual(ask(), (200, first))
+            renewed.rename(path)
+            wait_for("the new certificate", is_renewed)
         path.write_text("no certificate")
         wait_for("the warning", lambda: "keeps the old ones" in pathlib.Path(server.output.name).read_text())
         self.assertEqual(self.shown(server), second)
@@ -265,6 +277,7 @@ class ProxyTests(AccessCase):
 
     def test_nginx_that_drops_the_port_is_trusted_with_it(self) -> None:
         def change(site: str) -> str:
+            self.assertIn("Host $http_host;", site)
             return site.replace("Host $http_host;", "Host $host; proxy_set_header X-Forwarded-Host $http_host;")
 
         with self.nginx(change, self.serve("--listen-name", NAME, "--listen-proxy", "127.0.0.0/8").wait()) as port:

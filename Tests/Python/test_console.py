@@ -49,8 +49,13 @@ class LiveTests(PageCase):
         page.until("the removal of n3 is counted down", lambda: page.run("document.querySelector('#removals [data-key=n3] .bar') !== null"))
         self.picture("removal")
         self.click("#removals [data-do=cancel][data-node=n3]")
-        cancelled = wait_for("the removal is cancelled", lambda: world.muster("log", "--event", "removalCancelled", "-o", "jsonl").splitlines())
-        self.assertEqual([(row["node"], row.get("principal")) for row in map(json.loads, cancelled)], [("n3", "alice")])
+
+        def cancelled() -> list[tuple[str, str]]:
+            """Only by a request. Another node may have stalled during the short lease, and its return cancels its removal."""
+            rows = map(json.loads, world.muster("log", "--event", "removalCancelled", "-o", "jsonl").splitlines())
+            return [(row["node"], row["principal"]) for row in rows if row.get("principal")]
+
+        self.assertEqual(wait_for("the removal is cancelled", cancelled), [("n3", "alice")])
         page.until("the countdown is over", lambda: page.run("document.querySelector('#removals [data-key=n3] .bar') === null"))
         self.assertEqual(page.complaints, [])
 
@@ -122,9 +127,11 @@ class StoryTests(PageCase):
         page.shows("1 input could not be read")
 
     def name_who_asked(self, page: Browser) -> None:
-        self.muster("hold", "n2", "--for", "1h", "--reason", "disk check", "--as", "ann")
-        for view in ("dev/node/n2", "dev/history"):
+        held = json.loads(self.muster("hold", "n2", "--for", "1h", "--reason", "disk check", "--as", "ann", "-o", "json"))["seq"]
+        for view, title in (("dev/node/n2", "Latest events"), (f"dev/history?at={held}", f"Why decision {held}")):
             page.open(self.url.split("#")[0] + "#/" + view)
+            # The earlier view stays until this one is loaded.
+            page.shows(title)
             page.shows("asked by ann")
             times = page.run("[...document.querySelectorAll('.feed li > span time')].map(each => each.textContent)")
             self.assertTrue(times)

@@ -3,6 +3,7 @@
 
   test_docker.py MUSTER      MUSTER is the built program
 """
+import json
 import pathlib
 import re
 import socket
@@ -69,7 +70,7 @@ class DockerTests(unittest.TestCase):
         settings = subprocess.run([MUSTER, "config", "show", "--origin", "-o", "json"], capture_output=True, text=True,
                                   timeout=PATIENCE).stdout + (ROOT / "docs/reference.md").read_text()
         commands = [service["command"] for service in self.compose["services"].values() if "build" in service]
-        commands.append(eval(self.words("CMD")[0][0]))
+        commands += [json.loads(" ".join(words)) for words in self.words("CMD")]
         for command in commands:
             words = command[:1] if command[0] != "demo" else command[:2]
             text = help_of(*words)
@@ -80,7 +81,7 @@ class DockerTests(unittest.TestCase):
         for name, service in self.compose["services"].items():
             for variable in service.get("environment", {}):
                 if variable.startswith("MUSTER_"):
-                    self.assertIn(variable, settings, name)
+                    self.assertIn(variable, set(re.findall(r"MUSTER_\w+", settings)), name)
 
     def test_the_story_of_etcd_is_a_service_whose_image_has_its_programs(self):
         service = self.compose["services"]["etcd"]

@@ -56,7 +56,7 @@ def problem(line):
     # A text may use the first word of several commands for all of them.
     if path is None and any(command[0] == words[0] for command in commands()) and len(words) == 1:
         return None
-    if path is None:
+    if path is None or not help_of(*path):
         return f"there is no command {' '.join(words[:2])}"
     for word in words[len(path):]:
         option = re.match(r"--[a-z][a-z-]*|-[a-z]$", word)

@@ -6,6 +6,7 @@
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import time
@@ -103,9 +104,7 @@ class ClientTests(KafkaCase):
         for number in range(6):
             producer.begin_transaction()
             event = self.cluster.restart(2)
-            headers, value = binary(event)
-            producer.produce(self.topic, key=b"t", value=value, headers=headers)
-            producer.flush(TIMEOUT)
+            self.send(producer, *binary(event), key=b"t")
             if number % 2:
                 producer.commit_transaction(TIMEOUT)
                 kept.append(event)
@@ -115,9 +114,14 @@ class ClientTests(KafkaCase):
         self.wait_until_decided(kept)
         self.assertEqual(set(), {event["id"] for event in dropped} & set(self.decided()))
         # The last offset of the partition is now a transaction marker, which readers never receive.
-        status = json.loads(self.world.run("status", "-o", "json", check=False).stdout)
-        # The cluster is not healthy, because its nodes send no heartbeats. But no input may wait.
-        self.assertEqual((status["waiting"], status.get("waitingSince")), (0, None))
+
+        def nothing_waits():
+            # The cluster is not healthy, because its nodes send no heartbeats.
+            status = json.loads(self.world.run("status", "-o", "json", check=False).stdout)
+            return (status["waiting"], status.get("waitingSince")) == (0, None)
+
+        # The inputs of other partitions may be decided later.
+        wait_for("no input waits", nothing_waits)
         # A new manager must read beyond the markers.
         self.world.kill(self.world.managers[0])
         self.world.start()
@@ -153,7 +157,9 @@ class ClientTests(KafkaCase):
         self.assertEqual(set(), {inside["id"], behind["id"]} & set(self.decided()))
         writer.commit_transaction(TIMEOUT)
         self.wait_until_decided([inside, behind])
-        self.assertNotIn("transaction", self.world.run("status", check=False).stdout)
+        after = self.world.run("status", check=False)
+        self.assertIn(self.cluster.name, after.stdout, after.stderr)
+        self.assertNotIn("transaction", after.stdout)
 
     def place(self, event):
         """The offset of the event."""
@@ -175,13 +181,20 @@ class ClientTests(KafkaCase):
         # Serializers of a schema registry add a zero byte and the four bytes of the schema id.
         self.send(producer, headers, b"\x00\x00\x00\x00\x07" + value.encode())
         self.wait_until_decided([event])
+
+        def quarantined():
+            """The positions of the inputs. A manager whose session has ended reads again, and may publish one twice."""
+            return [(record["partition"], record["offset"])
+                    for record in (json.loads(value) for *_, value in self.world.log.records("quarantine"))]
+
         limit = time.monotonic() + TIMEOUT
-        while len(found := list(self.world.log.records("quarantine"))) < len(junk):
+        while len(found := set(quarantined())) < len(junk):
             self.assertLess(time.monotonic(), limit, f"{len(found)} of {len(junk)} are in quarantine")
             time.sleep(0.2)
         self.assertEqual(len(found), len(junk))
         self.assertEqual(self.world.run("quarantine", "list", "-o", "json").returncode, 0)
-        self.assertRegex(self.world.run("doctor").stdout, f"(?m)^quarantine +warning +{len(junk)} records")
+        (count,) = re.findall(r"(?m)^quarantine +warning +(\d+) records", self.world.run("doctor").stdout)
+        self.assertIn(int(count), range(len(junk), len(quarantined()) + 1))
 
     def test_events_of_a_library_that_names_no_content_type_take_effect(self):
         """The package `cloudevents` sends no content type, or the one of the data, in both modes."""

@@ -45,6 +45,12 @@ CASES = {
     "MusterProposalWaiting": ('muster_cluster_proposals{cluster="c"}', "1x300", "0x300"),
     "MusterInputsQuarantined": ("muster_quarantined_inputs_total", "0+1x300", "7x300"),
 }
+# Further causes of these alerts.
+MORE_CASES = [
+    ("MusterNoManager", ("muster_inputs_waiting_seconds", "31x300", "30x300")),
+    ("MusterWritesRefused", ('muster_cluster_node_problems{cluster="c",problem="corrupt"}', "1x300", "0x300")),
+    ("MusterServerDown", ('muster_cluster_node_problems{cluster="c",problem="serverSilent"}', "1x300", "0x300")),
+]
 
 
 def rules() -> list[dict[str, Any]]:
@@ -60,13 +66,14 @@ class RuleTests(unittest.TestCase):
     def test_each_alert_fires_when_it_should_and_only_then(self) -> None:
         self.assertEqual({rule["alert"] for rule in rules()}, set(CASES))
         tests = []
-        for rule in rules():
-            series, wrong, well = CASES[rule["alert"]]
+        severities = {rule["alert"]: rule["labels"]["severity"] for rule in rules()}
+        for alert, (series, wrong, well) in (*CASES.items(), *MORE_CASES):
             labels = "".join(f',{each}' for each in re.findall(r'\w+="[^"]*"', series))
-            firing = f'ALERTS{{alertname="{rule["alert"]}",alertstate="firing",severity="{rule["labels"]["severity"]}"{labels}}}'
-            for values, samples in ((wrong, [{"labels": firing, "value": 1}]), (well, [])):
+            firing = f'ALERTS{{alertname="{alert}",alertstate="firing",severity="{severities[alert]}"{labels}}}'
+            # During the problem, no other alert fires.
+            for values, names, samples in ((wrong, ".+", [{"labels": firing, "value": 1}]), (well, alert, [])):
                 tests.append({"interval": "1m", "input_series": [{"series": series, "values": values}], "promql_expr_test": [
-                    {"expr": f'ALERTS{{alertname="{rule["alert"]}",alertstate="firing"}}', "eval_time": "3h", "exp_samples": samples}]})
+                    {"expr": f'ALERTS{{alertname=~"{names}",alertstate="firing"}}', "eval_time": "3h", "exp_samples": samples}]})
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder, "tests.yaml")
             file.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": tests}))
@@ -101,12 +108,21 @@ class MonitoringTests(unittest.TestCase):
             for server in (self.world.server, self.world.manager, agent.wait()):
                 status, text, headers = server.get("/metrics")
                 self.assertEqual((status, headers["Content-Type"]), (200, "text/plain; version=0.0.4; charset=utf-8"))
+                # promtool accepts an empty page.
+                self.assertRegex(text, r"(?m)^muster_build_info\b")
                 checked = promtool("check", "metrics", text=text)
                 self.assertEqual((checked.returncode, checked.stderr), (0, ""), checked.stdout)
                 # Labels must not contain names of nodes, because their number is unlimited.
                 self.assertNotRegex(text, r'"(n[123]|s1)"')
         finally:
             agent.end()
+
+    def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
+        # Problems of nodes have a series only while they last.
+        wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {"muster_cluster_node_problems"}
+        self.assertGreater(len(wanted), 5)
+        wait_for(f"the console has {sorted(wanted)}",
+                 lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))
 
     @contextlib.contextmanager
     def prometheus(self) -> Iterator[int]:

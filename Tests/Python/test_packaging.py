@@ -278,6 +278,8 @@ class UnitTests(unittest.TestCase):
             self.assertRegex(unit.replace("$MUSTER_NODE", "e4"), units)
         for unit in ("ssh.service", "etcd@e4.service.service2", "muster-manager.service"):
             self.assertNotRegex(unit, units)
+        for verb in ("restart", "kill", "set-property"):
+            self.assertNotRegex(verb, verbs)
 
     def test_rabbitmq_starts_on_an_empty_disk_only_when_its_hook_allows_it(self):
         hooks = ROOT / "examples/rabbitmq-hooks"
@@ -340,6 +342,7 @@ class UnitTests(unittest.TestCase):
                 (folder.path / "slip.yaml").write_text("lgo: sqlite:muster.db\n")
                 done = run(MUSTER, command, "--config", folder.path / "slip.yaml", env=folder.environment)
                 self.assertEqual(done.returncode, 64, done.stderr)
+                self.assertIn('unknown key "lgo"', done.stderr)
         self.assertRegex(run(MUSTER, "agent", "--help").stdout, r"(?m)^ +6 +refused")
 
 
@@ -454,7 +457,9 @@ class NotifyTests(unittest.TestCase):
             done = subprocess.Popen([MUSTER, "manager"], stderr=subprocess.DEVNULL,
                                     env={**folder.environment, "NOTIFY_SOCKET": str(folder.path / "nobody")})
             try:
-                wait_for("it works", lambda: "journal" in run(MUSTER, "topics", "list", env=folder.environment).stdout)
+                # The topics exist before the manager says that it is ready. Its decisions come afterwards.
+                wait_for("it decides", lambda: run(MUSTER, "configure", "--cluster", "c", "--voters-min", "1",
+                                                   env=folder.environment).returncode == 0)
             finally:
                 done.terminate()
                 self.assertEqual(done.wait(timeout=PATIENCE), 0)

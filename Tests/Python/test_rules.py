@@ -236,7 +236,9 @@ class RulesTests(unittest.TestCase):
 
     def test_what_building_leaves_is_not_kept(self):
         left = re.compile(r"(^|/)(\.build|\.swiftpm|\.venv|\.hypothesis|__pycache__)/|\.db(-wal)?$|\.DS_Store$")
-        self.assertEqual([file.path for file in tree() if left.search(file.path)], [])
+        # Most of these files are binary, and `tree` has only texts.
+        kept = subprocess.run(["git", "ls-files"], cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
+        self.assertEqual([path for path in {*kept, *(file.path for file in tree())} if left.search(path)], [])
 
 
 class PagesTests(unittest.TestCase):

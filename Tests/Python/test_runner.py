@@ -231,7 +231,8 @@ class RunnerTests(unittest.TestCase):
             other = RunnerTests("test_a_failed_step_is_not_repeated")
             other.setUp()
             self.addCleanup(other.doCleanups)
-            other.plant('''quick("planted", "sh -c 'sleep 300 & exit 0'", after=(), grace=0)''')
+            # The child starts no other program, because a process has no environment while it does so.
+            other.plant('''quick("planted", "{python} -c 'import os, time; os.fork() or time.sleep(300)'", after=(), grace=0)''')
             self.assertIn("it left 1 processes behind", other.run_steps())
             (self.root / "go").touch()
             self.assertIn("1 passed", first.communicate(timeout=PATIENCE)[0])

@@ -48,6 +48,14 @@ class ServeTests(unittest.TestCase):
     def tearDownClass(cls) -> None:
         cls.world.close()
 
+    def catch_up(self) -> None:
+        """Waits until the server has read all decisions so far. It follows the journal with a delay."""
+        def newest(status: str) -> int:
+            return int(json.loads(status)["clusters"][0]["seq"])
+
+        wanted = newest(self.world.muster("clusters", "-o", "json"))
+        wait_for(f"the server has read decision {wanted}", lambda: newest(self.world.server.get("/api/v1/clusters")[1]) >= wanted)
+
     def test_answers_are_those_of_the_command_line(self) -> None:
         for words in (["nodes"], ["groups"], ["status"], ["clusters"], ["policy"], ["removals"], ["changes"], ["commands"], ["proposals"],
                       ["node", "n1"], ["why", "n1"], ["at", "3"], ["diff", "1", "5"]):
@@ -70,7 +78,11 @@ class ServeTests(unittest.TestCase):
         self.assertEqual(some, [row for row in rows if 3 <= int(row["seq"]) < 7])
 
     def test_rows_come_in_parts(self) -> None:
-        for path, rows in (("nodes", "nodes"), ("at/9", "nodes"), ("diff/1/9", "changes"), ("why/n1", "decisions")):
+        # The history of n1 needs more than two decisions.
+        self.world.muster("hold", "n1", "--for", "1h", "--reason", "test")
+        self.world.muster("release", "n1", "--reason", "test")
+        self.catch_up()
+        for path, rows in (("nodes", "nodes"), ("at/5", "nodes"), ("diff/1/5", "changes"), ("why/n1", "decisions")):
             with self.subTest(path=path):
                 whole = json.loads(self.world.server.get(f"/api/v1/{path}?cluster=c")[1])[rows]
                 found, parts, query = [], 0, "?cluster=c&limit=2"
@@ -120,6 +132,8 @@ class ServeTests(unittest.TestCase):
         self.assertEqual((status, dry["outcome"]), (200, "possible"), dry)
         status, done = world.post("hold/n2", cluster="c", reason="new disk", id="hold-1", **{"for": "1h"})
         self.assertEqual((status, done["outcome"]), (200, "completed"), done)
+        # Only a server that has read the decision knows the id.
+        self.catch_up()
         status, again = world.post("hold/n2", cluster="c", reason="new disk", id="hold-1", **{"for": "1h"})
         self.assertEqual((status, again["seq"] if "seq" in again else None), (200, None), again)
         held = json.loads(world.muster("why", done["seq"], "-o", "json"))["decisions"]
@@ -135,10 +149,10 @@ class ServeTests(unittest.TestCase):
         return self.world.server.events("c", **headers)
 
     def test_decisions_are_streamed_and_a_stream_goes_on_where_it_was(self) -> None:
-        # The server has answered before the decision is made, so the stream begins with this decision.
+        # The server has answered before the decision is made, so the stream contains this decision.
         with self.world.server.stream("c") as answer:
             self.world.muster("hold", "n3", "--for", "1h", "--reason", "test")
-            heads = [next(answer)[0]]
+            heads = [next(head for head, rows in answer if (rows[0]["event"], rows[0].get("node")) == ("nodeHeld", "n3"))]
         self.world.muster("release", "n3", "--reason", "test")
         rows = [json.loads(line) for line in self.world.muster("log", "-o", "jsonl").splitlines()]
         _, first = next(self.events(Last_Event_ID=heads[0]))
@@ -241,7 +255,8 @@ class ServeTests(unittest.TestCase):
                     part = page.recv(65536)
                     self.assertTrue(part, told)
                     told += part
-            self.assertEqual(readers(), before)
+            # The reader of the query above may have been open at the first count.
+            self.assertLessEqual(readers(), before)
         self.world.muster("release", "n1", "--reason", "test")
 
     def test_it_waits_for_a_log_that_does_not_exist_yet(self) -> None:

@@ -160,11 +160,10 @@ class SharingTests(SharingCase):
     def test_the_work_of_a_killed_manager_goes_on_soon_after_its_session(self):
         """A busy machine also causes waiting times. So one of five attempts is sufficient."""
         attempts = []
-        while not any(gap < SESSION + 3000 + 10 * before for before, gap in attempts):
+        # After a shorter gap, the killed manager had no work, and the attempt proved nothing.
+        while not any(SESSION / 2 < gap < SESSION + 3000 + 10 * before for before, gap in attempts):
             self.assertLess(len(attempts), 5, f"the longest gaps before and after a kill in ms: {attempts}")
             attempts.append(self.gap_after_a_kill())
-        # Otherwise the killed managers had no work, and the test proved nothing.
-        self.assertGreater(attempts[-1][1], SESSION / 2)
 
     def gap_after_a_kill(self):
         """The longest waiting times in milliseconds, before a manager is killed and afterwards."""

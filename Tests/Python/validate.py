@@ -102,6 +102,9 @@ def main():
     arguments = parser.parse_args()
     check_schemas()
     check_golden()
+    for kind in ("schema", "references", "golden"):
+        if not counts.get(kind):
+            check(kind, "files", "none was found")
     if arguments.specs:
         check_asyncapi(arguments.specs)
     else:
