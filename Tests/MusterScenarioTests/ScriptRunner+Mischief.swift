@@ -34,8 +34,6 @@ extension ScriptRunner {
                 world.groups.update(name) { $0.lead(NodeID(unchecked: words[0])) }
             }
         case "dispute": dispute(GroupID(unchecked: words[0]), without: NodeID(unchecked: words[1]))
-        // As in an engine whose version is the read point: it grows, and the agent reports no fact.
-        case "readon": world.groups.update(GroupID(unchecked: words[0])) { $0.versionIndex += 1 }
         case "found":
             found(
                 GroupID(unchecked: words[0]), Array(words.dropFirst()).map { NodeID(unchecked: $0) }
@@ -76,6 +74,8 @@ extension ScriptRunner {
                 world.mischief.zones[NodeID(unchecked: name)] = words[0]
             }
         case "views": world.mischief.views = Set(words.filter { $0 != "good" })
+        // As in an engine whose version is the read point: it grows, and the agent reports no fact.
+        case "readon": world.groups.update(GroupID(unchecked: words[0])) { $0.versionIndex += 1 }
         case "replicas": setReplicas(GroupID(unchecked: words[0]), UInt32(words[1]))
         case "opinion":
             // `opinion n3 by n1`, `opinion n3 by n1 up`
