@@ -10,7 +10,7 @@ import threading
 import time
 import urllib.request
 
-from etcd_cluster import EtcdCluster
+from etcd_cluster import NO_ANSWER, EtcdCluster
 from patience import PATIENCE, wait_for
 
 # The beginning of each hook. A test can add shell code: the hook reads a file with this name once and runs it.
@@ -96,7 +96,7 @@ class Members(EtcdCluster):
             try:
                 # Short, because another server may answer.
                 members = post(server.client, "cluster/member/list", {}, timeout=2)["members"]
-            except OSError:
+            except NO_ANSWER:
                 continue
             return {each.get("name", ""): not each.get("isLearner", False) for each in members}
         return {}
@@ -139,7 +139,7 @@ class Writer:
                 self.acknowledged[key] = value
                 self.longest = max(self.longest, time.monotonic() - last)
                 last = time.monotonic()
-            except (OSError, ValueError):
+            except (*NO_ANSWER, ValueError):
                 self.refused += 1
                 at += 1
             self.ending.wait(0.005)
@@ -152,7 +152,7 @@ class Writer:
 
         def read():
             for server in self.members.servers:
-                with contextlib.suppress(OSError):
+                with contextlib.suppress(*NO_ANSWER):
                     return post(server.client, "kv/range", {"key": start, "range_end": end})
             return None
 

@@ -7,6 +7,7 @@ As a program it prints each server's name, client URL, peer URL and pid. SIGTERM
 MUSTER_TEST_ETCD names a directory with another etcd than the one on the PATH, for all tests that use this file.
 """
 import contextlib
+import http.client
 import os
 import pathlib
 import shutil
@@ -14,7 +15,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import urllib.error
 import urllib.request
 
 from patience import PATIENCE, free_ports, wait_for
@@ -22,6 +22,8 @@ from patience import PATIENCE, free_ports, wait_for
 # The default of etcdctl is 5 s. If a busy machine needs longer, etcd carries out the change nevertheless, and refuses its
 # repetition. Longer waits are no use: a change that is lost in an election is never answered.
 ETCDCTL_LIMIT = "--command-timeout=60s"
+# The errors of a request to a server that does not run, hangs, or ends in the middle of its answer.
+NO_ANSWER = (OSError, http.client.HTTPException)
 
 if "MUSTER_TEST_ETCD" in os.environ:
     os.environ["PATH"] = f"{os.environ['MUSTER_TEST_ETCD']}:{os.environ['PATH']}"
@@ -53,7 +55,7 @@ class Server:
             # Short, because tests ask again.
             with urllib.request.urlopen(f"{self.client}/health", timeout=2) as answer:
                 return b'"true"' in answer.read()
-        except (urllib.error.URLError, OSError):
+        except NO_ANSWER:
             return False
 
     def signal(self, number):
@@ -115,7 +117,7 @@ class EtcdCluster:
     def current_leader(self):
         """The server that reports itself as leader; None if there is none."""
         for server in self.servers:
-            with contextlib.suppress(urllib.error.URLError, OSError):
+            with contextlib.suppress(*NO_ANSWER):
                 # Short, because a server may hang, and another one leads then.
                 with urllib.request.urlopen(f"{server.client}/metrics", timeout=2) as answer:
                     if "\netcd_server_is_leader 1\n" in answer.read().decode():

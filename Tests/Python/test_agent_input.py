@@ -136,21 +136,27 @@ class HookTests(unittest.TestCase):
                 self.assertEqual(group.log, [["removeMember", "n4"]])
                 self.assertEqual(len(muster.outcomes("n4", "commandInDoubt")), 1)
                 self.assertIn(sentence, muster.text_of("n1"))
-                children = muster.folder / "children"
-                for child in children.read_text().split() if children.exists() else []:
+                # A program that ends before has no children.
+                children = [] if before else (muster.folder / "children").read_text().split()
+                self.assertEqual(len(children), 0 if before else 5)
+                for child in children:
                     wait_for(f"the child {child} is gone", lambda: not is_alive(int(child)))
 
     def test_an_agent_lives_on_when_observe_prints_no_observation(self):
         with Muster() as muster:
             group = muster.group("n1")
             muster.wait("kv", "node/n1=member")
-            for text, sentence in (("echo nonsense", "prints no observation"), ("echo '{\"blank\":'", "prints no observation"),
-                                   ("echo '{\"blank\":1}'", "prints no observation"), ("exit 1", "ended with 1"),
-                                   ("kill -9 $$", "was ended by the signal 9")):
+            # Successive cases have different sentences, because the agent does not repeat one.
+            for text, sentence in (("echo nonsense", "prints no observation"), ("exit 1", "ended with 1"),
+                                   ("echo '{\"blank\":'", "prints no observation"), ("kill -9 $$", "was ended by the signal 9"),
+                                   ("echo '{\"blank\":1}'", "prints no observation")):
+                before = len(muster.text_of("n1"))
                 group.hook("observe", f"#!/bin/sh\n{text}\n")
-                wait_for(f"{text}: {sentence}", lambda: sentence in muster.text_of("n1"))
+                wait_for(f"{text}: {sentence}", lambda: sentence in muster.text_of("n1")[before:])
                 self.assertIsNone(muster.agents["n1"].poll())
+            start = muster.offset()
             group.hook("observe", PROGRAM)
+            wait_for("the group is observed again", lambda: muster.views("n1", start))
             muster.wait("kv", "node/n1=up")
 
     def test_names_that_are_traps_reach_no_shell_and_no_option(self):

@@ -14,6 +14,7 @@ import sys
 import time
 import unittest
 import urllib.error
+import uuid
 
 import stoppable
 import test_etcd
@@ -50,6 +51,15 @@ class Muster(test_etcd.Muster):
                                      "--data", self.folder / name, "--beat-every", "500ms", "--observe-every", "300ms", *more])
         return self.processes[-1]
 
+    def request(self, *words):
+        """Repeats a request that is refused, as it is while an agent is late. It does not wait for the end of the change."""
+        def is_accepted():
+            name = uuid.uuid4().hex
+            self.run(*words, "--cluster", "kv", "--id", name, "--no-wait")
+            return "refused" not in self.run("wait", "--cluster", "kv", "--timeout", "5m", "--for", f"request/{name}=answered").stdout
+
+        wait_for(f"{' '.join(words)} is accepted", is_accepted, every=0.5)
+
     def text_of(self, name):
         return (self.folder / f"agent-{name}.txt").read_text()
 
@@ -72,6 +82,16 @@ class Muster(test_etcd.Muster):
         """The lines of the journal."""
         return [json.loads(line) for line in self.run("log", "--cluster", "kv", "-o", "jsonl").stdout.splitlines()]
 
+    def time_to_removal(self, name):
+        """The time between the node's death and the command for its removal, according to the journal.
+
+        Slow tests do not affect it.
+        """
+        found = [row for row in self.journal() if row.get("node") == name]
+        down = [row["time"] for row in found if row["event"] == "nodeDown"][-1]
+        issued = next(row["time"] for row in found if row["event"] == "commandIssued" and "removeMember" in row["sentence"])
+        return round((datetime.datetime.fromisoformat(issued) - datetime.datetime.fromisoformat(down)).total_seconds(), 3)
+
     def decisions(self, node):
         return self.ask("why", node, "--cluster", "kv", "--all")["decisions"]
 
@@ -84,11 +104,12 @@ class AgentTests(unittest.TestCase):
             muster.wait("kv", "node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=leader")
             muster.run("configure", "--cluster", "kv", "--voters-min", "3", *TIMES)
             muster.wait("kv", "group/etcd=healthy")
-            self.assertEqual(muster.commands("kv"), [], "an etcd that is well is adopted, without a command")
+            self.assertNotIn("commandIssued", [row["event"] for row in muster.journal()], "an etcd that is well is adopted, without a command")
             self.grow(muster, etcd)
             self.lose(muster, etcd)
+            written = max(len(writer.acknowledged), 500)
+            wait_for("enough writes, also after the removal", lambda: len(writer.acknowledged) > written)
             writer.__exit__()
-            self.assertGreater(len(writer.acknowledged), 500)
             self.assertEqual(writer.missing(), [], "acknowledged writes are gone")
             print(f"writes acknowledged: {len(writer.acknowledged)}, refused or unanswered: {writer.refused}, "
                   f"longest between two: {writer.longest:.2f} s", file=sys.stderr)
@@ -99,7 +120,7 @@ class AgentTests(unittest.TestCase):
         muster.beside(etcd, fourth)
         muster.wait("kv", "node/e4=up")
         began = time.monotonic()
-        muster.run("add", "e4", "--cluster", "kv", "--no-wait")
+        muster.request("add", "e4")
         seen = []
 
         def votes():
@@ -124,22 +145,12 @@ class AgentTests(unittest.TestCase):
         muster.wait("kv", f"node/{victim.name}=down")
         wait_for(f"{victim.name} is no member of etcd", lambda: victim.name not in (etcd.voters() or {victim.name: True}))
         took = time.monotonic() - killed
-        self.assertGreaterEqual(self.time_to_removal(muster, victim.name), REMOVAL_DELAY)
+        self.assertGreaterEqual(muster.time_to_removal(victim.name), REMOVAL_DELAY)
         muster.wait("kv", f"node/{victim.name}=removed")
         self.assertEqual(len(etcd.voters()), 3)
         self.assertTrue(all(etcd.voters().values()))
         print(f"removed from etcd {took:.1f} s after it was killed", file=sys.stderr)
         self.proved(muster, victim.name)
-
-    def time_to_removal(self, muster, name):
-        """The time between the node's death and the command for its removal, according to the journal.
-
-        Slow tests do not affect it.
-        """
-        found = [row for row in muster.journal() if row.get("node") == name]
-        down = [row["time"] for row in found if row["event"] == "nodeDown"][-1]
-        issued = next(row["time"] for row in found if row["event"] == "commandIssued" and "removeMember" in row["sentence"])
-        return round((datetime.datetime.fromisoformat(issued) - datetime.datetime.fromisoformat(down)).total_seconds(), 3)
 
     def proved(self, muster, name):
         """Checks that each command for the removal had a proof. etcd refuses some after an election, and they are repeated."""
@@ -238,7 +249,7 @@ class AgentTests(unittest.TestCase):
             muster.wait("kv", "node/s1=member", "group/etcd=leader", "node/s2=up")
             muster.run("configure", "--cluster", "kv", "--voters-min", "1", *TIMES)
             muster.wait("kv", "group/etcd=healthy")
-            muster.run("add", "s2", "--cluster", "kv", "--no-wait")
+            muster.request("add", "s2")
             calls = {"/v3/kv/put", "/v3/cluster/member/add", "/v3/kv/deleterange"}
 
             def changes():

@@ -49,8 +49,7 @@ class Stories(unittest.TestCase):
             story.lose(lost)
             story.wait_members(*[server.name for server in story.etcd.servers if server is not lost])
             story.over("removed")
-            moments = dict(story.moments())
-            self.assertGreaterEqual(round(moments["commanded"] - moments["detected"], 3), DELAY)
+            self.assertGreaterEqual(story.muster.time_to_removal(lost.name), DELAY)
             story.muster.wait("kv", f"node/{lost.name}=removed")
             self.assertEqual(story.actions(), [("removeMember", lost.name)])
 
@@ -65,10 +64,11 @@ class Stories(unittest.TestCase):
             story.wait_members(*[server.name for server in others[1:]])
             story.over("both removed")
             # The delay starts when the node is down. The times in the journal do not depend on the speed of the test.
-            moments = dict(story.moments())
-            self.assertGreaterEqual(round(moments["commanded"] - moments["detected"], 3), DELAY)
             for server in lost:
+                self.assertGreaterEqual(story.muster.time_to_removal(server.name), DELAY, server.name)
                 story.muster.wait("kv", f"node/{server.name}=removed")
+            written = len(story.writer.acknowledged)
+            wait_for("the others accept writes", lambda: len(story.writer.acknowledged) > written)
             self.assertEqual(sorted(story.actions()), sorted(("removeMember", server.name) for server in lost))
 
     def all_five_are_replaced(self):
@@ -327,7 +327,7 @@ class Stories(unittest.TestCase):
             story.beside(fourth)
             story.muster.wait("kv", "node/e4=up")
             story.fault()
-            story.muster.run("add", "e4", "--cluster", "kv", "--no-wait")
+            story.muster.request("add", "e4")
             self.manager_dies_in(story, meetings["addMember"])
             self.manager_dies_here(story, places["startMember"])
             self.manager_dies_while_it_catches_up(story, fourth)
@@ -452,7 +452,7 @@ class Stories(unittest.TestCase):
             story.beside(fourth)
             story.muster.wait("kv", "node/e4=up")
             story.fault()
-            story.muster.run("add", "e4", "--cluster", "kv", "--no-wait")
+            story.muster.request("add", "e4")
             deaths.twice("addMember")
             deaths.twice_here("startMember", fourth)
             deaths.twice("promoteMember")
@@ -467,7 +467,7 @@ class Stories(unittest.TestCase):
             leader = story.etcd.leader()
             deaths = Deaths(story, ["transferLeadership", "removeMember"], ["stopMember"])
             story.fault()
-            story.muster.run("remove", leader.name, "--cluster", "kv", "--no-wait")
+            story.muster.request("remove", leader.name)
             deaths.twice("transferLeadership")
             deaths.twice("removeMember")
             deaths.twice_here("stopMember", leader)
@@ -500,7 +500,7 @@ class Stories(unittest.TestCase):
         story.muster.wait("kv", "node/e4=up")
         store = story.muster.ask("node", "e4", "--cluster", "kv")["store"]
         story.fault()
-        story.muster.run("add", "e4", "--wipe", store, "--cluster", "kv", "--no-wait")
+        story.muster.request("add", "e4", "--wipe", store)
         return store
 
     def joins_on_another_store(self, story, fourth, store):
@@ -521,7 +521,7 @@ class Stories(unittest.TestCase):
                 story.passages.expect(Meeting("removeMember", is_done=False, badly=how))
             story.passages.expect(Meeting("removeMember", is_done=True, badly="error"))
             story.fault()
-            story.muster.run("remove", victim.name, "--cluster", "kv", "--no-wait")
+            story.muster.request("remove", victim.name)
             story.muster.wait("kv", f"node/{victim.name}=removed")
             story.over("removed")
             story.wait_members(*[server.name for server in story.etcd.servers if server is not victim])

@@ -25,7 +25,10 @@ def step(number: int) -> str:
 def commands(number: int) -> list[list[str]]:
     """The commands of Muster in a step."""
     lines = "".join(re.findall(r"(?ms)^```sh\n(.*?)^```", step(number))).splitlines()
-    return [shlex.split(line, comments=True)[1:] for line in lines if line.startswith("muster ")]
+    found = [shlex.split(line, comments=True)[1:] for line in lines if line.startswith("muster ")]
+    if not found:
+        raise AssertionError(f"step {number} has no command")
+    return found
 
 
 class ExistingClusterTests(unittest.TestCase):
@@ -52,7 +55,7 @@ class ExistingClusterTests(unittest.TestCase):
                 muster.run(*words)
             policy = muster.run("policy", "-o", "yaml").stdout
             self.assertEqual(policy.count(": observe"), 4, policy)
-            self.assertEqual(muster.commands("kv"), [])
+            self.assertNotIn("commandIssued", muster.run("log", "--cluster", "kv").stdout)
             listed = post(etcd.servers[0].client, "cluster/member/list", {})["members"]
             self.assertEqual({each["name"]: each["peerURLs"] for each in listed}, {server.name: [server.peer] for server in etcd.servers})
 
@@ -65,6 +68,7 @@ class ExistingClusterTests(unittest.TestCase):
             wait_for("e4 has taken the place of e3", lambda: etcd.voters() == {"e1": True, "e2": True, "e4": True})
             for words in commands(5):
                 muster.run(*words)
+            self.assertEqual(muster.run("policy", "-o", "yaml").stdout.count(": observe"), 1, "only promotions are still observed")
 
 
 if __name__ == "__main__":

@@ -380,7 +380,7 @@ class JournalCase(unittest.TestCase):
         return audit
 
     def replayed(self, world):
-        """Checks that two processes compute the same hash of the state, with and without a snapshot."""
+        """Checks that two processes compute the same hash of the state from the journal."""
         answers = [json.loads(world.run("replay", "-o", "json").stdout) for _ in range(2)]
         hashes = {answer["hash"] for answer in answers}
         self.assertEqual(len(hashes), 1)

@@ -197,8 +197,9 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual(sorted(restarted), ["e1", "e2", "e3"], "each once")
             self.assertEqual(restarted[-1], first_leader.name, "who led at the beginning is the last one")
             self.assertEqual([node for node in muster.ask("nodes", "--cluster", "kv")["nodes"] if "heldUntil" in node], [])
+            written = max(len(writer.acknowledged), 100)
+            wait_for("enough writes, also after the restarts", lambda: len(writer.acknowledged) > written)
             writer.__exit__()
-            self.assertGreater(len(writer.acknowledged), 100)
             self.assertEqual(writer.missing(), [], "acknowledged writes are gone")
 
     def test_a_lost_majority_is_said_first_and_the_last_member_begins_anew(self):
@@ -278,7 +279,7 @@ class OperationsTests(unittest.TestCase):
             fourth = etcd.new_server()
             muster.beside(etcd, fourth, *user)
             muster.wait("kv", "node/e4=up")
-            muster.run("add", "e4", "--cluster", "kv", "--no-wait")
+            muster.request("add", "e4")
             for server in etcd.servers[:3]:
                 muster.kill_agent(server.name)
                 muster.beside(etcd, server, *user)

@@ -3,6 +3,7 @@
 
   test_rabbitmq.py MUSTER       MUSTER is the built program
 """
+import contextlib
 import json
 import pathlib
 import signal
@@ -100,7 +101,12 @@ def declare(broker):
 
 def children(process):
     """The processes that any thread of a process has started."""
-    return [int(each) for path in pathlib.Path(f"/proc/{process}/task").glob("*/children") for each in path.read_text().split()]
+    found = []
+    for thread in pathlib.Path(f"/proc/{process}/task").glob("*"):
+        # A thread may end at any time.
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            found += map(int, (thread / "children").read_text().split())
+    return found
 
 
 def is_old(broker):
@@ -153,7 +159,8 @@ class BrokerTests(unittest.TestCase):
         said = [muster.beside(broker) for broker in cluster.brokers]
         muster.wait("mq", *(f"node/{broker.name}={wish}" for broker in cluster.brokers for wish in ("member", "up")))
         until("the queues are known", lambda: {*muster.voters()} == {*QUEUES.values()})
-        self.assertTrue(muster.is_placed(on=cluster.brokers))
+        # A queue is known before its leader has reported the members.
+        until("their members are known", lambda: muster.is_placed(on=cluster.brokers))
         self.assertEqual(muster.commands("mq"), [])
         wait_for("the cookie is refused", lambda: f"it refuses the connection; correct --rabbitmq-cookie, now {cookie}" in refused.read_text())
         self.hides(cluster.cookie, muster.agents[first.name].pid)
@@ -161,8 +168,7 @@ class BrokerTests(unittest.TestCase):
 
     def hides(self, cookie, agent):
         """Nobody can read the cookie in the list of processes."""
-        own = children(agent)
-        self.assertTrue(own)
+        own = wait_for("the agent's Erlang runs", lambda: children(agent))
         for process in [agent, *own]:
             for name in ("cmdline", "environ"):
                 self.assertNotIn(cookie.read_bytes(), pathlib.Path(f"/proc/{process}/{name}").read_bytes())
@@ -247,7 +253,7 @@ class BrokerTests(unittest.TestCase):
         muster.beside(broker)
         muster.wait("mq", f"node/{broker.name}=up")
         self.assertFalse((broker.folder / "start").exists())
-        muster.run("add", broker.name, "--cluster", "mq", "--no-wait")
+        self.requests(muster, "add", broker)
         wait_for("systemd may start the broker", (broker.folder / "start").exists)
         broker.start()
         until("the new queues are known", lambda: {*muster.voters()} >= {*SIZES})
@@ -318,7 +324,7 @@ class BrokerTests(unittest.TestCase):
         self.names(muster, f"group wide {lost}")
         until("its history says so", lambda: f"it {lost}" in muster.run("why", "wide", "--cluster", "mq").stdout)
         other.evaluate(f"ra:restart_server(quorum_queues, {member})")
-        until("it has a majority again", lambda: lost not in muster.run("status", check=False).stdout)
+        until("it has a majority again", lambda: (status := muster.run("status", check=False).stdout) and lost not in status)
         rest[0].ask("queues/%2F/wide", method="DELETE")
         until("RabbitMQ's cluster is without it", lambda: victim.name not in {node["name"] for node in rest[0].ask("nodes")})
         muster.run("configure", "--cluster", "mq", *POLICY)
@@ -345,8 +351,10 @@ class BrokerTests(unittest.TestCase):
             wait_for(sentence, lambda sentence=sentence: sentence.encode() in said.read_bytes()[before:])
 
     def requests(self, muster, what, broker):
-        """Repeats a request that is refused, as it is while the agent of another broker is late."""
-        until(f"{what} is accepted", lambda: muster.run(what, broker.name, "--cluster", "mq", check=False).returncode == 0)
+        """Repeats a request that is refused, as it is while an agent is late."""
+        # It waits for a late answer, because a release that took effect cannot be repeated.
+        words = [what, broker.name, "--cluster", "mq", "--timeout", "5m"]
+        until(f"{what} is accepted", lambda: muster.run(*words, check=False).returncode == 0)
 
     def names(self, muster, sentence):
         until(sentence, lambda: sentence in muster.run("status", check=False).stdout)
@@ -356,7 +364,8 @@ class OptionTests(unittest.TestCase):
     def test_the_options_are_checked_before_anything_starts(self):
         with Muster() as muster:
             agent = ["agent", "--cluster", "c", "--data", muster.folder / "data"]
-            for name in ("rabbit@mq1", "rabbit@mq1-plugins-expand"):
+            names = {"rabbit@mq1", "rabbit@mq1-plugins-expand"}
+            for name in names:
                 (muster.folder / "data" / name).mkdir(parents=True)
             for more, sentence in (
                     (["--rabbitmq", "rabit@mq1"], "has the data of the broker rabbit@mq1, not of rabit@mq1"),
@@ -365,7 +374,10 @@ class OptionTests(unittest.TestCase):
                     (["--rabbitmq-port", "25672"], "--rabbitmq-port is given without --rabbitmq"),
                     (["--rabbitmq", "r@h", "--etcd", "http://h:1"], "a node has either --etcd or --rabbitmq")):
                 with self.subTest(sentence):
-                    self.assertIn(sentence, muster.run(*agent, *more, check=False).stderr)
+                    done = muster.run(*agent, *more, check=False)
+                    self.assertIn(sentence, done.stderr)
+                    self.assertEqual(done.returncode, 64)
+                    self.assertEqual({path.name for path in (muster.folder / "data").iterdir()}, names)
 
 
 if __name__ == "__main__":

@@ -97,9 +97,8 @@ class RedisHookTests(unittest.TestCase):
             muster.wait("kv", "node/n1=up", "node/n2=up", "node/n3=up")
             muster.run("configure", "--cluster", "kv", *POLICY)
             wait_for("it was looked at again and again", lambda: self.looks(muster, "n1") > 3)
-            # Long enough for a refusal. Otherwise the request is not decided at all.
-            done = muster.run("remove", "n3", "--cluster", "kv", "--reason", "test", "--timeout", "10s", check=False)
-            self.assertNotEqual(done.returncode, 0, done.stdout)
+            done = muster.run("remove", "n3", "--cluster", "kv", "--reason", "test", "--timeout", "5m", check=False)
+            self.assertEqual(done.returncode, 6, done.stdout + done.stderr)
             self.assertEqual(muster.views("n1"), [], "a view that the store has not given")
             self.assertEqual(store.heard, [])
             self.assertEqual(muster.commands("kv"), [])
