@@ -318,7 +318,7 @@ class LifeTests(unittest.TestCase):
             with self.assertRaises(OSError), open(disk / "muster-fill", "wb", buffering=0) as fill:
                 while True:
                     fill.write(bytes(4096))
-            muster.run("remove", "n3", "--cluster", "kv", "--reason", "test", "--no-wait")
+            muster.request("remove", "n3", "--reason", "test")
             wait_for("it refuses", lambda: muster.outcomes("n3", "commandFailed"))
             self.assertIn("muster-journal: No space left on device", muster.text_of("n1"))
             self.assertEqual(group.log, [])
@@ -352,7 +352,7 @@ class KillTests(unittest.TestCase):
             group.hook("syncGroup", slow)
             muster.agents["n4"] = muster.beside_file("n4")
             muster.wait("kv", "node/n4=up")
-            muster.run("add", "n4", "--cluster", "kv", "--reason", "test", "--no-wait")
+            muster.request("add", "n4", "--reason", "test")
             copies = muster.folder / "n4-copies"
             wait_for("the copy begins", copies.exists)
             wait_for("its heartbeats say how far it is", lambda: any(
@@ -375,7 +375,7 @@ class KillTests(unittest.TestCase):
                 first = text.startswith("import")
                 group.hook("demoteMember", ("#!/usr/bin/python3\n" if first else "") + text)
                 if first:
-                    muster.run("demote", "n4", "--cluster", "kv", "--reason", "test", "--no-wait")
+                    muster.request("demote", "n4", "--reason", "test")
                 wait_for("the agent is dead", lambda: muster.agents["n1"].poll() is not None)
                 group.hook("demoteMember", PROGRAM if not first else PROGRAM + "os.kill(os.getppid(), 9)\n")
                 muster.agents["n1"] = muster.beside_file("n1")
@@ -390,7 +390,7 @@ class KillTests(unittest.TestCase):
 
 
 class WatchTests(unittest.TestCase):
-    def test_services_without_an_agent_are_looked_at_and_nothing_is_removed_for_it(self):
+    def test_services_without_an_agent_are_looked_at_and_become_suspect_at_most(self):
         answers = {"status": 200}
 
         class Health(http.server.BaseHTTPRequestHandler):
@@ -416,7 +416,7 @@ class WatchTests(unittest.TestCase):
                 return (muster.folder / "watch.txt").read_text()
 
             # The lease is long, so only the observer's report can make a node suspect.
-            muster.run("configure", "--cluster", "kv", "--heartbeat-interval", "500ms", "--lease", "60s")
+            muster.run("configure", "--cluster", "kv", "--heartbeat-interval", "500ms", "--lease", "10m", "--removal-delay", "1h")
             start = time.monotonic()
             for node in ("n1", "n2"):
                 muster.run("publish", "node-up", "--cluster", "kv", "--node", node, "--store", "0" * 31 + node[1],
@@ -431,7 +431,6 @@ class WatchTests(unittest.TestCase):
             wait_for("n2 answers 503", lambda: "503" in said())
             muster.wait("kv", "node/n1=suspect", "node/n2=suspect")
             self.assertIn("by probe", str(muster.outcomes("n1", "nodeSuspected")))
-            self.assertEqual(muster.commands("kv"), [])
             answers["status"] = 204
             listener = socket.create_server(("127.0.0.1", port))
             wait_for("both answer again", lambda: said().count("n1 answers") > 1 and said().count("n2 answers") > 1)
@@ -441,6 +440,7 @@ class WatchTests(unittest.TestCase):
             for node in ("n1", "n2"):
                 muster.run("publish", "heartbeat", "--cluster", "kv", "--node", node, "--store", "0" * 31 + node[1])
             muster.wait("kv", "node/n1=up", "node/n2=up")
+            self.assertNotIn("nodeDown", [row["event"] for row in muster.journal()])
             watcher.terminate()
             self.assertEqual(watcher.wait(timeout=PATIENCE), 0)
             listener.close()

@@ -5,6 +5,7 @@
 """
 import base64
 import datetime
+import itertools
 import json
 import os
 import pathlib
@@ -14,7 +15,6 @@ import sys
 import time
 import unittest
 import urllib.error
-import uuid
 
 import stoppable
 import test_etcd
@@ -35,12 +35,6 @@ class Muster(test_etcd.Muster):
         super().__init__()
         self.agents = {}
 
-    def __exit__(self, kind, *all):
-        if kind:
-            print(self.run("log", "--cluster", "kv", check=False).stdout[-12000:], file=sys.stderr)
-            print(self.said(), file=sys.stderr)
-        super().__exit__(None, *all)
-
     def beside(self, members, server, *more, client=None):
         self.start(f"agent-{server.name}", members.agent(test_etcd.MUSTER, "kv", server, *more, client=client))
         self.agents[server.name] = self.processes[-1]
@@ -50,15 +44,6 @@ class Muster(test_etcd.Muster):
         self.start(f"agent-{name}", [test_etcd.MUSTER, "agent", "--cluster", "kv", "--node", name,
                                      "--data", self.folder / name, "--beat-every", "500ms", "--observe-every", "300ms", *more])
         return self.processes[-1]
-
-    def request(self, *words):
-        """Repeats a request that is refused, as it is while an agent is late. It does not wait for the end of the change."""
-        def is_accepted():
-            name = uuid.uuid4().hex
-            self.run(*words, "--cluster", "kv", "--id", name, "--no-wait")
-            return "refused" not in self.run("wait", "--cluster", "kv", "--timeout", "5m", "--for", f"request/{name}=answered").stdout
-
-        wait_for(f"{' '.join(words)} is accepted", is_accepted, every=0.5)
 
     def text_of(self, name):
         return (self.folder / f"agent-{name}.txt").read_text()
@@ -81,6 +66,12 @@ class Muster(test_etcd.Muster):
     def journal(self):
         """The lines of the journal."""
         return [json.loads(line) for line in self.run("log", "--cluster", "kv", "-o", "jsonl").stdout.splitlines()]
+
+    def roles(self, name):
+        """The roles that the node had in etcd's lists of members, in order. The journal has them however short they were."""
+        lists = [row["sentence"].split() for row in self.journal() if row["event"] == "configurationObserved"]
+        found = ["voter" if name in words else "learner" for words in lists if name in words or f"{name}(learner)" in words]
+        return [role for role, _ in itertools.groupby(found)]
 
     def time_to_removal(self, name):
         """The time between the node's death and the command for its removal, according to the journal.
@@ -121,19 +112,9 @@ class AgentTests(unittest.TestCase):
         muster.wait("kv", "node/e4=up")
         began = time.monotonic()
         muster.request("add", "e4")
-        seen = []
-
-        def votes():
-            members = etcd.voters()
-            state = members.get("e4", members.get(""))
-            if state is not None and seen[-1:] != [state]:
-                seen.append(state)
-            # Short, because it is asked again.
-            return state and muster.run("wait", "--cluster", "kv", "--timeout", "1s", "--for", "node/e4=member",
-                                        check=False).returncode == 0
-
-        wait_for("e4 votes", votes, every=0.05)
-        self.assertEqual(seen, [False, True], "a learner first, then a voter")
+        wait_for("e4 votes", lambda: etcd.voters().get("e4"))
+        muster.wait("kv", "node/e4=member")
+        self.assertEqual(muster.roles("e4"), ["learner", "voter"])
         print(f"joined and voting after {time.monotonic() - began:.1f} s", file=sys.stderr)
 
     def lose(self, muster, etcd):

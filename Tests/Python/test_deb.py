@@ -147,7 +147,7 @@ class Debian12Tests(TemporaryFolderTests):
     def test_it_is_installed_runs_is_upgraded_and_is_removed(self):
         shutil.copy(PACKAGE, self.debian / "tmp/muster.deb")
         self.older_package()
-        self.inside("! command -v swift; ! command -v muster; apt-get -q update")
+        self.inside("if command -v swift || command -v muster; then exit 1; fi; apt-get -q update")
         self.apt("install /tmp/older.deb")
         version = run(PROGRAM, "--version")
         self.assertEqual(self.inside("muster --version"), version)

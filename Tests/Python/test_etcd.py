@@ -14,6 +14,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import uuid
 
 import stoppable
 from etcd_cluster import EtcdCluster
@@ -23,6 +24,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 MUSTER = "muster"
 TIMES = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "1s", "--observation-age-max", "4s",
          "--removal-delay", "12s", "--stabilization", "1s"]
+# The observer is a script that starts many programs for each report, so it needs more time than an agent.
+OBSERVER_TIMES = ["--heartbeat-interval", "1s", "--lease", "16s", "--observation-interval", "1s", "--observation-age-max", "16s",
+                  "--removal-delay", "48s", "--stabilization", "1s"]
 
 
 class Muster:
@@ -73,6 +77,15 @@ class Muster:
             raise AssertionError(f"muster {' '.join(arguments)}: {done.returncode}\n{done.stdout}{done.stderr}{self.said()}")
         return done
 
+    def request(self, *words, cluster="kv"):
+        """Repeats a request that is refused, as it is while an agent is late. It does not wait for the end of the change."""
+        def is_accepted():
+            name = uuid.uuid4().hex
+            self.run(*words, "--cluster", cluster, "--id", name, "--no-wait")
+            return "refused" not in self.run("wait", "--cluster", cluster, "--timeout", "5m", "--for", f"request/{name}=answered").stdout
+
+        wait_for(f"{' '.join(words)} is accepted", is_accepted, every=0.5)
+
     def ask(self, *arguments):
         return json.loads(self.run(*arguments, "-o", "json").stdout)
 
@@ -113,7 +126,7 @@ class EtcdTests(unittest.TestCase):
     def adopts(self, muster):
         """Three healthy members: no command under any policy."""
         for cluster, least in (("two", "2"), ("three", "3"), ("grown", "3")):
-            muster.run("configure", "--cluster", cluster, "--voters-min", least, *TIMES)
+            muster.run("configure", "--cluster", cluster, "--voters-min", least, *OBSERVER_TIMES)
             self.assertEqual(muster.commands(cluster), [])
         for cluster in ("two", "three", "grown"):
             members = muster.ask("nodes", "--cluster", cluster)["nodes"]
@@ -121,7 +134,7 @@ class EtcdTests(unittest.TestCase):
 
     def adds_in_the_order_of_etcd(self, muster, etcd):
         """The leader adds the new node as a learner, and its server starts afterwards."""
-        muster.run("add", "e4", "--cluster", "grown", "--no-wait")
+        muster.request("add", "e4", cluster="grown")
         command = self.command_for_the_leader(muster, etcd, "grown")
         self.assertEqual((command["action"], command["node"]), ("addMember", "e4"))
 
@@ -162,7 +175,7 @@ class EtcdTests(unittest.TestCase):
 
         So the dead voter leaves before the waiting node is added.
         """
-        muster.run("add", "e4", "--cluster", "three", "--no-wait")
+        muster.request("add", "e4", cluster="three")
         command = self.command_for_the_leader(muster, etcd, "three")
         self.assertEqual((command["action"], command["node"]), ("removeMember", victim.name))
         why = muster.run("why", victim.name, "--cluster", "three", "-o", "json").stdout

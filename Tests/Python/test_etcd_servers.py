@@ -198,6 +198,9 @@ class ServerTests(unittest.TestCase):
             (server,), (stranger,) = etcd.servers, other.servers
             muster.beside(etcd, server, "--etcd-metrics", stranger.client)
             wait_for("the option is named", lambda: "correct --etcd-metrics" in muster.text_of("e1"))
+            muster.wait("kv", "node/e1=up")
+            self.assertEqual(muster.views("e1"), [])
+            self.assertNotIn("configurationObserved", [row["event"] for row in muster.journal()])
 
 
     def lose_disk(self, etcd, muster, server):

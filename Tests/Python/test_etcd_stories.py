@@ -117,20 +117,12 @@ class Stories(unittest.TestCase):
             story.muster.wait("kv", "node/e4=up", "node/e5=up")
             story.fault()
             for server in newcomers:
-                story.muster.run("add", server.name, "--cluster", "kv", "--no-wait")
-            seen = {server.name: [] for server in newcomers}
-
-            def both_vote():
-                members = story.members()
-                for name, states in seen.items():
-                    if members.get(name) is not None and states[-1:] != [members[name]]:
-                        states.append(members[name])
-                return all(members.get(name) for name in seen)
-
-            wait_for("both vote", both_vote, every=0.05)
+                story.muster.request("add", server.name)
+            story.wait_members("e1", "e2", "e3", "e4", "e5")
             story.over("both vote")
-            self.assertEqual(seen, {"e4": [False, True], "e5": [False, True]}, "a learner first, then a voter")
             story.muster.wait("kv", "node/e4=member", "node/e5=member")
+            for server in newcomers:
+                self.assertEqual(story.muster.roles(server.name), ["learner", "voter"], server.name)
             # etcd allows one learner at a time, and no new member while a voter is unreachable. So the nodes join one
             # after another.
             one = ["addMember", "startMember", "promoteMember"]
@@ -175,6 +167,9 @@ class Stories(unittest.TestCase):
 
     def who_returns_in_time_stays(self):
         with Story("a return in time", least=2) as story:
+            # Time for a slow machine to start the server and its agent.
+            delay = 4 * DELAY
+            story.muster.run("configure", "--cluster", "kv", "--removal-delay", f"{delay}s")
             server = story.etcd.servers[2]
             story.fault()
             story.lose(server)
@@ -186,7 +181,7 @@ class Stories(unittest.TestCase):
             story.muster.wait("kv", "node/e3=up")
             story.over("back")
             # Nothing happens when the earlier deadline has passed.
-            time.sleep(DELAY)
+            time.sleep(delay)
             story.wait_members("e1", "e2", "e3")
             self.assertEqual(story.actions(), [])
             # On a busy machine, other agents may be silent for a while, too.

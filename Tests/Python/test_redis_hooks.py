@@ -85,7 +85,7 @@ class RedisHookTests(unittest.TestCase):
             muster.run("configure", "--cluster", "kv", *POLICY)
             muster.wait("kv", "group/shard-0=healthy")
             store.stop("n3")
-            muster.run("remove", "n3", "--cluster", "kv", "--reason", "test", "--no-wait")
+            muster.request("remove", "n3", "--reason", "test")
             wait_for("the hook says so", lambda: "the server does not listen" in muster.text_of("n1"))
             self.assertEqual(store.heard, [])
             self.assertEqual(store.shards[0]["voters"], {"n1", "n2", "n3"})
