@@ -103,7 +103,7 @@ extension Decider {
         let learners = state.strangers(placement)
         let next = learners.first(where: placement.canVote)
         let repair = repairVoters(of: state, placement, with: next?.node)
-        if let other = learners.first(where: { $0.node != repair?.new }) {
+        if let other = learners.first(where: { $0 != next || $0.node != repair?.new }) {
             return .init(old: other.node, new: nil, why: .surplus)
         }
         return repair
