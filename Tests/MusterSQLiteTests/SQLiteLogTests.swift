@@ -238,6 +238,8 @@ struct SQLiteLogTests {
                 if case .success = result { isStored.withLock { $0 = true } }
             }
             async let closed: Void = log.close()
+            // After a failure, too, the close must be able to end.
+            defer { goOn.signal() }
             try await eventually("the log refuses new appends") {
                 log.submit(record("late")) { result in
                     if case .failure(.closed) = result { isRefused.withLock { $0 = true } }

@@ -10,6 +10,7 @@ extension ClusterState {
     package func subjects(heardOf heard: [GroupID]?) -> [Subject] {
         if hasRecordedSteps { return [.liveness] }
         var result: [Subject] = heard == nil ? [.liveness] : []
+        result += (heard ?? groups.keys).filter(isDisputed).map(Subject.seats)
         if policy == nil { return result }
         let wanted = wantedChanges(heard)
         var changes: [Subject] = []
@@ -26,8 +27,7 @@ extension ClusterState {
         let others =
             sagas.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
         for node in others where !changes.contains(.saga(node)) { changes.append(.saga(node)) }
-        let disputed = (heard ?? groups.keys).filter(isDisputed)
-        result += disputed.map(Subject.seats) + busyGroups(heard) + changes
+        result += busyGroups(heard) + changes
         if heard == nil && isPlaced { result.append(.placement) }
         return result
     }
