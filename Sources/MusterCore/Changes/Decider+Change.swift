@@ -74,6 +74,8 @@ extension Decider {
         if own.first?.step.name == .clear, own.first?.step.outstanding != nil { return [] }
         if saga.kind == .join, !own.contains(where: \.step.added) { return joinAgain(saga, known) }
         if saga.isOnOldStore && hasTakenOut(saga) && known.blank {
+            // A node that leaves does not come in again.
+            if known.leaving { return end(saga, .superseded(saga.node)) }
             return goOn(saga, with: saga.node) ?? []
         }
         return giveUp(saga, .nodeReplaced(known.identity.node))
