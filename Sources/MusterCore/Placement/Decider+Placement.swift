@@ -103,6 +103,7 @@ extension Decider {
         let learners = state.strangers(placement)
         let next = learners.first(where: placement.canVote)
         let repair = repairVoters(of: state, placement, with: next?.node)
+        // A learner on a lost disk also leaves if its node gets the replica.
         if let other = learners.first(where: { $0 != next || $0.node != repair?.new }) {
             return .init(old: other.node, new: nil, why: .surplus)
         }

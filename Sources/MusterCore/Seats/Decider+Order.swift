@@ -4,6 +4,8 @@ internal import MusterModel
 // make a move makes it. A seat that cannot says why, and keeps no other one waiting.
 
 extension Decider {
+    /// The next events of a group: the end of a dispute, the end of its move, or a step of a seat.
+    ///
     /// - Parameter owner: the change whose seats count; nil: all.
     func decideSeats(of group: GroupID, only owner: Seat.Owner? = nil) -> [Event] {
         let newer = endOfDispute(in: group)

@@ -11,7 +11,7 @@ struct KraftMemory: Sendable {
     private var end: Int64 = 0
     /// Whether the controllers on these disks are learners, until the members view shows it.
     private var changed: [StoreID: Bool] = [:]
-    /// The first view that was reported with the present members and their `pending`.
+    /// The view in which the members or `pending` last changed. The manager has stored its version.
     private var reported: LeaderView?
 
     /// Notes the voters of the leader's newest view.
