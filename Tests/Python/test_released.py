@@ -8,7 +8,6 @@ import os
 import pathlib
 import subprocess
 import sys
-import tempfile
 import unittest
 
 import released
@@ -95,7 +94,7 @@ class ReleasedTests(test_managers.JournalCase):
             self.assertNotIn("n4", group.members)
             self.assertEqual(muster.ask("node", "n4", "--cluster", "kv")["start"], "2")
 
-    def test_a_released_manager_stops_at_seats_and_asks_for_an_upgrade(self):
+    def test_a_released_manager_stops_at_seats_and_leaves_the_journal_intact(self):
         with test_agent_input.Muster() as muster:
             muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
@@ -103,13 +102,14 @@ class ReleasedTests(test_managers.JournalCase):
             muster.wait("kv", "node/n4=up")
             muster.run("add", "n4", "--cluster", "kv", "--timeout", "5m")
             before = muster.ask("verify")["accepted"]
-            # The first release cannot tell an unknown event from damage.
-            sentence = "is damaged" if b" 0.2.0" in subprocess.check_output([OLD, "version"]) else "upgrade this program"
-            with tempfile.TemporaryFile("w+") as output:
-                manager = subprocess.Popen([OLD, "manager", "--manager-group", "old"], env=muster.environment, stdout=output, stderr=output)
-                self.addCleanup(manager.wait)
-                self.addCleanup(manager.kill)
-                wait_for("it asks for an upgrade", lambda: output.seek(0) == 0 and sentence in output.read())
+            muster.start("old", [OLD, "manager", "--manager-group", "old", "--log-level", "info"])
+            # The first release takes an unknown event for damage. Only its commands say so.
+            is_first = b" 0.2.0" in subprocess.check_output([OLD, "version"])
+            sentence = "works on partition" if is_first else "upgrade this program"
+            wait_for("it has read the journal", lambda: sentence in (muster.folder / "old.txt").read_text())
+            if is_first:
+                done = subprocess.run([OLD, "nodes", "--cluster", "kv"], capture_output=True, text=True, timeout=PATIENCE, env=muster.environment)
+                self.assertRegex(done.stderr, "is damaged: .*seatsWanted")
             audit = muster.ask("verify")
             self.assertEqual((audit["findings"], audit["void"]), ([], 0))
             self.assertGreaterEqual(audit["accepted"], before)
