@@ -131,10 +131,27 @@ struct AgentDriverTests {
         }
     }
 
+    @Test func `with hooks alone, a folder with other files gets a new store if it is blank`()
+        async throws
+    {
+        try await TemporaryFolder.with { files in
+            let scene = try await Scene(files)
+            try files.write([1], to: "data/of-another-program")
+            let old = scene.folder.mark.identity
+            let run = Task { try await scene.agent { scene.commandToPrepare() }.run() }
+            try await scene.waitForEvent("has a blank store")
+            #expect(scene.folder.mark.identity.store != old.store)
+            #expect(try files.bytes("data/of-another-program") == [1])
+            run.cancel()
+            try await run.value
+        }
+    }
+
     @Test func `a disk that still has data after prepareNode keeps its store`() async throws {
         try await TemporaryFolder.with { files in
             let scene = try await Scene(files)
             try files.write([1], to: "data/left-behind")
+            scene.node.seen.withLock { $0.blank = false }
             let old = scene.folder.mark.identity
             let run = Task { try await scene.agent { scene.commandToPrepare() }.run() }
             try await scene.waitForEvent("still holds data after prepareNode")

@@ -36,7 +36,8 @@ struct EtcdAnswerTests {
             return #"{"header":\#(header),"members":[\#(members.joined(separator: ","))]}"#
         } _: { etcd in
             let folder = try NodeFolder(
-                files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
+                files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node,
+                disk: EtcdDisk.engine)
             // A thread that has just ended can keep the folder open for a moment.
             defer { folder.release() }
             try FileManager.default.createDirectory(
@@ -44,10 +45,11 @@ struct EtcdAnswerTests {
                 attributes: [.posixPermissions: 0o755])
             if let old {
                 try folder.bind(member: old, engine: "7")
-                try files.write("data".utf8, to: "n1/data")
+                try FileManager.default.createDirectory(
+                    atPath: files.file("n1/member/snap"), withIntermediateDirectories: true)
             }
             try files.program(
-                "hooks/prepareNode", "touch \"$MUSTER_DATA/../ran\"; rm -f \"$MUSTER_DATA/data\"")
+                "hooks/prepareNode", "touch \"$MUSTER_DATA/../ran\"")
             try files.program("hooks/startMember", starting)
             var options = EtcdOptions.patient(endpoint: own, peer: ClosedPort.urls[2])
             options.others = [etcd.url]
@@ -75,7 +77,7 @@ struct EtcdAnswerTests {
     private let start = Command.Action.startMember(index: nil, minTerm: nil, votedFor: nil)
 
     @Test(arguments: [nil, "b", "a"])
-    func `before a start, the data of a removed member is deleted, and own data is kept`(
+    func `before a start, the data of a removed member is cleared, and own data is kept`(
         old: String?
     ) async throws {
         try await TemporaryFolder.with { files in

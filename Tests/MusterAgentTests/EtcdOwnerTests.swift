@@ -90,7 +90,8 @@ struct EtcdOwnerTests {
                 try FileManager.default.createDirectory(
                     atPath: files.file(log), withIntermediateDirectories: true)
                 try files.write(
-                    Self.segment(member: member, cluster: 7), to: log + "/0000000000000000.wal")
+                    Self.segment(member: member, cluster: 7),
+                    to: log + "/0000000000000000-0000000000000000.wal")
             }
             try folder.bind(member: each.known, engine: each.known == nil ? nil : "7")
             let store = folder.mark.identity.store

@@ -170,8 +170,11 @@ extension Agent {
 
     /// Whether there is nothing to clear, so that no program is needed for it.
     private func isBlank() async -> Bool {
-        // What cannot be read or observed may hold data.
-        guard (try? await EngineThread.run(folder.holdsNoData)) ?? false else { return false }
+        // What cannot be read may hold data.
+        if folder.disk != nil, (try? await EngineThread.run(folder.holdsNoData)) != true {
+            return false
+        }
+        // So may a server that cannot be observed.
         return (try? await executor.observe().blank) ?? false
     }
 
@@ -187,11 +190,15 @@ extension Agent {
             } else if !seen.blank {
                 try await bind(seen)
             }
-            let path = folder.path
-            if let problem = await EngineThread.run({ FreeSpace(of: path)?.problem(in: path) }) {
-                seen.problems.append(problem)
+            let complete = await EngineThread.run { [folder, mark, seen] in
+                var seen = seen
+                folder.tidy(&seen, of: mark)
+                if let problem = FreeSpace(of: folder.path)?.problem(in: folder.path) {
+                    seen.problems.append(problem)
+                }
+                return seen
             }
-            mailbox.send(.observed(seen))
+            mailbox.send(.observed(complete))
         } catch {
             switch error {
             case .unavailable(let reason):
@@ -204,6 +211,9 @@ extension Agent {
     }
 
     private func look() async throws(ExecutorProblem) -> NodeObservation {
+        if await EngineThread.run({ [folder] in folder.isDisplaced }) {
+            throw .replaced("the files of the agent in \(folder.path) are gone")
+        }
         do throws(ExecutorProblem) {
             let seen = try await executor.observe()
             witness?.observed(true)
@@ -252,8 +262,9 @@ extension Agent {
 
     private func renew(_ id: CommandID) async {
         do throws(LocalProblem) {
-            // The report of the hook is not enough: a blank store must really be empty.
-            guard try await EngineThread.run(folder.holdsNoData) else {
+            // The report of the hook is not enough. In a folder that the store shares with others,
+            // only `observe` knows what is data.
+            if try await !EngineThread.run(folder.holdsNoData), await !isBlank() {
                 throw LocalProblem("\(folder.path) still holds data after prepareNode")
             }
         } catch {

@@ -25,7 +25,36 @@ extension EtcdExecutor {
         return await EngineThread.run { [folder] in
             // Without `hasData`, the data of the member is in another place.
             if mark.member != nil && !mark.hasData { return false }
-            return NodeFolder.isEmpty(folder.path) || EtcdData(in: folder.path).isUnused
+            // What cannot be read may be data.
+            guard let disk = try? EtcdDisk(in: folder.path, of: mark) else { return false }
+            return disk.data.isBlank || disk.isUnused
         }
+    }
+
+    /// What the disk has of the node's etcd.
+    func disk() async throws(LocalProblem) -> EtcdDisk {
+        try await EngineThread.run { [folder] () throws(LocalProblem) in
+            try EtcdDisk(in: folder.path, of: folder.mark)
+        }
+    }
+
+    /// The hooks, with etcd's data directory in `MUSTER_ETCD_DATA_DIR`; nil if there are none.
+    func localHooks() async -> HookExecutor? {
+        // If the directory cannot be read, the hook fails with a better message.
+        let below = (try? await disk())?.place?.folder ?? ""
+        let path = below.isEmpty ? folder.path : folder.path + "/" + below
+        return hooks?.with(["MUSTER_ETCD_DATA_DIR=" + path])
+    }
+
+    /// Takes the data of the node's etcd away. The server's next start uses the same directory.
+    func clear(_ work: Work, _ hooks: HookExecutor) async -> CommandOutcome {
+        do throws(LocalProblem) {
+            try await EngineThread.run { [folder] () throws(LocalProblem) in
+                try EtcdDisk(in: folder.path, of: folder.mark).place?.note(in: folder.path)
+            }
+        } catch {
+            return .failed(.failed, "the data cannot be cleared: \(error)")
+        }
+        return await hooks.clear(folder, work) { await isRunning() }
     }
 }

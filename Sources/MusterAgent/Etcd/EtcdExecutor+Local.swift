@@ -17,7 +17,7 @@ extension EtcdExecutor {
         guard command.store == folder.mark.identity.store else {
             return .failed(.rejected, retryable: false, "this disk is another store")
         }
-        guard let hooks else {
+        guard let hooks = await localHooks() else {
             let missing = "the agent was given no directory of hooks"
             guard case .stopMember = command.action else {
                 return .failed(.unsupported, retryable: false, missing)
@@ -104,9 +104,10 @@ extension EtcdExecutor {
         _ bindings: [UInt64: EtcdBinding], _ hooks: HookExecutor
     ) async -> CommandOutcome {
         let node = folder.mark.identity.node
-        let cluster = members.flatMap { member -> [String] in
-            let name = member.id == own.id ? node : EtcdView.node(of: member, bindings)
-            return member.peers.map { "\(name)=\($0)" }
+        // etcd takes all URLs with one name for one member.
+        let cluster = EtcdView.seats(members, bindings).flatMap { seat, member -> [String] in
+            let other = seat == node ? member.nameByID : seat
+            return member.peers.map { "\(member.id == own.id ? node : other)=\($0)" }
         }
         let ready = hooks.with([
             "MUSTER_ETCD_NAME=\(node)", "MUSTER_ETCD_CLIENT_URL=\(options.endpoint)",
@@ -130,12 +131,8 @@ extension EtcdExecutor {
         return .failed(.failed, "etcd was started and does not answer")
     }
 
-    private func clear(_ work: Work, _ hooks: HookExecutor) async -> CommandOutcome {
-        await hooks.clear(folder, work) { await isRunning() }
-    }
-
     /// Whether a server listens at the URL of this node's etcd.
-    private func isRunning() async -> Bool {
+    func isRunning() async -> Bool {
         do throws(EtcdClient.Problem) {
             _ = try await client.statusOfAny(options.endpoint)
             return true
@@ -162,8 +159,8 @@ extension EtcdExecutor {
                 .preconditionFailed, "the data on this disk is of \(old), which is still a member")
         }
         do throws(LocalProblem) {
-            let data = await EngineThread.run { [folder] in EtcdData(in: folder.path) }
-            if old != nil || data.isUnused, try await !EngineThread.run(folder.holdsNoData) {
+            let disk = try await disk()
+            if old != nil || disk.isUnused, !disk.data.isBlank {
                 let outcome = await clear(work, hooks)
                 guard case .succeeded = outcome else { return outcome }
                 guard try await EngineThread.run(folder.holdsNoData) else {

@@ -80,10 +80,10 @@ extension EtcdExecutor {
         let owner = EtcdData.Owner(cluster: own.cluster, member: own.member)
         new.hasData =
             data.owners.contains(owner) || mark.hasData && mark.member == new.member
-        if new == mark { return }
         // If this fails, the next proof tries again.
         try? await EngineThread.run { [folder, new] () throws(LocalProblem) in
-            try folder.correct(mark, to: new)
+            try data.place(inUseBy: owner)?.note(in: folder.path)
+            if new != mark { try folder.correct(mark, to: new) }
         }
     }
 

@@ -222,9 +222,8 @@ package final class EtcdExecutor: Executor {
                         .wrongServer, group: options.group,
                         "etcd's member \(me.hex) belongs to the store \(bound.store), but this disk "
                             + "has the store \(identity.store)",
-                        advice:
-                            "stop etcd here and move its data away; Muster then replaces the member"
-                    ))
+                        advice: "stop etcd here and move its folder `member` away; Muster then "
+                            + "replaces the member"))
             }
             return
         }

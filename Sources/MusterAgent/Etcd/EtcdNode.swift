@@ -43,7 +43,7 @@ package final class EtcdNode: Executor {
         }
         // Another server may have given one of the answers.
         try checkSteadiness()
-        return await etcd.folder.tidy(adapted(seen))
+        return adapted(seen)
     }
 
     /// The observation with the capabilities that follow from the version and the voters.

@@ -27,11 +27,11 @@ struct EtcdView: Sendable {
     }
 
     /// The node of a member: from its binding, or its own name.
-    static func node(of member: EtcdMember, _ bindings: [UInt64: EtcdBinding]) -> NodeID {
+    private static func node(of member: EtcdMember, _ bindings: [UInt64: EtcdBinding]) -> NodeID {
         if let bound = bindings[member.id] { return NodeID(unchecked: bound.node) }
         // A name that Muster does not accept belongs to no node.
         let named = try? NodeID(member.name)
-        return named ?? NodeID(unchecked: "member-" + member.hex)
+        return named ?? member.nameByID
     }
 
     /// Changes the view to that of a member that is not the leader.
@@ -46,7 +46,10 @@ struct EtcdView: Sendable {
     /// The member that was asked; nil if it is not in the list.
     var me: EtcdMember? { members.first { $0.id == own.member } }
 
-    func node(of member: EtcdMember) -> NodeID { Self.node(of: member, bindings) }
+    /// The name that the member has in views and commands.
+    func node(of member: EtcdMember) -> NodeID {
+        Self.seats(members, bindings).first { $0.member.id == member.id }?.node ?? member.nameByID
+    }
 
     /// The member that belongs to a node and a store.
     enum Found {
@@ -59,20 +62,20 @@ struct EtcdView: Sendable {
     /// - Parameter address: the peer URL of the node, if known. A member whose server has
     ///   never run can only be found by this URL.
     func find(_ node: NodeID, _ store: StoreID, address: String?) -> Found {
+        let named = members.first { self.node(of: $0) == node || $0.nameByID == node }
+        if let named, bindings[named.id]?.store == store { return .member(named) }
         if let bound = members.first(where: { bindings[$0.id]?.store == store }) {
             return .member(bound)
         }
-        for member in members where bindings[member.id] == nil {
-            // A member that was never started has no name and is identified by its id.
-            let isNamed = self.node(of: member) == node
-            let isThere = member.name.isEmpty && address.map(member.peers.contains) ?? false
-            if isNamed || isThere { return .member(member) }
+        if let named, bindings[named.id] == nil { return .member(named) }
+        let unstarted = members.first { member in
+            bindings[member.id] == nil && member.name.isEmpty
+                && address.map(member.peers.contains) ?? false
         }
-        let other = members.first { self.node(of: $0) == node }
-        return other.map { .another($0) } ?? .none
+        return unstarted.map { .member($0) } ?? named.map { .another($0) } ?? .none
     }
 
-    /// The members by node, each node once.
+    /// The members by node, each node once. Of members with one name, only the first has it.
     static func seats(
         _ members: [EtcdMember], _ bindings: [UInt64: EtcdBinding]
     ) -> [(node: NodeID, member: EtcdMember)] {
@@ -83,9 +86,15 @@ struct EtcdView: Sendable {
         return order.map { member in
             let node = node(of: member, bindings)
             if taken.insert(node).inserted { return (node, member) }
-            return (NodeID(unchecked: "member-" + member.hex), member)
+            return (member.nameByID, member)
         }.sorted { $0.node < $1.node }
     }
+}
+
+extension EtcdMember {
+    /// The node of a member that has no name of its own: none, one that Muster does not accept, or
+    /// that of another member.
+    var nameByID: NodeID { NodeID(unchecked: "member-" + hex) }
 }
 
 /// When each peer last answered this server, derived from the number of bytes received from it.

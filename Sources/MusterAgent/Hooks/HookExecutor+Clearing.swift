@@ -2,8 +2,8 @@ internal import MusterModel
 internal import MusterRuntime
 
 extension HookExecutor {
-    /// Empties the data directory, and the hook does what else is necessary. The data is kept aside,
-    /// unless the command allows to delete it.
+    /// Takes the server's data out of the data directory, and the hook does what else is necessary.
+    /// The data is kept aside, unless the command allows to delete it. No other file is touched.
     ///
     /// - Parameter isRunning: whether the node's server runs, and has to be stopped first.
     package func clear(
@@ -11,40 +11,52 @@ extension HookExecutor {
     ) async -> CommandOutcome {
         var (stopping, clearing) = (work, work)
         (stopping.command.action, clearing.command.action) = (.stopMember, .prepareNode)
-        var told: String?
+        let told: String?
         do throws(LocalProblem) {
-            if try await EngineThread.run(folder.holdsNoData) == false {
-                if await isRunning() {
-                    let outcome = await carryOut(stopping) { _ in }
-                    guard case .succeeded = outcome else { return outcome }
-                }
-                told = try await EngineThread.run { () throws(LocalProblem) in
-                    try Self.empty(folder, wipes: work.command.wipes)
-                }
+            if try await EngineThread.run(folder.holdsNoData) == false, await isRunning() {
+                let outcome = await carryOut(stopping) { _ in }
+                guard case .succeeded = outcome else { return outcome }
+            }
+            told = try await EngineThread.run { () throws(LocalProblem) in
+                try Self.empty(folder, wipes: work.command.wipes)
             }
         } catch {
             return .failed(.failed, "the data cannot be cleared: \(error)")
         }
         let outcome = await carryOut(clearing) { _ in }
-        guard let told else { return outcome }
         switch outcome {
         case .failed(let failure, _) where failure.code == .unsupported: break
         case .succeeded: break
         case .failed, .unknown: return outcome
         }
-        return .succeeded(detail: told)
+        if let told { return .succeeded(detail: told) }
+        // The driver reports a directory that cannot be read.
+        let doubt = try? await EngineThread.run(folder.serverData).doubts.first
+        return doubt.map { .failed(.failed, "the data cannot be cleared: \($0)") } ?? outcome
     }
 
-    /// - Returns: what happened to the data; nil if there was none.
+    /// - Returns: what happened to the data; nil if nothing did.
+    /// - Throws: an error if there may be data that is not proved to be the server's.
     private static func empty(
         _ folder: NodeFolder, wipes: Bool
     ) throws(LocalProblem) -> String? {
+        let data = try folder.serverData()
+        if let doubt = data.doubts.first {
+            // The hook may know more, but it would not keep the data.
+            if wipes { return nil }
+            throw LocalProblem(
+                "\(doubt); or add the node with --wipe \(folder.mark.identity.store), which leaves "
+                    + "the data to the hook prepareNode", .identity)
+        }
+        // Also before a wipe, so that a crash leaves no half of the data in its place.
+        let places = try folder.setAside(data)
+        if places.isEmpty { return nil }
         if wipes {
-            try folder.wipe()
+            for place in places { try place.remove() }
             return "the data was deleted, as the request allows"
         }
-        guard let place = try folder.setAside() else { return nil }
-        return "the data was moved to \(place); it is kept until the node votes again, or until "
-            + "less than \(NodeFolder.freePercentMin) % of the disk is free"
+        return "the data was moved to \(places.map(\.path).joined(separator: " and ")); it is kept "
+            + "until the node votes again, or until less than \(NodeFolder.freePercentMin) % of "
+            + "the disk is free"
     }
 }

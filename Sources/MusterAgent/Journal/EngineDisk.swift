@@ -1,18 +1,20 @@
 package import MusterModel
 
-/// How an engine marks the disk of a node, if it does. The engine's id of the disk then is the node's
-/// store.
+/// What an engine keeps in the data directory of a node.
+///
+/// The directory may hold anything else, too: it may be `/var/lib`. The agent moves and deletes only
+/// what `data` has proved to be its server's.
 package struct EngineDisk: Sendable {
-    /// The names of the files in a directory that was prepared for the engine and has no data yet.
-    package var blankNames: Set<String>
-    /// Reads the id of the disk from the directory; nil if the engine has not marked it.
+    /// Finds the server's data in the directory, for the node with this identity.
+    package var data: @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> ServerData
+    /// Reads the engine's id of the disk, which then is the node's store; nil if it has none.
     package var store: @Sendable (String) throws(LocalProblem) -> StoreID?
 
     package init(
-        blankNames: Set<String>,
-        store: @escaping @Sendable (String) throws(LocalProblem) -> StoreID?
+        data: @escaping @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> ServerData,
+        store: @escaping @Sendable (String) throws(LocalProblem) -> StoreID? = { _ in nil }
     ) {
-        self.blankNames = blankNames
+        self.data = data
         self.store = store
     }
 }

@@ -1,6 +1,6 @@
 internal import Glibc
 
-// The only file of this module that accesses the disk through the C library.
+// With its extensions, the only type of this module that accesses the disk through the C library.
 
 /// Why a file or folder of the node cannot be used, as a sentence.
 package struct LocalProblem: Error, Hashable, Sendable, CustomStringConvertible {
@@ -145,12 +145,17 @@ package final class LocalFile: Sendable {
 
     /// Makes the list of files in a folder durable.
     @Sendable package static func keepNames(of path: String) throws(LocalProblem) {
-        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-        let descriptor = Glibc.open(
-            folder.isEmpty ? "/" : folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        let folder = folder(of: path)
+        let descriptor = Glibc.open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { throw .last(folder) }
         defer { close(descriptor) }
         if fsync(descriptor) != 0 { throw .last(folder) }
+    }
+
+    /// The folder that contains the last name of a path.
+    static func folder(of path: String) -> String {
+        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+        return folder.isEmpty ? "/" : folder
     }
 
     /// The names in a folder, sorted, without `.` and `..`.
@@ -166,22 +171,6 @@ package final class LocalFile: Sendable {
             if name != "." && name != ".." { names.append(name) }
         }
         return names.sorted()
-    }
-
-    static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
-
-    /// Moves a file or folder within its file system.
-    static func move(_ old: String, to new: String) throws(LocalProblem) {
-        if rename(old, new) != 0 { throw .last(old) }
-    }
-
-    /// Deletes a file, or a folder with everything in it. Links are not followed.
-    static func remove(_ path: String) throws(LocalProblem) {
-        if unlink(path) == 0 || errno == ENOENT { return }
-        // The kernel answers EISDIR, and POSIX allows EPERM.
-        guard errno == EISDIR || errno == EPERM else { throw .last(path) }
-        for name in try names(in: path) { try remove(path + "/" + name) }
-        if rmdir(path) != 0 { throw .last(path) }
     }
 
     static func makeFolder(_ path: String) throws(LocalProblem) {

@@ -1,70 +1,83 @@
 internal import MusterModel
-internal import MusterRuntime
 
 /// Data of a removed member, which its node cannot use any more. It is kept until the node votes
 /// again or the space is needed, because a removal may have been a mistake.
 extension NodeFolder {
-    /// On the same file system, so that nothing is copied.
-    private var asidePath: String { path + "/muster-aside" }
+    /// Below this, the space is needed.
+    static let freePercentMin: UInt64 = 10
 
-    /// Moves everything but the agent's own files aside. Data that is there already stays.
+    /// Moves the server's files aside. Files that are there already stay.
     ///
-    /// - Returns: the directory with the data; nil if there was none.
-    func setAside() throws(LocalProblem) -> String? {
-        let names = try LocalFile.names(in: path).filter(Self.isData)
-        if names.isEmpty { return nil }
-        try LocalFile.makeFolder(asidePath)
-        let number = try LocalFile.names(in: asidePath).compactMap { Int($0) }.max() ?? 0
-        let place = "\(asidePath)/\(number + 1)"
-        try LocalFile.makeFolder(place)
-        for name in names {
-            try LocalFile.move("\(path)/\(name)", to: "\(place)/\(name)")
-        }
-        try LocalFile.keepNames(of: asidePath)
-        return place
-    }
-
-    /// Deletes everything but the agent's own files.
-    func wipe() throws(LocalProblem) {
-        for name in try LocalFile.names(in: path).filter(Self.isData) {
-            try LocalFile.remove("\(path)/\(name)")
-        }
-    }
-
-    /// Deletes the data that was moved aside.
+    /// They stay on their file system, so that nothing is copied: in `muster-aside` of the data
+    /// directory, or of the folder in it that is a mount point.
     ///
-    /// - Parameter isNeeded: whether it is kept while the file system has enough space.
-    /// - Returns: whether there was any.
-    func dropAside(isNeeded: Bool) throws(LocalProblem) -> Bool {
-        guard LocalFile.exists(asidePath) else { return false }
-        if isNeeded, let space = FreeSpace(of: path),
-            space.free >= space.total / 100 * Self.freePercentMin
-        {
-            return false
+    /// - Returns: the new folders.
+    func setAside(_ data: ServerData) throws(LocalProblem) -> [AsideFolder] {
+        let device = try LocalFile.status(of: path)?.device
+        var moves: [String: [String]] = [:]
+        for name in data.proved + data.companions {
+            let old = path + "/" + name
+            let first = path + "/" + name.prefix { $0 != "/" }
+            let isHere = try LocalFile.status(of: LocalFile.folder(of: old))?.device == device
+            moves[isHere ? path : first, default: []].append(old)
         }
-        try LocalFile.remove(asidePath)
-        return true
+        return try moves.sorted { $0.key < $1.key }.map { place, paths throws(LocalProblem) in
+            try AsideFolder.make(in: place, moving: paths, of: mark)
+        }
     }
 
-    /// Deletes the data that was moved aside if the node votes again, or if its space is needed.
-    package func tidy(_ seen: NodeObservation) async -> NodeObservation {
+    /// Deletes the data that was moved aside if the node votes again, or if its space is needed, and
+    /// reports the files that the agent never deletes.
+    ///
+    /// - Parameter observed: the identity at the time of the observation.
+    package func tidy(_ seen: inout NodeObservation, of observed: Mark) {
         let isVoter = seen.groups.contains { $0.state == .leader || $0.state == .follower }
-        var seen = seen
+        var strangers: [String] = []
         do throws(LocalProblem) {
-            let isDone = try await EngineThread.run { [self] () throws(LocalProblem) in
-                try dropAside(isNeeded: !isVoter)
-            }
-            if isDone {
+            for aside in try asideFolders() {
+                strangers += try aside.strangers().map { aside.path + "/" + $0 }
+                guard let list = aside.list else { continue }
+                // The server whose data this is may have been observed just before its stop.
+                let isNew = list.store != observed.identity.store || list.member != observed.member
+                let votes = isVoter && isNew
+                guard votes || Self.lacksSpace(aside.path) else { continue }
+                try aside.remove()
                 seen.remarks.append(
                     "the data that was moved aside is deleted, because "
-                        + (isVoter ? "the node votes again" : "its space is needed"))
+                        + (votes ? "the node votes again" : "its space is needed"))
             }
         } catch {
             seen.remarks.append("the data that was moved aside cannot be deleted: \(error)")
         }
-        return seen
+        if !strangers.isEmpty { seen.problems.append(Self.problem(strangers)) }
     }
 
-    /// Below this, the space is needed.
-    static let freePercentMin: UInt64 = 10
+    private func asideFolders() throws(LocalProblem) -> [AsideFolder] {
+        var found = try AsideFolder.all(in: path)
+        let device = try LocalFile.status(of: path)?.device
+        for name in try LocalFile.names(in: path) where disk != nil {
+            // Folders of other users cannot be read, and have nothing of this agent.
+            guard let status = try? LocalFile.status(of: path + "/" + name),
+                status.kind == .folder, status.device != device,
+                Self.mark(in: path + "/" + name) == nil
+            else { continue }
+            // The same.
+            found += (try? AsideFolder.all(in: path + "/" + name)) ?? []
+        }
+        return found
+    }
+
+    private static func lacksSpace(_ path: String) -> Bool {
+        FreeSpace(of: path).map { $0.free < $0.total / 100 * freePercentMin } ?? false
+    }
+
+    private static func problem(_ strangers: [String]) -> NodeProblem {
+        let named = strangers.prefix(4).joined(separator: ", ")
+        let more = strangers.count > 4 ? " and \(strangers.count - 4) more" : ""
+        return NodeProblem(
+            .other,
+            "files in \(AsideFolder.name) may belong to other programs, and the agent never "
+                + "deletes them: \(named)\(more)",
+            advice: "look at each one, and move it back or to another place")
+    }
 }

@@ -11,9 +11,10 @@ internal import Synchronization
 package final class NodeFolder: Sendable {
     /// The absolute path without symbolic links.
     package let path: String
+    /// Nil if only hooks or the node's own service know its data.
+    let disk: EngineDisk?
     private let state: Mutex<(mark: Mark, reason: String?)>
-    private let lock: LocalFile
-    private let disk: EngineDisk?
+    private let lock: Mutex<LocalFile>
 
     package var mark: Mark { state.withLock { $0.mark } }
 
@@ -48,7 +49,7 @@ package final class NodeFolder: Sendable {
     /// - Parameters:
     ///   - unused: an identity of another node that was created by mistake and never used; it is
     ///     replaced by a new one.
-    ///   - disk: how the engine marks its disks; nil if it does not.
+    ///   - disk: what the engine keeps in the folder; nil if the agent does not know it.
     /// - Throws: an error if the folder is in use, belongs to another node or has a damaged marker
     ///   file. The marker is never guessed: with a wrong store or start, messages of a dead node
     ///   could be accepted.
@@ -60,38 +61,8 @@ package final class NodeFolder: Sendable {
         let path = try LocalFile.resolve(path)
         self.path = path
         self.disk = disk
-        lock = try LocalFile.open(path + "/" + Self.lockName)
-        guard lock.lock() else {
-            throw LocalProblem(
-                "\(path) is in use by another agent: one node has one agent", .identity)
-        }
-        let name = path + "/" + Self.markName
-        if let bytes = try LocalFile.read(name, max: 64 * 1024) {
-            guard var mark: Mark = SummedLine.decode(bytes[...]) else {
-                throw LocalProblem(
-                    "\(name) is damaged: restore it with the data beside it, or give the node an "
-                        + "empty directory", .identity)
-            }
-            var reason: String?
-            if mark == unused {
-                reason =
-                    "\(path) contained an identity that was never used, of the node "
-                    + "\(mark.identity.node) of the cluster \(mark.cluster)"
-                mark = Mark(cluster: cluster, identity: try Self.fresh(node, path, disk))
-            } else {
-                guard mark.cluster == cluster, mark.identity.node == node else {
-                    throw LocalProblem(
-                        "\(path) belongs to the node \(mark.identity.node) of the cluster "
-                            + "\(mark.cluster), not to \(node) of \(cluster); correct the wrong "
-                            + "name, or give the node another directory", .identity)
-                }
-                (mark, reason) = try Self.next(mark, path, disk)
-            }
-            state = Mutex((mark, reason))
-        } else {
-            let mark = Mark(cluster: cluster, identity: try Self.fresh(node, path, disk))
-            state = Mutex((mark, "\(path) contained no identity"))
-        }
+        lock = Mutex(try Self.lock(path))
+        state = Mutex(try Self.identify(path, cluster, node, replacing: unused, disk))
         try write(mark)
     }
 
@@ -100,37 +71,86 @@ package final class NodeFolder: Sendable {
     package var journalPath: String { path + "/" + Self.journalName }
 
     /// Releases the folder immediately. It must not be used afterwards.
-    package func release() { lock.unlock() }
+    package func release() { lock.withLock { $0.unlock() } }
 
-    /// Whether the folder contains only the agent's own files.
-    package func holdsNoData() throws(LocalProblem) -> Bool { try Self.holdsNoData(path, disk) }
+    /// Whether the agent's own files are gone, because the folder was emptied or replaced, or another
+    /// file system is there now. `begin` takes the folder again.
+    var isDisplaced: Bool { lock.withLock { $0.isDisplaced } }
 
-    /// Whether a folder that may not be locked holds no data. False if it cannot be read.
-    package static func isEmpty(_ path: String) -> Bool { (try? holdsNoData(path)) ?? false }
-
-    private static func holdsNoData(
-        _ path: String, _ disk: EngineDisk? = nil
-    ) throws(LocalProblem) -> Bool {
-        try !LocalFile.names(in: path).contains { name in
-            isData(name) && !(disk?.blankNames.contains(name) ?? false)
-        }
+    /// The files of the node's server. Without an engine, every file may be data and none is proved.
+    package func serverData() throws(LocalProblem) -> ServerData {
+        try Self.serverData(path, mark, disk)
     }
 
-    /// Whether a file or directory with this name is not the agent's own.
-    static func isData(_ name: String) -> Bool {
-        !name.hasPrefix("muster-") && name != "lost+found"
+    /// Whether the node's server has no data here. The files of others do not count.
+    package func holdsNoData() throws(LocalProblem) -> Bool { try serverData().isBlank }
+
+    /// The same for a folder that may not be locked. False if it cannot be read.
+    package static func holdsNoData(_ path: String, of mark: Mark, _ disk: EngineDisk?) -> Bool {
+        (try? serverData(path, mark, disk).isBlank) ?? false
+    }
+
+    private static func serverData(
+        _ path: String, _ mark: Mark, _ disk: EngineDisk?
+    ) throws(LocalProblem) -> ServerData {
+        if let disk { return try disk.data(path, mark) }
+        var data = ServerData()
+        let names = try LocalFile.names(in: path)
+        if let name = names.first(where: { !$0.hasPrefix("muster-") && $0 != "lost+found" }) {
+            data.doubts = ["\(path)/\(name) may be data"]
+        }
+        return data
+    }
+
+    private static func lock(_ path: String) throws(LocalProblem) -> LocalFile {
+        let file = try LocalFile.open(path + "/" + lockName)
+        guard file.lock() else {
+            throw LocalProblem(
+                "\(path) is in use by another agent: one node has one agent", .identity)
+        }
+        return file
+    }
+
+    /// The identity of the next start by the folder's marker, with the reason if it is a new store.
+    private static func identify(
+        _ path: String, _ cluster: ClusterID, _ node: NodeID, replacing unused: Mark?,
+        _ disk: EngineDisk?
+    ) throws(LocalProblem) -> (mark: Mark, reason: String?) {
+        let name = path + "/" + markName
+        guard let bytes = try LocalFile.read(name, max: 64 * 1024) else {
+            let mark = Mark(cluster: cluster, identity: try fresh(node, path, disk))
+            return (mark, "\(path) contained no identity")
+        }
+        guard let mark: Mark = SummedLine.decode(bytes[...]) else {
+            throw LocalProblem(
+                "\(name) is damaged: restore it with the data beside it, or give the node an "
+                    + "empty directory", .identity)
+        }
+        if mark == unused {
+            let reason =
+                "\(path) contained an identity that was never used, of the node "
+                + "\(mark.identity.node) of the cluster \(mark.cluster)"
+            return (Mark(cluster: cluster, identity: try fresh(node, path, disk)), reason)
+        }
+        guard mark.cluster == cluster, mark.identity.node == node else {
+            throw LocalProblem(
+                "\(path) belongs to the node \(mark.identity.node) of the cluster "
+                    + "\(mark.cluster), not to \(node) of \(cluster); correct the wrong "
+                    + "name, or give the node another directory", .identity)
+        }
+        return try next(mark, path, disk)
     }
 
     /// The identity of the next start. If the member's data is gone, or the engine has marked the
     /// disk anew, it is a new store, with the reason.
     private static func next(
         _ mark: Mark, _ path: String, _ disk: EngineDisk?
-    ) throws(LocalProblem) -> (Mark, reason: String?) {
+    ) throws(LocalProblem) -> (mark: Mark, reason: String?) {
         let marked = try disk?.store(path)
         var reason: String?
         if let marked, marked != mark.identity.store {
             reason = "the disk at \(path) was formatted again"
-        } else if mark.hasData, try holdsNoData(path) {
+        } else if mark.hasData, try serverData(path, mark, disk).isBlank {
             reason = "\(path) does not contain the data of the node any more"
         }
         if reason != nil {
@@ -183,9 +203,26 @@ package final class NodeFolder: Sendable {
 
     /// Durably begins another start.
     package func begin() throws(LocalProblem) {
-        let (next, reason) = try Self.next(mark, path, disk)
+        let (next, reason) = isDisplaced ? try takeAgain() : try Self.next(mark, path, disk)
         try write(next)
         state.withLock { $0.reason = reason }
+    }
+
+    /// Locks the folder that is at the path now, and finds the identity of the next start.
+    private func takeAgain() throws(LocalProblem) -> (mark: Mark, reason: String?) {
+        let old = mark
+        try LocalFile.makeFolder(path)
+        let file = try Self.lock(path)
+        lock.withLock { $0 = file }
+        // Only the agent's files are gone, for example after a restore into a new directory.
+        if disk != nil, Self.mark(in: path) == nil, try !holdsNoData() {
+            return try Self.next(old, path, disk)
+        }
+        var found = try Self.identify(path, old.cluster, old.identity.node, replacing: nil, disk)
+        if found.mark.identity.store == old.identity.store {
+            found.mark.identity.start = max(found.mark.identity.start, old.identity.start.next)
+        }
+        return found
     }
 
     /// Durably creates a new store.

@@ -17,11 +17,6 @@ package struct KraftDisk: Hashable, Sendable {
 
     var seat: KraftSeat { KraftSeat(id: id, directory: directory) }
 
-    /// How the agent recognizes the disk of a controller.
-    package static let marks = EngineDisk(
-        blankNames: ["meta.properties", "bootstrap.checkpoint", ".lock"]
-    ) { path throws(LocalProblem) in try KraftDisk(in: path)?.directory }
-
     private static let name = "/meta.properties"
     private static let keptName = "/muster-kafka"
     private static let bytesMax = 64 * 1024

@@ -42,7 +42,7 @@ package final class KraftExecutor: Executor {
             return observation(disk, quorum, &memory, among: roster)
         }
         seen.problems = sight.problems(of: disk.seat)
-        return await folder.tidy(seen)
+        return seen
     }
 
     private func observation(

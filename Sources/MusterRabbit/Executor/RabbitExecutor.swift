@@ -87,7 +87,7 @@ package final class RabbitExecutor: Executor {
         if let own = folder.mark.engine, own == sight.cluster {
             seen.deleted += await deleted(list, roster)
         }
-        return await folder.tidy(seen)
+        return seen
     }
 
     private func engine(_ cluster: String?) -> EngineIdentity? {

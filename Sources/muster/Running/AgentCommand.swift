@@ -56,7 +56,9 @@ enum AgentCommand {
 
     private static let node: [CommandOption] = [
         PublishCommands.node,
-        CommandOption("data", value: "FOLDER", .directory, "the data directory of the node"),
+        CommandOption(
+            "data", value: "FOLDER", .directory,
+            "the data directory of the node's server, as its own configuration names it"),
         PublishCommands.role,
         CommandOption(
             "address", value: "ADDRESS", .text,
@@ -127,7 +129,7 @@ enum AgentCommand {
             // Errors in the options or the log are reported before the node's number of starts is
             // increased.
             let unused = try await FolderOwner(
-                cluster: cluster, node: node, address: settings.address
+                cluster: cluster, node: node, address: settings.address, disk: engine?.disk
             ).check(data, log)
             let folder: NodeFolder
             do throws(LocalProblem) {

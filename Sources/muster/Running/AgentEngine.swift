@@ -18,8 +18,8 @@ protocol AgentEngine {
 
     /// The address of the node's server for other nodes; nil if the options do not name it.
     var address: String? { get }
-    /// How the engine marks its disks; nil if it does not.
-    var disk: EngineDisk? { get }
+    /// What the engine keeps in the data directory.
+    var disk: EngineDisk { get }
 
     /// The node's name, if it follows from the engine.
     ///

@@ -41,7 +41,7 @@ struct EtcdEngine: AgentEngine {
 
     private let server: EtcdOptions
 
-    let disk: EngineDisk? = nil
+    let disk = EtcdDisk.engine
     var address: String? { server.peer }
 
     init(_ call: Invocation, data: String) throws {

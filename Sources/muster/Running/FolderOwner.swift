@@ -17,6 +17,8 @@ struct FolderOwner {
     let node: NodeID
     /// The address that the agent was given; may be empty.
     let address: String
+    /// Nil if hooks control the node's engine.
+    let disk: EngineDisk?
 
     /// - Returns: the identity in the folder if it was never used and may be replaced; nil if the
     ///   folder is new or belongs to this node.
@@ -29,7 +31,7 @@ struct FolderOwner {
         let clusters = (try? await ProjectionLoader().load(log))?.clusters ?? []
         let found = clusters.first { $0.id == cluster }
         // A log that does not know the cluster may be the wrong one.
-        let isUsed = found?.hasUsed(mark.identity) ?? !NodeFolder.isEmpty(data)
+        let isUsed = found?.hasUsed(mark.identity) ?? !NodeFolder.holdsNoData(data, of: mark, disk)
         if !isUsed, mark.member == nil { return mark }
         let owner = mark.identity.node
         throw CommandError(

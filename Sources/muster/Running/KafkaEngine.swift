@@ -26,7 +26,7 @@ struct KafkaEngine: AgentEngine {
     /// Nil if the disk is not formatted yet.
     private let found: KraftDisk?
 
-    let disk: EngineDisk? = KraftDisk.marks
+    let disk = KraftDisk.marks
     var address: String? { "\(server)" }
 
     init(_ call: Invocation, data: String) throws {

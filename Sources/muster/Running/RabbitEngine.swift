@@ -35,7 +35,7 @@ struct RabbitEngine: AgentEngine {
     private let port: UInt16?
     private let security: String?
 
-    let disk: EngineDisk? = nil
+    let disk = RabbitDisk.engine
     let address: String? = nil
 
     init(_ call: Invocation, data: String) throws {

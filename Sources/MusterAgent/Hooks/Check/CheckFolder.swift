@@ -14,16 +14,5 @@ package struct CheckFolder: Sendable {
     }
 
     /// Deletes the folder with its content.
-    package func remove() throws(LocalProblem) { try Self.remove(path) }
-
-    private static func remove(_ path: String) throws(LocalProblem) {
-        var state = stat()
-        guard lstat(path, &state) == 0 else { throw .last(path) }
-        guard state.st_mode & S_IFMT == S_IFDIR else {
-            if unlink(path) != 0 { throw .last(path) }
-            return
-        }
-        for name in try LocalFile.names(in: path) { try remove(path + "/" + name) }
-        if rmdir(path) != 0 { throw .last(path) }
-    }
+    package func remove() throws(LocalProblem) { try LocalFile.remove(path) }
 }

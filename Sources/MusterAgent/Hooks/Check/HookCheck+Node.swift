@@ -198,7 +198,11 @@ extension HookCheck {
             guard let trial = try await succeed(action, of: second, on: second) else {
                 throw Halt(reason: "\(action.name) does not succeed")
             }
-            if case .stopMember = action { await lookForServer(trial) } else { lookForData(trial) }
+            if case .stopMember = action {
+                await lookForServer(trial)
+            } else {
+                try await lookForData(trial)
+            }
             if !isInterrupted { _ = try await succeed(action, of: second, on: second, "again") }
         }
         try await lookAtBlankNode()
@@ -216,13 +220,14 @@ extension HookCheck {
         note(.broken, "stopMember", "it ended with 0, but the server still runs", trial)
     }
 
-    private mutating func lookForData(_ trial: HookTrial) {
+    /// The directory may keep other files, so `observe` says whether data is left.
+    private mutating func lookForData(_ trial: HookTrial) async throws(Halt) {
         let names = names(in: second)
-        let left = names.filter { !$0.hasPrefix("muster-") }
-        if !left.isEmpty {
+        if case .success(let seen) = try await observe(second).1, !seen.blank {
             note(
                 .broken, "prepareNode",
-                "it ended with 0, but it left data behind: \(left.joined(separator: ", "))", trial)
+                "it ended with 0, but it left data behind: observe does not report a blank node",
+                trial)
         }
         let lost = HookBench.agentFiles.filter { !names.contains($0) }
         if !lost.isEmpty {

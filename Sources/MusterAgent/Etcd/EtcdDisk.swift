@@ -1,0 +1,106 @@
+internal import MusterModel
+
+/// The data of the node's own etcd: the folder `member`, and the segments of a separate log.
+///
+/// `--data` is etcd's data directory or the folder above it. That folder may have the data of other
+/// servers, and copies with the same ids. So a folder `member` is the server's only if
+///
+/// 1. the agent has seen the server run in it (see `EtcdPlace`), or
+/// 2. it is directly in `--data`, which the user has thereby named as the server's directory, or
+/// 3. it is in a folder with one of the usual names, and has the ids of the node's member or no data.
+///
+/// If 2 and 3 find several, none is proved. Nor is data that a running server uses.
+package struct EtcdDisk: Sendable {
+    /// Where the server has or had its data; nil if that is not known.
+    private(set) var place: EtcdPlace?
+    private(set) var data = ServerData()
+    /// Whether there is only what a server leaves that was started on an empty disk and never received
+    /// any data. Its member needs a new start like one with an empty disk.
+    private(set) var isUnused = false
+
+    /// How the agent recognizes the data of etcd.
+    package static let engine = EngineDisk { path, mark throws(LocalProblem) in
+        try EtcdDisk(in: path, of: mark).data
+    }
+
+    /// - Throws: an error if the data directory itself cannot be read.
+    init(in path: String, of mark: NodeFolder.Mark) throws(LocalProblem) {
+        _ = try LocalFile.names(in: path)
+        if let noted = EtcdPlace(notedIn: path) {
+            take(noted, in: path)
+        } else {
+            search(path, mark)
+        }
+    }
+
+    /// Looks for the data of a server that was never seen running.
+    private mutating func search(_ path: String, _ mark: NodeFolder.Mark) {
+        let node = mark.identity.node.text
+        let names = ["", "etcd", "default", "default.etcd", node + ".etcd", node]
+        let usual = names.map { EtcdPlace(folder: $0) }.filter { Self.hasMember(path, $0) }
+        let own = mark.owner.map { EtcdData(in: path).places(of: $0) } ?? []
+        let candidates = usual.contains(where: own.contains) ? usual.filter(own.contains) : usual
+        if let found = candidates.first, candidates.count == 1,
+            found.folder.isEmpty || own.contains(found) || own.isEmpty && Self.isUnused(path, found)
+        {
+            return take(found, in: path)
+        }
+        data.doubts = (candidates + own).map { place in
+            "\(path)/\(place.member) is not proved to be the data of this node's etcd; name the data "
+                + "directory of this etcd with --data, and keep copies outside of it"
+        }
+    }
+
+    private mutating func take(_ found: EtcdPlace, in path: String) {
+        place = found
+        let log = EtcdLog(in: "\(path)/\(found.logFolder)")
+        do throws(LocalProblem) {
+            if Self.hasMember(path, found) { try data.add(found.member, in: path) }
+            if let folder = found.log {
+                for name in log?.segments ?? [] { try data.add(folder + "/" + name, in: path) }
+            }
+        } catch {
+            data.doubts.append(error.description)
+        }
+        if log?.isInUse == true {
+            data.doubts.append("a running etcd uses \(path)/\(found.member)")
+        }
+        isUnused = !data.isBlank && Self.isUnused(path, found)
+    }
+
+    /// Whether etcd's folder `member` is there. One that the agent may not read may be there.
+    private static func hasMember(_ path: String, _ place: EtcdPlace) -> Bool {
+        let member = "\(path)/\(place.member)"
+        do throws(LocalProblem) {
+            guard let status = try LocalFile.status(of: member), status.kind != .other,
+                LocalFile.exists(member)
+            else { return false }
+            return try LocalFile.names(in: member).contains { $0 == "snap" || $0 == "wal" }
+        } catch {
+            return true
+        }
+    }
+
+    /// Whether the log has no entry, the database is as etcd creates it, and there is no snapshot.
+    private static func isUnused(_ path: String, _ place: EtcdPlace) -> Bool {
+        let snap = "\(path)/\(place.member)/snap"
+        // What cannot be read may be data.
+        guard EtcdLog(in: "\(path)/\(place.logFolder)")?.hasEntries != true,
+            (try? LocalFile.names(in: snap)) == ["db"],
+            let start = try? LocalFile.read(snap + "/db", first: emptyDatabaseMax + 1)
+        else { return false }
+        return start.count <= emptyDatabaseMax
+    }
+
+    private static let emptyDatabaseMax = 32 * 1024
+}
+
+extension NodeFolder.Mark {
+    /// The etcd member that the store is bound to; nil if there is none.
+    fileprivate var owner: EtcdLog.Owner? {
+        guard let cluster = engine.flatMap({ UInt64($0) }),
+            let member = member.flatMap({ UInt64($0, radix: 16) })
+        else { return nil }
+        return EtcdLog.Owner(cluster: cluster, member: member)
+    }
+}
