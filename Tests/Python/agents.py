@@ -38,7 +38,8 @@ if [ -e "$MUSTER_DATA/muster-etcd.pid" ]; then
 fi
 """,
     "prepareNode": """
-rm -rf "$MUSTER_DATA/etcd"
+# The agent has taken the data away, unless it could not prove whose it is.
+rm -rf "$MUSTER_DATA/etcd/member"
 """,
 }
 
@@ -63,15 +64,13 @@ class Members(EtcdCluster):
             path.write_text(BEGINNING + text.replace("setsid etcd", f"setsid {shutil.which('etcd')}"))
             path.chmod(0o755)
 
-    def new_server(self):
-        server = super().new_server()
-        server.folder = self.folder / server.name / "etcd"
-        server.folder.parent.mkdir(mode=0o700)
-        return server
+    def agent_folder(self, server):
+        """The option --data of the server's agent."""
+        return server.folder.parent
 
     def hook_process(self, server):
         """The process id that a hook has stored; None if there is none."""
-        path = server.folder.parent / "muster-etcd.pid"
+        path = self.agent_folder(server) / "muster-etcd.pid"
         return int(path.read_text()) if path.exists() else None
 
     def kill(self, server):
@@ -104,7 +103,7 @@ class Members(EtcdCluster):
     def agent(self, muster, cluster, server, *more, client=None):
         """The command line of the server's agent. `client` replaces the server's client URL."""
         others = [word for each in self.servers if each is not server for word in ("--etcd-other", each.client)]
-        return [muster, "agent", "--cluster", cluster, "--node", server.name, "--data", server.folder.parent,
+        return [muster, "agent", "--cluster", cluster, "--node", server.name, "--data", self.agent_folder(server),
                 "--hooks", self.hooks, "--etcd", client or server.client, "--etcd-peer", server.peer, *others,
                 "--beat-every", "1s", "--observe-every", "500ms", "--log-level", "info", *more]
 

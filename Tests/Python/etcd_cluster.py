@@ -17,6 +17,7 @@ import sys
 import tempfile
 import urllib.request
 
+from neighbours import Neighbours
 from patience import PATIENCE, free_ports, wait_for
 
 # The default of etcdctl is 5 s. If a busy machine needs longer, etcd carries out the change nevertheless, and refuses its
@@ -37,6 +38,8 @@ class Server:
         self.name, self.folder, self.log = name, folder / name, folder / f"{name}.log"
         self.client, self.peer = f"http://127.0.0.1:{client}", f"http://127.0.0.1:{peer}"
         self.process = None
+        # Additional options of every start.
+        self.options = []
 
     def start(self, members, state, *more):
         """Starts the server with these members. `state` is "new" or "existing", `more` are additional options."""
@@ -46,7 +49,7 @@ class Server:
                  "--listen-client-urls", self.client, "--advertise-client-urls", self.client,
                  "--listen-peer-urls", self.peer, "--initial-advertise-peer-urls", self.peer,
                  "--initial-cluster", ",".join(f"{each.name}={each.peer}" for each in members),
-                 "--initial-cluster-state", state, "--heartbeat-interval", "50", "--election-timeout", "500", *more],
+                 "--initial-cluster-state", state, "--heartbeat-interval", "50", "--election-timeout", "500", *self.options, *more],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def is_healthy(self):
@@ -70,10 +73,13 @@ class Server:
 
 
 class EtcdCluster:
-    """Servers named PREFIX1, PREFIX2 and so on. The end of the context stops them and deletes their data."""
+    """Servers named PREFIX1, PREFIX2 and so on. The end of the context stops them, checks that their neighbours are
+    untouched, and deletes their data.
+    """
 
     def __init__(self, count=3, prefix="e"):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-etcd-"))
+        self.neighbours = Neighbours(self.folder)
         self.prefix = prefix
         self.servers = []
         for _ in range(count):
@@ -81,8 +87,12 @@ class EtcdCluster:
 
     def new_server(self):
         """An additional server that is not started and not a member."""
-        self.servers.append(Server(self.folder, f"{self.prefix}{len(self.servers) + 1}"))
-        return self.servers[-1]
+        server = Server(self.folder, f"{self.prefix}{len(self.servers) + 1}")
+        # Each server has a folder of its own above its data directory, like /var/lib of a machine.
+        server.folder /= "etcd"
+        self.neighbours.plant(server.folder)
+        self.servers.append(server)
+        return server
 
     def __enter__(self):
         for server in self.servers:
@@ -98,7 +108,10 @@ class EtcdCluster:
     def __exit__(self, *_):
         for server in self.servers:
             server.kill()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        try:
+            self.neighbours.check()
+        finally:
+            shutil.rmtree(self.folder, ignore_errors=True)
 
     @property
     def endpoints(self):

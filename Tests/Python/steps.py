@@ -106,6 +106,7 @@ def steps() -> list[Step]:
         # Tests with real servers. The longest comes first.
         early("rabbitmq", PYTHON + "test_rabbitmq.py {muster}"),
         early("etcd-two-of-five", etcd_stories + " two_of_five_are_lost"),
+        early("etcd-neighbours", PYTHON + "test_etcd_disks.py {muster} -k keeps_everything_beside"),
         early("kafka-clients", PYTHON + "test_kafka.py {muster} ClientTests", needs=("kafka",)),
         early("kafka-controllers", PYTHON + "test_kraft.py {muster}"),
         early("kafka-takeover", PYTHON + "test_sharing.py {muster} -k killed", needs=("kafka",)),
@@ -136,6 +137,7 @@ def steps() -> list[Step]:
         Step("etcd-watch", PYTHON + "test_etcd.py {muster}"),
         Step("etcd-health", PYTHON + "test_health.py {muster}"),
         Step("etcd-servers", PYTHON + "test_etcd_servers.py {muster}", 1800),
+        Step("etcd-disks", PYTHON + "test_etcd_disks.py {muster}", 1800),
         Step("etcd-existing", PYTHON + "test_existing_etcd.py {muster}"),
         Step("etcd-agents", PYTHON + "test_agents.py {muster}"),
         Step("etcd-operations", PYTHON + "test_operations.py {muster}", 600),

@@ -7,7 +7,6 @@ import contextlib
 import itertools
 import json
 import pathlib
-import shutil
 import socket
 import sys
 import threading
@@ -209,8 +208,7 @@ class ServerTests(unittest.TestCase):
         muster.kill_agent(server.name)
         # If the disk changes within a lease of the old one's last heartbeat, there is an identity conflict.
         muster.wait("kv", f"node/{server.name}=down")
-        shutil.rmtree(server.folder.parent)
-        server.folder.parent.mkdir(mode=0o700)
+        etcd.neighbours.lose(server.folder.parent)
         server.process = None
 
     def managed(self, etcd, muster):
@@ -249,7 +247,7 @@ class ServerTests(unittest.TestCase):
                 # etcd cannot start as a member that has forgotten its data.
                 server.process.wait(timeout=PATIENCE)
                 server.process = None
-                self.assertTrue(any(server.folder.iterdir()))
+                self.assertTrue((server.folder / "member").exists())
                 muster.beside(etcd, server)
                 wait_for("it votes with its new disk", lambda: self.is_back(etcd, muster, server, before))
 
@@ -259,7 +257,7 @@ class ServerTests(unittest.TestCase):
             server = next(each for each in etcd.servers if each is not etcd.leader())
             before = muster.ask("node", server.name, "--cluster", "kv")["store"]
             etcd.kill(server)
-            shutil.rmtree(server.folder)
+            etcd.neighbours.remove(server.folder)
             wait_for("it votes with its new disk", lambda: self.is_back(etcd, muster, server, before))
             self.assertIsNone(muster.agents[server.name].poll())
 
@@ -271,8 +269,8 @@ class ServerTests(unittest.TestCase):
             muster.kill_agent(server.name)
             # Otherwise there is an identity conflict.
             muster.wait("kv", f"node/{server.name}=down")
-            for file in server.folder.parent.glob("muster-*"):
-                file.unlink()
+            for name in ("muster-node", "muster-journal", "muster-etcd", "muster-etcd-place"):
+                (server.folder.parent / name).unlink()
             muster.beside(etcd, server)
             advice = f"stop the server of {server.name} and move its data away"
             for command in ("status", "nodes", "why"):
@@ -281,7 +279,7 @@ class ServerTests(unittest.TestCase):
             before = muster.ask("node", server.name, "--cluster", "kv")["store"]
             etcd.kill(server)
             server.process = None
-            server.folder.rename(etcd.folder / "away")
+            (server.folder / "member").rename(etcd.folder / "away")
             wait_for("it votes with its new disk", lambda: self.is_back(etcd, muster, server, before))
 
     def test_a_member_is_replaced_while_etcd_has_no_space(self):

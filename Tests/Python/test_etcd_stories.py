@@ -12,7 +12,6 @@ import inspect
 import os
 import pathlib
 import re
-import shutil
 import signal
 import sqlite3
 import subprocess
@@ -213,8 +212,7 @@ class Stories(unittest.TestCase):
             story.lose(server)
             # If the disk changes within a lease of the old one's last heartbeat, there is an identity conflict.
             story.muster.wait("kv", "node/e3=down")
-            shutil.rmtree(server.folder.parent)
-            server.folder.parent.mkdir(mode=0o700)
+            story.etcd.neighbours.lose(server.folder.parent)
             server.process = None
             story.beside(server)
             wait_for("the old store's member goes", lambda: ("removeMember", "e3") in story.actions())
@@ -485,8 +483,8 @@ class Stories(unittest.TestCase):
     def newcomer_with_data(self, story):
         """A fourth server with the data of another cluster on its disk."""
         fourth = story.etcd.new_server()
-        (fourth.folder / "member").mkdir(parents=True)
-        (fourth.folder / "member/left").write_text("of another cluster")
+        (fourth.folder / "member/snap").mkdir(parents=True)
+        (fourth.folder / "member/snap/left").write_text("of another cluster")
         return fourth
 
     def give_away(self, story, fourth):
@@ -502,7 +500,7 @@ class Stories(unittest.TestCase):
         story.muster.wait("kv", "node/e4=member")
         story.over("joined")
         story.wait_members("e1", "e2", "e3", "e4")
-        self.assertFalse((fourth.folder / "member/left").exists())
+        self.assertFalse((fourth.folder / "member/snap/left").exists())
         self.assertFalse((fourth.folder.parent / "muster-aside").exists())
         self.assertNotEqual(story.muster.ask("node", "e4", "--cluster", "kv")["store"], store)
         self.assertEqual([action for action, _ in story.actions()], ["prepareNode", "addMember", "startMember", "promoteMember"])

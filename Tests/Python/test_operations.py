@@ -148,7 +148,7 @@ class OperationsTests(unittest.TestCase):
                 server.kill()
             restore = ["etcdutl"] if shutil.which("etcdutl") else ["etcdctl"]
             for server in etcd.servers:
-                shutil.rmtree(server.folder)
+                etcd.neighbours.remove(server.folder)
                 subprocess.run([*restore, "snapshot", "restore", file, "--name", server.name, "--data-dir", server.folder,
                                 "--initial-cluster", ",".join(f"{each.name}={each.peer}" for each in etcd.servers),
                                 "--initial-advertise-peer-urls", server.peer], check=True, timeout=PATIENCE, capture_output=True,
@@ -209,7 +209,7 @@ class OperationsTests(unittest.TestCase):
             for server in lost:
                 server.kill()
                 muster.kill_agent(server.name)
-                shutil.rmtree(server.folder.parent)
+                etcd.neighbours.lose(server.folder.parent)
 
             def is_said(others=""):
                 health, problems = self.problems(muster)
@@ -231,7 +231,6 @@ class OperationsTests(unittest.TestCase):
             muster.run("adopt", "--cluster", "kv", "--reason", "begun anew from e1")
             muster.wait("kv", "group/etcd=healthy")
             second = lost[0]
-            second.folder.parent.mkdir(mode=0o700)
             second.process = None
             muster.beside(etcd, second)
             wait_for("e2 comes in on a new disk", lambda: muster.run(
