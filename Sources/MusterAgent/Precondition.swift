@@ -48,6 +48,7 @@ package struct Precondition: Sendable {
     private func difference(
         _ report: GroupReport, _ view: LeaderView, _ isInForce: Bool
     ) -> String? {
+        if let other = command.otherIncarnation(report.incarnation) { return other }
         let leader = command.executor.node
         if require.leader != leader {
             return "\(leader) leads, \(require.leader) is required to lead"
@@ -86,5 +87,13 @@ package struct Precondition: Sendable {
 
     private func failed(_ seen: String) -> CommandOutcome {
         .failed(.preconditionFailed, seen)
+    }
+}
+
+extension Command {
+    /// Why the command is not for this incarnation of its group; nil if it is, or if one is unknown.
+    package func otherIncarnation(_ present: GroupIncarnation?) -> String? {
+        guard let incarnation, let present, incarnation != present else { return nil }
+        return "the group has the incarnation \(present), required is \(incarnation)"
     }
 }

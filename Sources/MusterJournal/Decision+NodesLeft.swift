@@ -12,7 +12,8 @@ extension Decision {
             switch event {
             case .group(.configurationObserved(let group, _, let members, _)):
                 (name, rest) = (group, members)
-            case .group(.deleted(let group)): (name, rest) = (group, [])
+            case .group(.deleted(let group)), .group(.recreated(let group)):
+                (name, rest) = (group, [])
             default: continue
             }
             for member in groups[name]?.configuration?.members ?? []

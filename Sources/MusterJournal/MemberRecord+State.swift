@@ -22,12 +22,15 @@ extension MemberRecord {
         address = known.address
         zone = known.zone
         var entries = SortedMap<GroupID, GroupEntry>()
+        let present = store
         // Read in place: there may be many groups.
         for (index, group) in state.groups.keys.enumerated() {
             let entry = state.groups.look(at: index) { known -> GroupEntry? in
                 guard let member = known.member(node) else { return nil }
-                return GroupEntry(
+                var entry = GroupEntry(
                     group: group, role: member.role, leader: known.leader == node, sync: nil)
+                if member.store != present { entry.store = member.store }
+                return entry
             }
             if let entry { _ = entries.append(group, entry) }
         }

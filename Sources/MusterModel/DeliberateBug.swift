@@ -26,6 +26,14 @@ package enum DeliberateBug: String, CaseIterable, Sendable {
     case unconfirmedViewTrusted
     /// Automation removes voters below the floor.
     case floorIgnored
+    /// A voter is healthy although its own agent says that its server has stopped.
+    case stoppedServerCounted
+    /// A view counts although it cannot follow from the known configuration.
+    case strayBelieved
+    /// A group with another incarnation is taken for the known one.
+    case incarnationIgnored
+    /// The evidence about a group outlives the group.
+    case evidenceOutlivesGroup
 
     #if MUSTER_DELIBERATE_BUGS
         /// Owned by the process, on any thread: set once, before any simulation starts.

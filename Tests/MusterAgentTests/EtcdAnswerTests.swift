@@ -204,7 +204,7 @@ struct EtcdAnswerTests {
             {"header":{"cluster_id":"7","member_id":"9","raft_term":"2"},"members":[\(members)],
              "leader":"\(leader)","raftIndex":"5","raftTerm":"2","succeeded":true,
              "errors":["memberID:9 alarm:NOSPACE ","memberID:10 alarm:NOSPACE ",
-                       "memberID:10 alarm:CORRUPT ","disk is slow"]}
+                       "memberID:9 alarm:CORRUPT ","disk is slow","memberID:10 alarm:CORRUPT "]}
             """
         try await TemporaryFolder.with { files in
             try await FakeEtcd.with { _, _ in
@@ -216,10 +216,12 @@ struct EtcdAnswerTests {
                 let seen = try await EtcdExecutor(options: options, folder: folder, hooks: nil)
                     .observe()
                 #expect(seen.groups.first?.state == (leader == 9 ? .leader : .follower))
-                #expect(seen.problems.map(\.code) == [.corrupt, .noSpace, .alarm])
+                #expect(seen.problems.map(\.code) == [.corrupt, .noSpace, .alarm, .alarm])
                 #expect(seen.problems[0].text.contains("the data of the members differs"))
                 #expect(seen.problems[1].text.contains("etcd's alarm NOSPACE is on"))
                 #expect(seen.problems[2].text == "etcd says: disk is slow")
+                // The damage of another member says nothing against this one.
+                #expect(seen.problems[3].text == seen.problems[0].text)
             }
         }
     }

@@ -158,16 +158,16 @@ export function changes(cluster, all) {
 // Decisions
 
 const tones = [
-  ['bad', /^(nodeDown|frozen|blinded|requestRejected|sagaStalled|stepFailed|commandFailed|driftDetected|configurationDisputed|identityConflict|nodeRefused|joinRefused)$/],
+  ['bad', /^(nodeDown|frozen|blinded|requestRejected|sagaStalled|stepFailed|commandFailed|driftDetected|configurationDisputed|identityConflict|strayObserved|nodeRefused|joinRefused)$/],
   ['warning', /^(nodeSuspected|removalScheduled|removalRescheduled|removalBlocked|nodeProblemsChanged|changeWithheld|nodeRemoved|commandInDoubt|sagaRollingBack|moveRollingBack|timeGap|nodeStopAnnounced|nodeLeaveAnnounced)$/],
-  ['good', /^(nodeStarted|nodeJoined|nodeReturned|nodeSeenUp|removalCancelled|sagaResumed|thawed|sighted|calmed|conflictEnded|requestCompleted)$/],
+  ['good', /^(nodeStarted|nodeJoined|nodeReturned|nodeSeenUp|removalCancelled|sagaResumed|thawed|sighted|calmed|conflictEnded|strayEnded|requestCompleted)$/],
 ];
 
 /** Returns the severity of an event, which determines its colour. */
 export function tone(event) { return tones.find(([, pattern]) => pattern.test(event))?.[0] ?? ''; }
 
 /** Whether an event is an intermediate step, which is unimportant once the result is known. */
-const isRoutine = event => /^(step(Started|Done)|command(Issued|Reported)|doubtResolved|matchNoted|observationAsked|configurationObserved|desiredChanged|replicasAsked|syncChanged)$/.test(event);
+const isRoutine = event => /^(step(Started|Done)|command(Issued|Reported)|doubtResolved|matchNoted|observationAsked|configurationObserved|desiredChanged|replicasAsked|incarnationObserved|syncChanged)$/.test(event);
 
 /** Groups rows by decision, newest first. */
 export function decisions(rows) {

@@ -40,6 +40,8 @@ struct EtcdStatus: Hashable, Sendable {
                 return NodeProblem(.alarm, group: group, "etcd says: \(error.cut(toBytes: 300))")
             }
             let text = "etcd's alarm \(alarm.description.cut(toBytes: 100)) is on"
+            // Every member lists the alarms of all members.
+            let isOwn = error.split(separator: " ").contains("memberID:\(member)")
             return switch alarm {
             case "NOSPACE":
                 NodeProblem(
@@ -49,7 +51,8 @@ struct EtcdStatus: Hashable, Sendable {
                         + "--quota-backend-bytes, then run `etcdctl alarm disarm`")
             case "CORRUPT":
                 NodeProblem(
-                    .corrupt, group: group, text + ": the data of the members differs",
+                    isOwn ? .corrupt : .alarm, group: group,
+                    text + ": the data of the members differs",
                     advice: "replace the member whose data is wrong, then run "
                         + "`etcdctl alarm disarm`")
             default: NodeProblem(.alarm, group: group, text)

@@ -127,6 +127,9 @@ extension AgentLoop {
             let own = "this node is \(identity.node) on the store \(identity.store)"
             return end(id, .failed(.rejected, retryable: false, own))
         }
+        if let other = otherIncarnation(command) {
+            return end(id, .failed(.preconditionFailed, other))
+        }
         set(id, .running)
         if case .syncGroup(let source, _) = command.action, let group = command.group {
             post(.syncStarted(identity, group: group, source: source), .other)

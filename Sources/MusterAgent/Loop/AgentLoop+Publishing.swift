@@ -63,7 +63,7 @@ extension AgentLoop {
 
     /// Removes these groups from older reports in the outbox. Acknowledgements may arrive in
     /// another order than the reports were written.
-    private mutating func outdate(_ groups: Set<GroupID>, before end: Int) {
+    mutating func outdate(_ groups: Set<GroupID>, before end: Int) {
         for index in 0..<end {
             guard case .observation(var state) = outbox[index].meaning else { continue }
             if outbox[index].token != nil, groups.contains(where: { state[$0] != nil }) {
@@ -171,18 +171,12 @@ extension AgentLoop {
             announced = nil
             groupsVersion += 1
             announce()
-        } else if let before,
-            before.list.map(\.group) != observation.list.map(\.group)
-                || before.list.map(\.capabilities) != observation.list.map(\.capabilities)
-        {
-            announceChange(of: before.list)
+        } else if let before {
+            noteGroups(observation, after: before)
         }
         if phase == .looking || phase == .announcing { return }
         publish(observation.problems)
-        for group in observation.deleted {
-            told[group] = nil
-            post(.groupDeleted(identity, group: group), .other)
-        }
+        repeatLeaderships(observation)
         if !observation.groups.isEmpty { publish(observation.groups) }
     }
 
@@ -251,7 +245,7 @@ extension AgentLoop {
 
     /// Announces a changed list of groups again. If the list is long and has only grown, the new
     /// groups are enough.
-    private mutating func announceChange(of old: [NodeGroup]) {
+    mutating func announceChange(of old: [NodeGroup]) {
         guard let announcement else { return }
         let known = Dictionary(old.map { ($0.group, $0.capabilities) }, uniquingKeysWith: { $1 })
         let added = announcement.groups.filter { known[$0.group] != $0.capabilities }
@@ -344,6 +338,8 @@ extension AgentLoop.Told {
         members = report.view?.members.map(\.member) ?? []
         pending = report.view?.pending ?? false
         replicas = report.replicas
+        incarnation = report.incarnation
+        provesIncarnation = report.incarnation != nil && report.view?.confirmed == true
     }
 }
 
@@ -351,7 +347,7 @@ extension GroupReport {
     /// At least the size of its JSON form, in which each character of a name may be escaped.
     fileprivate var bytesMax: Int {
         func size(_ name: some Name) -> Int { 2 * name.text.utf8.count }
-        let own = 400 + size(group) + (leader.map(size) ?? 0)
+        let own = 400 + size(group) + (leader.map(size) ?? 0) + (incarnation.map(size) ?? 0)
         return (view?.members ?? []).reduce(own) { $0 + 160 + size($1.member.node) }
     }
 }

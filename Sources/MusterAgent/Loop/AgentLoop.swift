@@ -31,6 +31,7 @@ package struct AgentLoop: Sendable {
     /// reach the log after a later one, and managers would then keep the earlier configuration. Or
     /// the cluster does not know that this node leads a group.
     var tellAgainAt: Duration?
+    var doubt = LeadershipDoubt()
     /// Whether the cluster refuses the node because of its data.
     var isRefused = false
     var groupsVersion: UInt64 = 1
@@ -101,6 +102,9 @@ package struct AgentLoop: Sendable {
         var members: [Member]
         var pending: Bool
         var replicas: UInt32?
+        var incarnation: GroupIncarnation?
+        /// Only a confirmed view replaces another incarnation.
+        var provesIncarnation: Bool
     }
 
     /// A command that this agent has accepted, and its progress.

@@ -123,6 +123,10 @@ extension Decider {
                         + (cluster.isMember(node)
                             ? "was restored from a backup" : "is the right cluster"))
             ]
+        case .stray:
+            let purpose =
+                "go on with the group of \(name), if it was recovered or rebuilt on purpose"
+            return [Advice(.adopt(node: node), to: purpose)]
         case .tombstoned, .notListed:
             let role = nodes[node]?.role ?? .voter
             return [

@@ -16,6 +16,8 @@ package struct OpenAdvice: Hashable, Sendable {
         case server(NodeID)
         /// The node may have lost the votes that it had on another disk.
         case disk(NodeID)
+        /// The server of the node leads a separate group. Only a person knows which one is right.
+        case stray(NodeID)
     }
 
     package var subject: Subject
@@ -48,6 +50,9 @@ extension ClusterState {
             }
             if hasBrokenServer(node), let asked = leaveServer(of: node) {
                 add(.server(node), nil, ways(to: asked))
+            }
+            if let refusal = known.strays.first?.refusal(of: node) {
+                add(.stray(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
             if groupOnUnknownDisk(of: node) != nil {
                 let remove = Advice(.remove(node: node), to: "remove \(node.text)")

@@ -97,6 +97,7 @@ extension ClusterState {
         }
         engineSince = at
         groups.updateAll { known in
+            known.incarnation = nil
             known.leader = nil
             known.term = Term(0)
             known.disputed = nil
@@ -105,6 +106,7 @@ extension ClusterState {
         }
         nodes.updateAll { known in
             known.notes = []
+            known.strays = []
             known.regressed = nil
             let isOurs = known.refused?.code == .foreign && known.engine == identity
             if isOurs || known.refused?.code == .storeRegressed { known.refused = nil }

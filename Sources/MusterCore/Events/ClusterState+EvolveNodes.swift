@@ -22,10 +22,10 @@ extension ClusterState {
             endSaga(of: node)
             if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
         case .removed(let node, let store, let reason): bury(node, store, reason)
+        case .strayAccepted(_, let group): leaveHistory(of: group)
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
-            .seenUp,
-            .refused, .identityConflict, .conflictEnded, .matchNoted, .syncChanged, .drained, .held,
-            .released, .joinRefused:
+            .seenUp, .refused, .identityConflict, .conflictEnded, .matchNoted, .syncChanged,
+            .drained, .held, .released, .joinRefused, .strayObserved, .strayEnded:
             // These change only the state of the node.
             break
         }
@@ -74,6 +74,7 @@ extension ClusterState {
             new.conflictStart = old.conflictStart
             new.regressed = old.regressed
             new.notes = old.notes
+            new.strays = old.strays
             new.problems = old.problems
         }
         // The role of a member comes from a request or from its group, not from its own settings.
@@ -88,10 +89,12 @@ extension ClusterState {
     mutating func apply(_ event: GroupEvent) {
         switch event {
         case .leaderObserved(let group, let leader, let term):
-            groups.update(group, default: GroupState()) { ($0.leader, $0.term) = (leader, term) }
+            found(group)
+            groups.update(group) { ($0.leader, $0.term) = (leader, term) }
         case .configurationObserved(let group, let version, let members, let pending):
             let old = groups[group]?.configuration?.members
-            groups.update(group, default: GroupState()) {
+            found(group)
+            groups.update(group) {
                 $0.configuration = GroupState.Configuration(
                     version: version, members: members, pending: pending)
                 $0.disputed = nil
@@ -107,27 +110,17 @@ extension ClusterState {
             for node in vanished { buryVanished(node, from: group) }
         case .deleted(let group):
             forget(group)
+            // An old report must not create it again.
+            nodes.updateAll { $0.groups.removeAll { $0.group == group } }
+        case .recreated(let group): forget(group)
+        case .incarnationObserved(let group, let incarnation):
+            groups.update(group) { $0.incarnation = incarnation }
         case .desiredChanged(let group, let count):
             groups.update(group) { $0.desired = count }
             membershipVersion = membershipVersion.next
         case .replicasAsked(let group, let count):
             groups.update(group) { $0.ownReplicas = count }
         }
-    }
-
-    /// Removes the group from the lists of all nodes, so that an old report does not create it
-    /// again.
-    private mutating func forget(_ group: GroupID) {
-        groups[group] = nil
-        seats.removeAll(in: group)
-        sagas.updateAll { $0.steps[group] = nil }
-        nodes.updateAll { known in
-            known.groups.removeAll { $0.group == group }
-            known.notes.removeAll { $0.match.group == group }
-            known.removedFrom.removeAll { $0 == group }
-            known.sync[group] = nil
-        }
-        membershipVersion = membershipVersion.next
     }
 
     /// Rule 2.6: a learner that existed before Muster stays a learner.

@@ -34,7 +34,11 @@ extension NodeState {
             if why == .request { drained = nil }
         case .drained: drained = now
         case .syncChanged(_, let group, let status): sync[group] = status
-        case .started, .groupsAdded, .joined, .removed, .forgotten:
+        case .strayObserved(_, let stray):
+            strays.removeAll { $0.group == stray.group }
+            strays.insert(stray, at: strays.count { $0.group < stray.group })
+        case .strayEnded(_, let group): strays.removeAll { $0.group == group }
+        case .started, .groupsAdded, .joined, .removed, .forgotten, .strayAccepted:
             // The cluster applies these.
             break
         }

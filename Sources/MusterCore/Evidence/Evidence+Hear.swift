@@ -47,6 +47,19 @@ extension Evidence {
         }
     }
 
+    /// Drops what was heard about groups before the breaks in their histories.
+    ///
+    /// - Parameter breaks: those of the cluster's state. Call this whenever they may have changed.
+    package mutating func apply(_ breaks: [GroupBreak]) {
+        guard let newest = breaks.last, !DeliberateBug.evidenceOutlivesGroup.isOn else { return }
+        for cut in breaks.reversed() {
+            if cut.at < breaksApplied { break }
+            let oldest = groups.look(cut.group) { $0.oldest } ?? nil
+            if let oldest, oldest <= cut.at { groups[cut.group] = nil }
+        }
+        breaksApplied = newest.at
+    }
+
     /// An announcement counts like a heartbeat.
     ///
     /// - Parameter isCurrent: whether this is the node's current start. Then it replaces the
@@ -137,7 +150,13 @@ extension GroupEvidence {
         _ entry: borrowing GroupReport, by observer: NodeIdentity, _ heard: Evidence.Heard,
         lease: Duration
     ) {
-        termMax = max(termMax, entry.term)
+        oldest = min(oldest ?? heard.appended, heard.appended)
+        if entry.term > termMax {
+            (termMax, termMaxSource) = (entry.term, observer.node)
+        } else if entry.term == Term(0), entry.state != .stopped, termMaxSource == observer.node {
+            // The term of that server does not count any more. The others report theirs again.
+            (termMax, termMaxSource) = (view?.term ?? Term(0), nil)
+        }
         members.update(observer.node, default: MemberEvidence()) { member in
             if let own = member.own, own.heard.appended > heard.appended { return }
             member.own = MemberEvidence.OwnReport(

@@ -44,16 +44,8 @@ extension ClusterState {
     ) -> GroupHealth {
         let context = GroupContext(decider(evidence, at: moment), group, mover: nil)
         let unusable = context.quorumLost ?? context.unusable
-        var healthy = context.healthyVoters
-        if unusable?.code == .noLeader || unusable?.code == .stale {
-            // The last leader's view is out of date. What the servers say of themselves is newer.
-            healthy.removeAll { voter in
-                guard let own = context.seen.own(voter) else { return false }
-                return own.state == .stopped || own.state == .candidate
-            }
-        }
         return GroupHealth(
-            voters: context.voters, healthy: healthy,
+            voters: context.voters, healthy: context.healthyVoters,
             needed: Proof.quorum(of: context.voters.count),
             observed: context.observation?.heard.appended, unusable: unusable,
             condition: context.condition, working: context.workingVoters,

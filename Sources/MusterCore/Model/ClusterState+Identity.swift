@@ -1,54 +1,10 @@
-package import MusterModel
+internal import MusterModel
 
 // Rules 1.1 to 1.6: who a node is. A voter whose disk changed, or lost entries that it had
 // acknowledged, could vote twice. So could two processes with one identity. Such nodes do not count
 // as healthy, and get no commands.
 
 extension ClusterState {
-    /// The valid part of a report. Reports from another store of the observer, or from another
-    /// cluster, do not count. Outsiders cannot report a later term.
-    ///
-    /// - Parameter said: the append time, if the report may be from before a restore; nil: now.
-    package func credible(_ report: GroupsReport, said: Timestamp? = nil) -> GroupsReport? {
-        if let said, let engineSince, said < engineSince { return nil }
-        if !listens(to: report.observer) { return nil }
-        let said = report.groups.span
-        var rest = report
-        var next = 0
-        for index in said.indices
-        where isHearsay(said[index], by: report.observer.node, next: &next) {
-            rest.groups[index].term = Term(0)
-            rest.groups[index].leader = nil
-            rest.groups[index].view = nil
-        }
-        return rest
-    }
-
-    /// Rule 2.2: whether an outsider reports a later term. A removed server may request votes
-    /// forever, each time in a later term.
-    private func isHearsay(
-        _ entry: borrowing GroupReport, by observer: NodeID, next: inout Int
-    ) -> Bool {
-        guard let place = groups.place(holding: entry.group, next: &next) else { return false }
-        let configuration = groups.look(at: place) {
-            $0.term < entry.term ? $0.configuration : nil
-        }
-        guard let configuration else { return false }
-        func lists(_ members: [Member]) -> Bool { members.contains { $0.node == observer } }
-        if lists(configuration.members) || lists(entry.view?.members.map(\.member) ?? []) {
-            return false
-        }
-        return owner(of: observer) == nil
-    }
-
-    private func listens(to observer: NodeIdentity) -> Bool {
-        // Read in place: node states are large, and there are many reports.
-        nodes.look(observer.node) { known in
-            known.identity.store == observer.store
-                && (engine == nil || known.engine == nil || known.engine == engine || known.blank)
-        } ?? true
-    }
-
     /// Rule 1.5: the refusal if the store of a new start has fewer entries than were noted before.
     /// Nil if it has them, or if the agent does not know.
     ///

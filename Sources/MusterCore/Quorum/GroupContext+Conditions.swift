@@ -137,9 +137,7 @@ extension GroupContext {
         guard let view = view(of: node), view.member.role == .learner else {
             return .notMember(in: group, node)
         }
-        guard let known = nodes[node], isHeard(node), decider.identityBar(known) == nil,
-            view.member.isOn(known.identity.store), let age = view.contactAge, age <= policy.lease
-        else { return .notHealthy(in: group, node) }
+        guard let known = nodes[node], isReliable(view) else { return .notHealthy(in: group, node) }
         if let returned = known.returned, now < returned + policy.trustDelay {
             return .returning(in: group, node, (returned + policy.trustDelay - now))
         }

@@ -81,40 +81,12 @@ final class GroupContext {
         return own.state != .stopped && own.identity == known.identity
     }
 
-    /// Rule 4.1.
-    func isHealthy(_ view: MemberView) -> Bool {
-        let node = view.member.node
-        guard isReached(view), let observation else { return false }
-        if observation.leader.node == node { return true }
-        guard let match = view.match ?? seen.own(node)?.applied,
-            let commit = observation.commitBefore
-        else { return false }
-        return match >= commit
-    }
-
-    /// The same, without regard to its entries.
-    private func isReached(_ view: MemberView) -> Bool {
-        let node = view.member.node
-        guard let known = nodes[node] else { return false }
-        if node != subject {
-            if known.isHeld(at: now) { return false }
-            if !reliesOnDamped && known.flaps.isDamped(at: now) { return false }
-        }
-        guard isHeard(node), decider.identityBar(known) == nil,
-            view.member.isOn(known.identity.store), let observation
-        else { return false }
-        if observation.leader.node == node {
-            return observation.view.confirmed || DeliberateBug.unconfirmedViewTrusted.isOn
-        }
-        return view.contactAge.map { $0 <= policy.lease } ?? false
-    }
-
     /// The refusal for the first view of a term: it shows which voters the leader reaches, but not
     /// which of them keep up. Nil if the result does not depend on that.
     private var tooEarly: Refusal? {
         guard let observation, observation.commitBefore == nil else { return nil }
         let needed = Proof.quorum(of: voters.count)
-        let reached = members.count { $0.member.role == .voter && isReached($0) }
+        let reached = members.count { $0.member.role == .voter && isReliable($0) }
         guard healthyVoters.count < needed, reached >= needed else { return nil }
         return .newTerm(in: group, observation.leader.node, observation.term)
     }

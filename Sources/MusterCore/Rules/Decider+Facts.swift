@@ -18,14 +18,15 @@ extension Decider {
         case .nodeReportedDown(let opinion): return decideOpinion(opinion)
         case .nodeReportedUp(let opinion): return decideSignOfLife(opinion)
         case .groupObserved(let report):
-            return changeProblems(report, said: said)
-                + (cluster.credible(report).map(decideReport) ?? [])
-        case .groupDeleted(let identity, let group):
+            return changeProblems(report, said: said) + decideReport(report, said: said)
+        case .groupDeleted(let identity, let group, let stated):
             // A new disk knows nothing about the groups of the earlier one.
             guard current(identity) != nil, cluster.isMember(identity, of: group) else {
                 return []
             }
-            return deleted(group)
+            let known = groups[group]?.incarnation
+            if let stated, let known, stated != known { return [] }
+            return end(of: group, by: .deleted(group))
         case .syncStarted(let identity, let group, let source):
             return changeSync(identity, group, .syncing(source: source, since: now))
         case .synced(let identity, let group, let index):
@@ -43,9 +44,9 @@ extension Decider {
     }
 
     /// The end of a group. Requests for its move get their answer.
-    func deleted(_ group: GroupID) -> [Event] {
+    func end(of group: GroupID, by event: GroupEvent) -> [Event] {
         let requests = groups[group]?.move?.change.requests ?? []
-        return [.group(.deleted(group))]
+        return [.group(event)]
             + requests.map { .request(.completed($0, .unknownGroup(in: group))) }
     }
 

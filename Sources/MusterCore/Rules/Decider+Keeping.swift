@@ -139,12 +139,14 @@ extension Decider {
     // MARK: Adopt and forget
 
     /// Makes the observed state the desired one: the number of voters of each group and, if a node
-    /// is named, the identity of its data.
+    /// is named, the identity of its data or the stray views of its servers.
     private func adopt(_ node: NodeID?) throws(Obstacle) -> [Event] {
         try refuse(standalone ?? node.flatMap(absent))
         var events: [Event] = []
         if let node, let own = try otherIdentity(of: node) {
             events.append(.cluster(.identified(own)))
+        } else if let node, nodes[node]?.strays.isEmpty == false {
+            return try acceptStrays(of: node)
         }
         for (group, state) in groups where state.configuration != nil && !cluster.isPlaced {
             let voters = UInt32(clamping: state.voters.count)
@@ -181,7 +183,7 @@ extension Decider {
         let reason = Refusal.supersededBy(nil, request.text)
         return sagas.values.flatMap { end($0, reason) }
             + nodes.keys.map { .node(.forgotten($0)) }
-            + groups.keys.flatMap { deleted($0) } + [.cluster(.forgotten)]
+            + groups.keys.flatMap { end(of: $0, by: .deleted($0)) } + [.cluster(.forgotten)]
     }
 
     /// A group whose members are not known yet and that another node lists, too. The node may be a

@@ -29,6 +29,10 @@ extension Decider {
             default: break
             }
             events += identityChange(of: node, known, policy)
+            // It may change a configuration, so it is a decision of its own.
+            if events.isEmpty, case let own = strayChange(of: known, policy), !own.isEmpty {
+                return own
+            }
         }
         return events
     }
@@ -70,7 +74,7 @@ extension Decider {
 
     /// Whether the node is up, was heard recently, and no other process uses its name.
     private func isSteady(_ known: borrowing NodeState, _ policy: Policy) -> Bool {
-        known.liveness == .up && known.conflict == nil
+        known.liveness == .up && known.conflict == nil && known.strays.isEmpty
             && now - silentFrom(known.lastSign(evidence)) <= policy.lease * Policy.suspectLeases
             && evidence.look(known.identity.node) { $0.rival == nil } ?? true
     }
@@ -174,6 +178,7 @@ extension Decider {
             if let hold = known.hold { consider(hold.until) }
             if let calm = known.flaps.calm(after: now) { consider(calm) }
             if known.conflict != nil { consider(known.started + policy.lease + tick) }
+            for stray in known.strays { consider(stray.since + policy.lease + tick) }
         }
         if let pause = cluster.pause { consider(pause.until) }
         if let calm = cluster.freeze?.calmSince { consider(calm + policy.lease) }

@@ -3,27 +3,46 @@ internal import MusterModel
 // Rules 2.1, 2.4 and 2.5: what an agent's report changes in the state of a group.
 
 extension Decider {
-    func decideReport(_ report: GroupsReport) -> [Event] {
-        guard let observer = nodes[report.observer.node],
-            observer.identity.store == report.observer.store,
+    func decideReport(_ report: GroupsReport, said: Timestamp) -> [Event] {
+        guard cluster.listens(to: report.observer), let observer = nodes[report.observer.node],
             observer.identity.start <= report.observer.start
         else { return [] }
         var events: [Event] = []
+        var next = 0
         for entry in report.groups {
-            // A group that its own observer does not list comes from a damaged record.
-            if groups[entry.group] == nil, !observer.groups.isEmpty,
-                observer.listed(entry.group) == nil
-            {
-                continue
+            let (group, node) = (entry.group, report.observer.node)
+            switch cluster.standing(of: entry, by: report.observer, said, next: &next) {
+            case .hearsay, .otherIncarnation: continue
+            case .stray: events += noteStray(entry, by: report.observer)
+            case .successor:
+                events += end(of: group, by: .recreated(group))
+                events += observed(entry, GroupState(), by: node)
+            case .counts:
+                if groups[group] == nil, !mayFound(entry, observer) { continue }
+                events += observed(entry, groups[group] ?? GroupState(), by: node)
             }
-            let known = groups[entry.group] ?? GroupState()
-            if let event = leader(entry, known, by: report.observer.node) { events.append(event) }
-            if entry.state == .leader, let view = entry.view {
-                events += configuration(view, entry.group, known)
-                if view.confirmed, entry.replicas != known.ownReplicas {
-                    events.append(.group(.replicasAsked(entry.group, entry.replicas)))
-                }
-            }
+        }
+        return events
+    }
+
+    /// A group that its own observer does not list was deleted, or comes from a damaged record. But the
+    /// deletion of an earlier incarnation may have overtaken the list.
+    private func mayFound(_ entry: GroupReport, _ observer: NodeState) -> Bool {
+        observer.groups.isEmpty || observer.listed(entry.group) != nil
+            || entry.incarnation != nil && entry.isConfirmed
+    }
+
+    private func observed(_ entry: GroupReport, _ known: GroupState, by node: NodeID) -> [Event] {
+        var events = leader(entry, known, by: node).map { [$0] } ?? []
+        guard entry.state == .leader, let view = entry.view else { return events }
+        events += configuration(view, entry.group, known)
+        if view.confirmed, entry.replicas != known.ownReplicas {
+            events.append(.group(.replicasAsked(entry.group, entry.replicas)))
+        }
+        if known.incarnation == nil, let stated = entry.incarnation,
+            view.confirmed || known.configuration == nil
+        {
+            events.append(.group(.incarnationObserved(entry.group, stated)))
         }
         return events
     }
@@ -104,9 +123,9 @@ extension Decider {
     }
 
     /// Rule 2.5: differences that no command explains are adopted and reported.
-    private func drift(_ group: GroupID, _ known: GroupState, from old: [Member], to new: [Member])
-        -> [Event]
-    {
+    func drift(
+        _ group: GroupID, _ known: GroupState, from old: [Member], to new: [Member]
+    ) -> [Event] {
         func before(_ member: Member) -> Member? { old.first { $0.node == member.node } }
         let appeared = new.filter { before($0) == nil && !isExplained($0, group, .appeared) }
         let vanished = old.filter { member in

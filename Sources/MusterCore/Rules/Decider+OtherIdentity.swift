@@ -7,13 +7,13 @@ extension Decider {
     /// The identity that a request wants the cluster to accept; nil if it has that identity already.
     func otherIdentity(of node: NodeID) throws(Obstacle) -> EngineIdentity? {
         guard let known = nodes[node],
-            cluster.isMember(node) || cluster.isLeftBehind(known)
+            cluster.isMember(node) || cluster.isLeftBehind(known) || !known.strays.isEmpty
                 || cluster.isAbandoned && foreignness(known) != nil
         else {
             throw Obstacle(.notMember(node))
         }
         guard let own = known.engine else {
-            if cluster.isMember(node) { return nil }
+            if cluster.isMember(node) || !known.strays.isEmpty { return nil }
             let reason = "its agent has not reported the identity of its data; restart the agent"
             throw Obstacle(.unsupported(node, reason))
         }

@@ -26,6 +26,7 @@ extension StepMachine {
             let known = cluster.nodes[node], known.identity.store == store
         else { return nil }
         return decider.identityBar(known)
+            ?? group.flatMap { cluster.stray(node, in: $0) }?.refusal(of: node)
     }
 
     // MARK: Commands
@@ -46,6 +47,7 @@ extension StepMachine {
             action: action, group: group, node: node, store: store, executor: executor,
             require: require, notAfter: now + limit, attempt: step.attempt)
         command.wipes = action == .prepareNode && saga.wipes
+        command.incarnation = group.flatMap { cluster.groups[$0]?.incarnation }
         return command
     }
 

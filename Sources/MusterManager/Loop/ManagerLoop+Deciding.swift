@@ -290,6 +290,12 @@ extension ManagerLoop {
         }
     }
 
+    /// Drops the evidence about groups that have ended, after a decision of any manager.
+    mutating func applyBreaks(_ index: Int) {
+        let breaks = look(ahead: index) { $0.breaks }
+        pipelines[index].evidence.apply(breaks)
+    }
+
     /// Writes the record and appends it.
     ///
     /// The decision is applied as it is, and not read from the record again: reader and writer
@@ -308,6 +314,7 @@ extension ManagerLoop {
         if look(ahead: index, { $0.engineSince }) != engineSince {
             pipelines[index].evidence.groups = SortedMap()
         }
+        applyBreaks(index)
         let token = token()
         pipelines[index].inFlight.append(
             ClusterPipeline.InFlight(token: token, hash: hash, previous: head.hash, offset: nil))

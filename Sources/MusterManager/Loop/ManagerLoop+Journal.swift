@@ -73,6 +73,7 @@ extension ManagerLoop {
             if let newest = accepted.decision.evidence?.newest {
                 pipelines[index].unread = newest.position
             }
+            applyBreaks(index)
             pipelines[index].look = .everything
         }
         let next = reader.clusters.span[index].state.next

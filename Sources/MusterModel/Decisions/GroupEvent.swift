@@ -9,6 +9,9 @@ package enum GroupEvent: Hashable, Sendable {
     /// version is observed.
     indirect case configurationDisputed(GroupID, version: ConfigurationVersion, members: [Member])
     case deleted(GroupID)
+    /// The group was deleted, and another one with its name exists.
+    case recreated(GroupID)
+    indirect case incarnationObserved(GroupID, GroupIncarnation)
     /// The wanted number of voters.
     case desiredChanged(GroupID, UInt32)
     /// The number of replicas that the engine's settings ask for; nil: none any more.
@@ -18,7 +21,8 @@ package enum GroupEvent: Hashable, Sendable {
         switch self {
         case .leaderObserved(let group, _, _), .configurationObserved(let group, _, _, _),
             .driftDetected(let group, _, _, _), .configurationDisputed(let group, _, _),
-            .deleted(let group), .desiredChanged(let group, _), .replicasAsked(let group, _):
+            .deleted(let group), .recreated(let group), .incarnationObserved(let group, _),
+            .desiredChanged(let group, _), .replicasAsked(let group, _):
             group
         }
     }

@@ -21,6 +21,12 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case identityConflict(NodeID, Refusal)
     /// A newer start of the node was alone for a lease.
     case conflictEnded(NodeID)
+    /// Rule 2.8: the node's server leads with a view that does not count.
+    indirect case strayObserved(NodeID, Stray)
+    /// The server does not report such a view any more.
+    indirect case strayEnded(NodeID, GroupID)
+    /// The history of that server is the group's from now on. Its term and its versions may be lower.
+    indirect case strayAccepted(NodeID, GroupID)
     /// The last committed entries that the store of a silent node has.
     indirect case matchNoted(NodeID, store: StoreID, matches: [LogMatch])
     /// The copy of a group's data to the node has progressed.
@@ -41,7 +47,10 @@ package enum NodeEvent: Hashable, Sendable {
         switch self {
         case .started(let up, _): (up.identity.node, nil)
         case .groupsAdded(let identity, _, _): (identity.node, nil)
-        case .syncChanged(let node, let group, _): (node, group)
+        case .strayObserved(let node, let stray): (node, stray.group)
+        case .syncChanged(let node, let group, _), .strayEnded(let node, let group),
+            .strayAccepted(let node, let group):
+            (node, group)
         case .groupsChanged(let node, _, _), .problemsChanged(let node, _),
             .stopAnnounced(let node), .leaveAnnounced(let node, _), .suspected(let node, _, _),
             .down(let node, _), .returned(let node), .seenUp(let node, _),

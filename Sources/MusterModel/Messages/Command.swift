@@ -53,6 +53,8 @@ package struct Command: Hashable, Sendable {
     package var attempt: UInt32
     /// Whether data that is cleared is deleted at once. Otherwise it is kept aside.
     package var wipes = false
+    /// The incarnation of the group for which it was decided; nil if unknown.
+    package var incarnation: GroupIncarnation?
 
     /// The kind of command.
     package enum Action: Hashable, Sendable {

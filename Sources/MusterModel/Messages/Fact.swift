@@ -12,7 +12,8 @@ package enum Fact: Hashable, Sendable {
     /// The node asks to leave the cluster.
     case nodeLeaving(NodeIdentity, reason: String)
     case groupObserved(GroupsReport)
-    case groupDeleted(NodeIdentity, group: GroupID)
+    /// Without an incarnation, it is about the current one.
+    case groupDeleted(NodeIdentity, group: GroupID, incarnation: GroupIncarnation? = nil)
     case syncStarted(NodeIdentity, group: GroupID, source: NodeID)
     /// The node has the group's data up to that entry.
     case synced(NodeIdentity, group: GroupID, index: LogIndex)

@@ -55,6 +55,18 @@ package struct NodeProblem: Hashable, Sendable {
             case .diskSlow, .certificateExpiring, .hookMissing, .other: false
             }
         }
+
+        /// Whether no group can rely on the vote of the node's server (rule 4.1). A server that
+        /// lacks space still votes, and so does one that only its agent cannot reach.
+        package var isAgainstServer: Bool {
+            switch self {
+            case .corrupt, .serverDown, .serverSilent, .wrongServer, .addressWrong, .versionRefused:
+                true
+            case .noSpace, .certificateInvalid, .accessRefused, .diskFull, .alarm, .unobserved,
+                .diskSlow, .certificateExpiring, .hookMissing, .other:
+                false
+            }
+        }
     }
 
     package init(

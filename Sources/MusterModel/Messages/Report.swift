@@ -30,10 +30,12 @@ package struct GroupReport: Hashable, Sendable {
     /// The number of replicas that the leader's engine was told to keep of this group; nil if it has no
     /// such setting.
     package var replicas: UInt32?
+    /// The incarnation of the group that the server belongs to; nil if unknown.
+    package var incarnation: GroupIncarnation?
 
     package init(
         group: GroupID, state: ServerState, term: Term, leader: NodeID?, applied: LogIndex?,
-        view: LeaderView?, replicas: UInt32? = nil
+        view: LeaderView?, replicas: UInt32? = nil, incarnation: GroupIncarnation? = nil
     ) {
         self.group = group
         self.state = state
@@ -42,6 +44,7 @@ package struct GroupReport: Hashable, Sendable {
         self.applied = applied
         self.view = view
         self.replicas = replicas
+        self.incarnation = incarnation
     }
 }
 

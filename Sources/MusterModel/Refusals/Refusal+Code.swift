@@ -18,6 +18,7 @@ extension Refusal.Code {
         case .inDoubt: Refusal.inDoubt
         case .closed: Refusal.closed
         case .disputed: Refusal.disputed
+        case .stray: Refusal.stray
         case .stillInContact: Refusal.stillInContact
         case .notCaughtUp: Refusal.notCaughtUp
         case .notHealthy: Refusal.notHealthy

@@ -150,4 +150,18 @@ extension Refusal {
         "two different member lists were reported for version \(version) of \(place); it is not "
             + "changed until a newer version is observed"
     }
+
+    package static let stray = RefusalReason(
+        .stray, .init("2.8", "a view counts only if it can follow from the known configuration")
+    ) { (place, node: NodeID, voters: [NodeID], term: Term) in
+        "the server of \(node) leads a separate group with the name \(place) (voters "
+            + "\(list(voters)), term \(term)), which does not follow from the known members"
+    }
+
+    /// The known group works, so it does not continue with the view of the node.
+    package static let strayBesideLeader = RefusalReason(.stray, text: "works", stray.rule) {
+        (place, node: NodeID, leader: NodeID) in
+        "the server of \(node) leads a separate group with the name \(place), but the known one "
+            + "works: a majority has just confirmed that \(leader) leads"
+    }
 }

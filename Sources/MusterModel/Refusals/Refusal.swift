@@ -41,7 +41,7 @@ package struct Refusal: Hashable, Sendable {
         case quorumNow, quorumLost, quorumAfter, criticalNewcomer, floor, votersMax, lastVoter
         // The knowledge about the group
         case stale, unconfirmed, noLeader, newTerm, changeNotPermitted, changeInFlight, inDoubt
-        case closed, disputed
+        case closed, disputed, stray
         // The node
         case stillInContact, notCaughtUp, notHealthy, noTransferTarget, isLeader
         case storeChanged, storeRegressed, identityConflict, foreign, tombstoned, notListed

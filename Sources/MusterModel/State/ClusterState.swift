@@ -47,6 +47,8 @@ package struct ClusterState: Equatable, Sendable {
     /// The last forgotten nodes that did not return, oldest first; at most `forgottenMax`. After a
     /// takeover, their removal is published again.
     package var forgotten: [NodeID] = []
+    /// The last breaks in the histories of groups, oldest first; at most `breaksMax`.
+    package var breaks: [GroupBreak] = []
     /// The append time of the newest heartbeat in the evidence of a decision.
     package var heard = Timestamp.zero
     /// The end of the newest gap that was handled.
@@ -58,6 +60,8 @@ package struct ClusterState: Equatable, Sendable {
     package static let requestsMax = 1024
     /// How many forgotten nodes are remembered.
     package static let forgottenMax = 1024
+    /// How many breaks are remembered.
+    package static let breaksMax = 1024
 
     /// The state of the blindness guard.
     package struct Freeze: Hashable, Sendable {
@@ -165,6 +169,8 @@ package struct NodeState: Hashable, Sendable {
     package var conflictStart: Incarnation?
     /// Why its store counts as lost: acknowledged entries are missing (rule 1.5); nil otherwise.
     @Boxed package var regressed: Refusal?
+    /// The views of its servers that do not count (rule 2.8), in group order.
+    package var strays: [Stray] = []
     /// The committed entries that its store had when it became silent, in the order in which they
     /// were noted.
     package var notes: [NotedMatch] = []
@@ -228,6 +234,8 @@ package struct PendingRemoval: Hashable, Sendable {
 
 /// The state of a group. Its replication progress is part of `Evidence`.
 package struct GroupState: Hashable, Sendable {
+    /// Nil until a report states it.
+    package var incarnation: GroupIncarnation?
     /// The leader of the highest known term.
     package var leader: NodeID?
     package var term = Term(0)

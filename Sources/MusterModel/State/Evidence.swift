@@ -16,6 +16,8 @@ package struct Evidence: Hashable, Sendable {
     package var hasHeartbeat = false
     /// The last heartbeat, if the log's clock went back by more than one lease; nil otherwise.
     package var behind: Heard?
+    /// The time of the newest `GroupBreak` that was applied. It is not stored.
+    package var breaksApplied = Timestamp.zero
 
     /// The position and append time of a record.
     package struct Heard: Hashable, Sendable {
@@ -92,10 +94,14 @@ package struct NodeEvidence: Hashable, Sendable {
 
 /// The evidence about a group.
 package struct GroupEvidence: Hashable, Sendable {
+    /// The append time of the oldest report in it; nil before the first. It is not stored.
+    package var oldest: Timestamp?
     /// The newest view of a leader, by term and then by append time; nil before the first.
     package var view: Observation?
     /// The highest term that a member has reported.
     package var termMax = Term(0)
+    /// Who reported it first; nil if nobody did. It is not stored.
+    package var termMaxSource: NodeID?
     /// The start of the sequence of confirmed views without a gap of more than one lease.
     package var since: Timestamp?
     /// The append time of the newest view in the sequence; nil before the first.

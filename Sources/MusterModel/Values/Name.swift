@@ -169,3 +169,15 @@ public struct Principal: Name {
         self.prefix = prefix
     }
 }
+
+/// Tells a group from earlier and later groups with the same name. Incarnations have no order.
+public struct GroupIncarnation: Name {
+    public let text: String
+    public let prefix: UInt64
+
+    @inlinable
+    public init(unchecked text: String, prefix: UInt64) {
+        self.text = text
+        self.prefix = prefix
+    }
+}

@@ -189,7 +189,7 @@ struct RemovalReasons {
                 switch $0 {
                 case .group(.driftDetected(group, _, let vanished, let changed)):
                     vanished.contains(node) || changed.contains(node)
-                case .group(.deleted(group)): true
+                case .group(.deleted(group)), .group(.recreated(group)): true
                 default: false
                 }
             }

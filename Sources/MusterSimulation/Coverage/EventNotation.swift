@@ -49,6 +49,8 @@ package enum EventNotation {
         case .started(let up, let replaced):
             "\(up.identity.node) start=\(up.identity.start)"
                 + (replaced == nil ? "" : " on another store")
+        case .strayObserved(let node, let stray):
+            "\(node) \(stray.group) term=\(stray.term) \(text(stray.configuration.members))"
         case .groupsChanged(let node, let version, _): "\(node) \(version)"
         case .groupsAdded(let identity, _, let added):
             "\(identity.node) \(added.groups.count)"
@@ -79,6 +81,7 @@ package enum EventNotation {
         case .driftDetected(let group, let appeared, let vanished, let changed):
             "\(group) appeared=\(names(appeared)) vanished=\(names(vanished)) "
                 + "changed=\(names(changed))"
+        case .incarnationObserved(let group, let incarnation): "\(group) \(incarnation)"
         case .desiredChanged(let group, let count): "\(group) \(count)"
         case .replicasAsked(let group, let count): "\(group) \(count.map { "\($0)" } ?? "-")"
         default: nil

@@ -69,24 +69,26 @@ extension Messages {
         case .refused(let node, _, let refusal) where refusal.code == .floor:
             // The node asks to be removed or has lost its disk, but the group needs the member.
             "\(node.text) cannot be removed: \(sentence(refusal))"
-        case .refused(let node, _, let refusal),
-            .joinRefused(let node, _, let refusal):
+        case .refused(let node, _, let refusal), .joinRefused(let node, _, let refusal):
             "\(node.text) cannot take part: \(sentence(refusal))"
         case .identityConflict(let node, let refusal):
             "the identity of \(node.text) is in conflict: \(sentence(refusal))"
         case .conflictEnded(let node): "the identity conflict of \(node.text) has ended"
+        case .strayObserved(let node, let stray): sentence(stray.refusal(of: node))
+        case .strayEnded(let node, let group):
+            "the server of \(node.text) leads no separate group \(group.text) any more"
+        case .strayAccepted(let node, let group):
+            "\(group.text) continues with the members that \(node.text) reports"
         case .matchNoted(let node, _, let matches):
             "the last known entries of \(node.text): "
                 + matches.map { "\($0.group.text) \($0.index)" }.joined(separator: ", ")
         case .joined(let node): "\(node.text) has joined"
-        case .removed(let node, _, let reason):
-            "\(node.text) was removed (\(reason.rawValue))"
+        case .removed(let node, _, let reason): "\(node.text) was removed (\(reason.rawValue))"
         case .syncChanged(let node, let group, let status):
             "the copy of \(group.text) on \(node.text): \(sync(status))"
         case .held(let node, let interval): "\(node.text) is held \(words(interval))"
         case .released(let node, .request): "\(node.text) is released from its hold or its drain"
-        case .released(let node, let why):
-            "the hold of \(node.text) has ended (\(why.rawValue))"
+        case .released(let node, let why): "the hold of \(node.text) has ended (\(why.rawValue))"
         case .forgotten(let node): "\(node.text) is forgotten"
         case .drained(let node, let principal):
             "\(principal.text) drains \(node.text): its replicas move to other nodes"
@@ -110,6 +112,9 @@ extension Messages {
                 + members.map { word($0) }.joined(separator: " ")
                 + "; the group is not changed until a newer version is observed"
         case .deleted(let group): "\(group.text) is deleted"
+        case .recreated(let group): "\(group.text) was deleted and created again"
+        case .incarnationObserved(let group, let incarnation):
+            "\(group.text) has the incarnation \(incarnation.text)"
         case .desiredChanged(let group, let count):
             "the target size of \(group.text) is \(counted(count, "voter"))"
         case .replicasAsked(let group, let count?):

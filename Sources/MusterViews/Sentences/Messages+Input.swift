@@ -18,7 +18,7 @@ extension Messages {
         case .groupObserved(let report) where report.groups.isEmpty:
             "\(report.observer.node.text) reports on itself"
         case .groupObserved(let report): "\(report.observer.node.text) reports on its groups"
-        case .groupDeleted(let who, let group):
+        case .groupDeleted(let who, let group, _):
             "\(who.node.text) reports that \(group.text) is deleted"
         case .syncStarted(let who, let group, let source):
             "\(who.node.text) is copying \(group.text) from \(source.text)"

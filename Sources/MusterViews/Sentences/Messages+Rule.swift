@@ -95,6 +95,9 @@ extension Messages {
             "Muster sends no commands for a node while two processes or disks use its name"
         case .held:
             "automation does not change a held node, and the node does not count as healthy"
+        case .strayObserved: "a view counts only if it can follow from the known configuration"
+        case .strayAccepted:
+            "a group goes on without most of its voters only if they confirm no leader of their own"
         case .released(_, .expired): expiryRule
         case .matchNoted:
             "Muster records the last known log entry of a silent node; if the node comes back with "
@@ -105,7 +108,7 @@ extension Messages {
             "a disk that was removed for another reason than silence returns only by request"
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
-            .joinRefused, .joined, .forgotten:
+            .joinRefused, .joined, .forgotten, .strayEnded:
             nil
         }
     }
@@ -119,7 +122,10 @@ extension Messages {
             "the number of replicas that the engine's settings ask for counts instead of the policy's"
         case .desiredChanged:
             "joins increase the target size of a group; only a person can reduce it"
-        case .leaderObserved, .configurationObserved, .configurationDisputed, .deleted: nil
+        case .recreated: "nothing that was known of a group applies to another incarnation"
+        case .leaderObserved, .configurationObserved, .configurationDisputed, .deleted,
+            .incarnationObserved:
+            nil
         }
     }
 

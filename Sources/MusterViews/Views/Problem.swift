@@ -86,6 +86,7 @@ private struct ProblemSearch {
             let since = Messages.moment(blind.since)
             add("removals are blocked since \(since): \(Messages.sentence(guarded))")
         }
+        found += Problem.strays(in: state, cluster) { advice(on: .stray($0)) }
         for (id, node) in state.nodes { check(id, node) }
         // Held nodes do not count in proofs, but their groups are not in a worse condition.
         var free = state

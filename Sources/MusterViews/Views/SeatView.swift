@@ -137,7 +137,8 @@ private struct SeatHistory {
             switch event {
             case .move(.started(group, let started, _)): (move, hasSeenMove) = (started, true)
             case .move(.ended(group, _)): (move, hasSeenMove) = (nil, true)
-            case .group(.deleted(group)): (members, seats, move) = (nil, [:], nil)
+            case .group(.deleted(group)), .group(.recreated(group)):
+                (members, seats, move) = (nil, [:], nil)
             case .command(.issued(let command, _)) where command.group == group:
                 commanded[command.node] = entry.decision
             case .group(.configurationObserved(group, _, let new, _)):

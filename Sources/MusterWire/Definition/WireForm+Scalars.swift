@@ -37,6 +37,7 @@ extension WireForm where Self: Name {
 extension ClusterID: WireForm {}
 extension NodeID: WireForm {}
 extension GroupID: WireForm {}
+extension GroupIncarnation: WireForm {}
 extension RequestID: WireForm {}
 extension Principal: WireForm {}
 

@@ -80,10 +80,13 @@ extension Fact: WireUnion {
 
     private mutating func visitGroup<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
-        case .groupDeleted(var identity, var group):
+        case .groupDeleted(var identity, var group, var incarnation):
             try field.kind("muster.groupDeleted.v1", &identity, "A group and its data are deleted.")
             try field(&group)
-            field.set(&self, to: .groupDeleted(identity, group: group))
+            try field(
+                "incarnation", &incarnation, since: 5,
+                "The incarnation that is deleted; absent: the current one.")
+            field.set(&self, to: .groupDeleted(identity, group: group, incarnation: incarnation))
         case .syncStarted(var identity, var group, var source):
             try field.kind("muster.syncStarted.v1", &identity, "The copy of a group has started.")
             try field(&group)
@@ -113,7 +116,7 @@ extension Fact {
         switch self {
         case .nodeUp(let up): up.identity.node
         case .nodeStopping(let identity), .nodeLeaving(let identity, _),
-            .nodeGroups(let identity, _, _), .groupDeleted(let identity, _),
+            .nodeGroups(let identity, _, _), .groupDeleted(let identity, _, _),
             .syncStarted(let identity, _, _),
             .synced(let identity, _, _), .syncFailed(let identity, _, _, _):
             identity.node

@@ -34,6 +34,10 @@ extension GroupReport: WireKeyed {
             "replicas", &replicas, since: 4,
             "The number of replicas that a setting of the engine asks for; absent if there is none."
         )
+        try field(
+            "incarnation", &incarnation, since: 5,
+            "Tells the group from earlier and later ones with its name: the same text on all members, as long as the group exists; absent if unknown."
+        )
     }
 }
 

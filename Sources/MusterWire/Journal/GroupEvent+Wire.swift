@@ -8,7 +8,8 @@ extension GroupEvent: EventPart {
         .configurationObserved(.zero, version: .zero, members: [], pending: false),
         .driftDetected(.zero, appeared: [], vanished: [], changed: []),
         .configurationDisputed(.zero, version: .zero, members: []), .deleted(.zero),
-        .desiredChanged(.zero, 0), .replicasAsked(.zero, nil),
+        .desiredChanged(.zero, 0), .replicasAsked(.zero, nil), .recreated(.zero),
+        .incarnationObserved(.zero, .zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -44,9 +45,7 @@ extension GroupEvent: EventPart {
             try field("members", &members, "The other members, in node order.")
             field.set(
                 &self, to: .configurationDisputed(group, version: version, members: members))
-        case .deleted(var group):
-            try field.kind("groupDeleted", &group, "The group was deleted.")
-            field.set(&self, to: .deleted(group))
+        case .deleted, .recreated, .incarnationObserved: try visitExistence(&field)
         case .desiredChanged(var group, var desired):
             try field.kind("desiredChanged", &group, "The wanted number of voters changed.")
             try field("desired", &desired, "The wanted number.")
@@ -57,6 +56,22 @@ extension GroupEvent: EventPart {
                 "The engine's settings ask for another number of replicas.")
             try field("replicas", &replicas, "The number; absent if they ask for none.")
             field.set(&self, to: .replicasAsked(group, replicas))
+        }
+    }
+
+    private mutating func visitExistence<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
+        case .deleted(var group):
+            try field.kind("groupDeleted", &group, "The group was deleted.")
+            field.set(&self, to: .deleted(group))
+        case .recreated(var group):
+            try field.kind("groupRecreated", &group, "Another group has taken its name.")
+            field.set(&self, to: .recreated(group))
+        case .incarnationObserved(var group, var incarnation):
+            try field.kind("incarnationObserved", &group, "A report has stated its incarnation.")
+            try field("incarnation", &incarnation, "The incarnation.")
+            field.set(&self, to: .incarnationObserved(group, incarnation))
+        default: preconditionFailure("another event: \(self)")
         }
     }
 }

@@ -13,7 +13,8 @@ extension NodeEvent: EventPart {
         .drained(.zero, by: .zero), .held(.zero, .zero), .released(.zero, why: .request),
         .forgotten(.zero), .joinRefused(.zero, store: .zero, .zero),
         .syncChanged(.zero, .zero, .notStarted), .joined(.zero),
-        .removed(.zero, store: .zero, reason: .request),
+        .removed(.zero, store: .zero, reason: .request), .strayObserved(.zero, .zero),
+        .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -25,6 +26,27 @@ extension NodeEvent: EventPart {
             try visitLiveness(&field)
         case .syncChanged, .drained, .held, .released, .forgotten, .joinRefused, .joined, .removed:
             try visitMembership(&field)
+        case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
+        }
+    }
+
+    private mutating func visitStray<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
+        case .strayObserved(var node, var stray):
+            try field.kind(
+                "strayObserved", &node,
+                "Its server leads with a view that cannot follow from the known configuration.")
+            try stray.visit(&field)
+            field.set(&self, to: .strayObserved(node, stray))
+        case .strayEnded(var node, var group):
+            try field.kind("strayEnded", &node, "Its server reports no such view any more.")
+            try field(&group)
+            field.set(&self, to: .strayEnded(node, group))
+        case .strayAccepted(var node, var group):
+            try field.kind("strayAccepted", &node, "The group continues with that view.")
+            try field(&group)
+            field.set(&self, to: .strayAccepted(node, group))
+        default: preconditionFailure("another event: \(self)")
         }
     }
 

@@ -23,6 +23,10 @@ extension Command: WireObject {
         try field(
             "wipes", &wipes, since: 3, default: false,
             "Whether data that is cleared is deleted at once. Otherwise it is kept aside.")
+        try field(
+            "incarnation", &incarnation, since: 5,
+            "The incarnation of the group. The command must not affect another one; absent if unknown."
+        )
     }
 }
 

@@ -34,6 +34,8 @@ package struct MemberRecord: Hashable, Sendable {
         /// Whether it is the last observed leader.
         package var leader: Bool
         package var sync: SyncStatus?
+        /// The store of the member, if the node has another one by now.
+        package var store: StoreID?
 
         package init(group: GroupID, role: MemberRole?, leader: Bool, sync: SyncStatus?) {
             self.group = group
@@ -135,5 +137,8 @@ extension MemberRecord.GroupEntry: WireObject {
         try field("role", &role, "Its role in the configuration; absent if it is no member.")
         try field("leader", &leader, "Whether it is the last observed leader.")
         try field("sync", &sync, "The progress of the copy of its data; absent if unknown.")
+        try field(
+            "store", &store, since: 5,
+            "The store of the member, if the node has another one by now.")
     }
 }

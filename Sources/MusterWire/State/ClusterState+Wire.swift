@@ -36,6 +36,19 @@ extension ClusterState: WireObject {
         try field("gapHandled", &gapHandled, "The end of the newest gap that was handled.")
         try field("trail", &trail, default: .zero, "The newest decisions about the whole cluster.")
         try field("seats", &seats, since: 5, default: .zero, "The wanted seats, by group and node.")
+        try field(
+            "breaks", &breaks, since: 5, default: [],
+            "The last breaks in the histories of groups, oldest first.")
+    }
+}
+
+extension GroupBreak: WireObject {
+    package static var zero: Self { Self(group: .zero, at: .zero, ended: nil) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field(&group)
+        try field("at", &at, "Reports up to this time do not count.")
+        try field("ended", &ended, "The incarnation that has ended; absent if none is known.")
     }
 }
 

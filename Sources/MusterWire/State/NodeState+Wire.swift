@@ -43,6 +43,9 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "drained", &drained, since: 3,
             "Since when its replicas move to other nodes by request; absent if they do not.")
+        try field(
+            "strays", &strays, since: 5, default: [],
+            "The views of its servers that do not count, in group order.")
     }
 
     /// What the node has reported itself.
@@ -136,6 +139,20 @@ extension GroupState: WireObject, WireMapValue {
         try field(
             "replicas", &ownReplicas, since: 4,
             "The number of replicas that its engine's settings ask for; absent if they do not.")
+        try field("incarnation", &incarnation, since: 5, "Its incarnation; absent if unknown.")
+    }
+}
+
+extension Stray: WireObject {
+    package static var zero: Self {
+        Self(group: .zero, term: .zero, configuration: .zero, since: .zero)
+    }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field(&group)
+        try field("term", &term, "The term in which the server leads.")
+        try field("configuration", &configuration, "The configuration that it reports.")
+        try field("since", &since, "When it first reported such a view.")
     }
 }
 

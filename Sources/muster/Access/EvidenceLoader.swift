@@ -82,6 +82,7 @@ extension ClusterState {
     /// Adds a heartbeat, a report or a start to the evidence.
     func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence) {
         let lease = policy?.lease ?? Policy().lease
+        evidence.apply(breaks)
         switch message.content {
         case .heartbeat(let heartbeat):
             let isCurrent = nodes.isCurrent(heartbeat.identity)

@@ -8,6 +8,10 @@ import MusterWire
 extension PublishCommands {
     static let aboutGroups = [observed, deleted, syncStarted, synced, syncFailed]
 
+    private static let incarnation = CommandOption(
+        "incarnation", value: "NAME", .text,
+        "tells the group from earlier and later ones with its name")
+
     private static let observed = fact(
         "group-observed", "report the state of a group, as observed by a node's agent",
         discussion: """
@@ -23,7 +27,7 @@ extension PublishCommands {
             "report that n1 is the leader of g1"
         ),
         options: [
-            group,
+            group, incarnation,
             CommandOption(
                 "state", value: "STATE", .word(ServerState.allCases.map(\.rawValue)),
                 "the state of the node's server", default: ServerState.follower.rawValue),
@@ -64,7 +68,8 @@ extension PublishCommands {
             group: try required(call, group), state: state,
             term: call.count(option: "term") ?? Term(0),
             leader: try call.name(option: "leader"), applied: call.count(option: "applied"),
-            view: call.text("configuration") == nil ? nil : try view(call))
+            view: call.text("configuration") == nil ? nil : try view(call),
+            incarnation: try call.name(option: incarnation.name))
     }
 
     private static func view(_ call: Invocation) throws -> LeaderView {
@@ -104,9 +109,12 @@ extension PublishCommands {
 
     private static let deleted = fact(
         "group-deleted", "report that a group was deleted permanently",
-        example: ("--group g9", "report that g9 was deleted"), options: [group]
+        example: ("--group g9", "report that g9 was deleted"), options: [group, incarnation]
     ) { call in
-        .fact(.groupDeleted(try identity(call), group: try required(call, group)))
+        .fact(
+            .groupDeleted(
+                try identity(call), group: try required(call, group),
+                incarnation: try call.name(option: incarnation.name)))
     }
 
     private static let from = CommandOption(

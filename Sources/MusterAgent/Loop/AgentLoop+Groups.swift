@@ -1,0 +1,82 @@
+internal import MusterModel
+internal import MusterWire
+
+// Groups that end, and groups that take the name of an earlier one (rule 1.11). The cluster forgets
+// all about a deleted group, so the agent must not take anything about its successor as already said.
+
+extension AgentLoop {
+    /// The groups that this node leads, although the members view does not say so.
+    struct LeadershipDoubt: Sendable {
+        /// For each of them, in how many comparisons in a row.
+        var rounds = SortedMap<GroupID, Int>()
+        /// When to compare again.
+        var due: Duration = .zero
+    }
+
+    /// Publishes deletions, and the list of groups if it has changed.
+    mutating func noteGroups(_ observation: NodeObservation, after before: NodeObservation) {
+        let ended = Self.ended(observation, after: before)
+        for group in ended { told[group] = nil }
+        if !ended.isEmpty { outdate(ended, before: outbox.count) }
+        for group in observation.deleted where phase != .announcing {
+            let incarnation = before.groups.first { $0.group == group }?.incarnation
+            post(.groupDeleted(identity, group: group, incarnation: incarnation), .other)
+        }
+        let renewed = ended.filter { observation.list.entry($0) != nil }
+        if !renewed.isEmpty || before.list.map(\.group) != observation.list.map(\.group)
+            || before.list.map(\.capabilities) != observation.list.map(\.capabilities)
+        {
+            announceChange(of: before.list.filter { !renewed.contains($0.group) })
+        }
+    }
+
+    /// The groups that were deleted, have another incarnation now, or are gone from this node.
+    private static func ended(
+        _ observation: NodeObservation, after before: NodeObservation
+    ) -> Set<GroupID> {
+        var ended = Set(observation.deleted)
+        var present = SortedMap<GroupID, GroupIncarnation>()
+        for entry in observation.groups {
+            if let incarnation = entry.incarnation { present[entry.group] = incarnation }
+        }
+        for entry in before.groups {
+            guard let old = entry.incarnation, let new = present[entry.group] else { continue }
+            if old != new { ended.insert(entry.group) }
+        }
+        for entry in before.list where observation.list.entry(entry.group) == nil {
+            ended.insert(entry.group)
+        }
+        return ended
+    }
+
+    /// Reports a group again if a majority confirms this node as its leader, and the cluster still does
+    /// not know that. A late deletion or a late report may have displaced it. The pauses double,
+    /// because the cluster may have a reason.
+    mutating func repeatLeaderships(_ observation: NodeObservation) {
+        guard now >= doubt.due, let record = roster[identity.node],
+            record.store == identity.store, record.start == identity.start
+        else { return }
+        let known = Set(record.groups.filter(\.leader).map(\.group))
+        let earlier = doubt.rounds
+        doubt = LeadershipDoubt(due: now + Self.lateMax)
+        for entry in observation.groups
+        where entry.state == .leader && entry.view?.confirmed == true
+            && !known.contains(entry.group)
+        {
+            doubt.rounds[entry.group] = (earlier[entry.group] ?? 0) + 1
+        }
+        let due = doubt.rounds.filter { $0.value > 1 && $0.value.nonzeroBitCount == 1 }.map(\.key)
+        for group in due { told[group] = nil }
+        let unlisted = Set(due).subtracting(record.groups.map(\.group))
+        if !unlisted.isEmpty {
+            announceChange(of: observation.list.filter { !unlisted.contains($0.group) })
+        }
+    }
+
+    /// Why a command is for another incarnation than that of the node's running server; nil if not.
+    func otherIncarnation(_ command: Command) -> String? {
+        guard command.incarnation != nil else { return nil }
+        let own = seen?.groups.first { $0.group == command.group && $0.state != .stopped }
+        return command.otherIncarnation(own?.incarnation)
+    }
+}

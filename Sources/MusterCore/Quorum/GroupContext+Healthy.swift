@@ -1,0 +1,67 @@
+internal import MusterModel
+
+// Rule 4.1. A member *takes part* if its leader reaches it and nothing speaks against it. Proofs and
+// views both begin with that. A proof asks for more: the member's agent must be heard, and held and
+// damped members do not count.
+
+extension GroupContext {
+    /// How long a report shows what a group or a server does.
+    var reportAgeMax: Duration { max(policy.observationAgeMax, policy.lease) }
+
+    /// Whether a proof may count the member.
+    func isHealthy(_ view: MemberView) -> Bool { isReliable(view) && keepsUp(view) == true }
+
+    /// The same, without regard to its entries.
+    func isReliable(_ view: MemberView) -> Bool {
+        let node = view.member.node
+        guard let known = nodes[node], !known.stopAnnounced else { return false }
+        if node != subject {
+            if known.isHeld(at: now) { return false }
+            if !reliesOnDamped && known.flaps.isDamped(at: now) { return false }
+        }
+        return isHeard(node) && takesPart(view)
+    }
+
+    /// Whether the leader of the newest view reaches the member, and nothing speaks against it.
+    func takesPart(_ view: MemberView) -> Bool {
+        guard let observation, !isRefuted(view.member) else { return false }
+        if observation.leader.node == view.member.node {
+            return observation.view.confirmed || DeliberateBug.unconfirmedViewTrusted.isOn
+        }
+        return view.contactAge.map { $0 <= policy.lease } ?? false
+    }
+
+    /// Whether the member has what was committed at the leader's previous view; nil if unknown.
+    func keepsUp(_ view: MemberView) -> Bool? {
+        if observation?.leader.node == view.member.node { return true }
+        guard let match = view.match ?? seen.own(view.member.node)?.applied,
+            let commit = observation?.commitBefore
+        else { return nil }
+        return match >= commit
+    }
+
+    /// Whether anything current speaks against the member, whatever its leader says: a leader notices
+    /// a failure only after a while, and some never.
+    private func isRefuted(_ member: Member) -> Bool {
+        guard let known = nodes[member.node] else { return false }
+        let group = group
+        return !member.isOn(known.identity.store) || decider.identityBar(known) != nil
+            || known.strays.contains { $0.group == group }
+            || known.problems.contains { $0.code.isAgainstServer && $0.group ?? group == group }
+            || isOut(member.node) && !DeliberateBug.stoppedServerCounted.isOn
+    }
+
+    /// Whether its agent says that its server has stopped, or has no leader.
+    private func isOut(_ node: NodeID) -> Bool {
+        let state = ownState(node)
+        return state == .stopped || state == .candidate
+    }
+
+    /// What the node's agent has recently said of its server; nil if it is silent.
+    func ownState(_ node: NodeID) -> ServerState? {
+        guard let own = seen.own(node), now - own.heard.appended <= reportAgeMax,
+            nodes.look(node, { $0.identity.store }) == own.identity.store
+        else { return nil }
+        return own.state
+    }
+}

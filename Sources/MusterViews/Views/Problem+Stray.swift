@@ -1,0 +1,28 @@
+internal import MusterCore
+internal import MusterModel
+
+extension Problem {
+    /// The servers that lead a separate group (rule 2.8), with their repair.
+    ///
+    /// - Parameters:
+    ///   - cluster: the cluster that commands have to name; nil: none.
+    ///   - advice: the requests that help if the separate group of a node is the right one.
+    static func strays(
+        in state: ClusterState, _ cluster: ClusterID?, _ advice: (NodeID) -> [Advice]
+    ) -> [Problem] {
+        state.nodes.flatMap { node, known in
+            known.strays.map { stray in
+                let repair =
+                    "; it does not count: stop that server, move its data of \(stray.group.text) "
+                    + "aside, and restart its agent without founding a new cluster"
+                let takeover =
+                    state.mayContinue(with: stray, of: node)
+                    ? "; after a forced recovery, Muster accepts it as soon as the earlier voters "
+                        + "have no leader" : Messages.help(advice(node), in: cluster)
+                return Problem(
+                    cluster: state.id,
+                    sentence: Messages.sentence(stray.refusal(of: node)) + repair + takeover)
+            }
+        }
+    }
+}
