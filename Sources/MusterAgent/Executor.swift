@@ -23,6 +23,12 @@ package protocol Executor: Sendable {
     /// Looks at the group that the node leads, and prepares a change of its members or its leader.
     func prepare(_ work: Work) async -> Preparation
 
+    /// Why `startMember` would fail on this blank node; empty if no reason is known. It changes
+    /// nothing. `StartCheck` says when it is called.
+    ///
+    /// - Parameter seen: the newest observation.
+    func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem]
+
     /// The same executor for a node whose server has this address; may be empty.
     func serving(at address: String) -> any Executor
 }
@@ -30,6 +36,9 @@ package protocol Executor: Sendable {
 extension Executor {
     /// An executor that needs no address.
     package func serving(at address: String) -> any Executor { self }
+
+    /// An executor whose servers can always start.
+    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
 
     /// Carries out a command. A group is changed only if its leader's live view matches the command
     /// (membership rule 4.9).

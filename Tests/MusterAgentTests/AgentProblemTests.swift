@@ -52,6 +52,26 @@ struct AgentProblemTests {
         #expect(Self.told(world).last == [] && Self.told(world).count == 2)
     }
 
+    @Test func `what prevents a start is announced, replaced without a gap, and ends at once`() {
+        let first = NodeProblem(.hookMissing, "no startMember").preventingStart
+        let second = NodeProblem(.addressWrong, "another machine").preventingStart
+        var world = AgentWorld()
+        world.observation.problems = [first, Self.full]
+        world.begin()
+        let announced = world.facts.compactMap { if case .nodeUp(let up) = $0 { up } else { nil } }
+        #expect(announced.map(\.problems) == [[first]])
+        world.observation.problems = [first]
+        Self.wait(&world, seconds: 10)
+        Self.publishView(to: &world, 1)
+        world.observation.problems = [second]
+        Self.wait(&world, seconds: 3)
+        #expect(Self.told(world) == [[first], [second]])
+        Self.publishView(to: &world, 2)
+        world.observation.problems = []
+        Self.wait(&world, seconds: 3)
+        #expect(Self.told(world) == [[first], [second], []])
+    }
+
     @Test func `a short restart of a server is not published`() {
         var world = AgentWorld()
         world.begin()

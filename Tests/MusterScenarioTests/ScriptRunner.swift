@@ -87,6 +87,8 @@ struct ScriptRunner {
                 world.take(.fact(.nodeLeaving(identity, reason: "script")))
             }
         case "announce": announce(words)
+        case "obstacle": obstacle(words)
+        case "address": world.nodes.update(NodeID(unchecked: words[0])) { $0.address = words[1] }
         case "contact": world.inContact.formUnion(nodes(words))
         case "lag": lag(words)
         case "compact": world.compacts = Int(words[0]) ?? 1
@@ -216,7 +218,8 @@ struct ScriptRunner {
             })
     }
 
-    /// `up n4 [applied=NNN] [in=g1] [role=readonly] [data=CLUSTER]`: a new node.
+    /// `up n4 [applied=NNN] [in=g1] [role=readonly] [data=CLUSTER] [obstacle=CODE] [address=A]`: a new
+    /// node.
     private mutating func up(_ words: [String]) {
         let name = NodeID(unchecked: words[0])
         var (applied, role): (LogIndex?, Role) = (nil, .voter)
@@ -241,7 +244,26 @@ struct ScriptRunner {
                 $0.blank = false
             }
         }
+        for pair in words.map({ $0.split(separator: "=").map(String.init) }) {
+            if pair[0] == "address" { world.nodes.update(name) { $0.address = pair[1] } }
+            if pair[0] == "obstacle" {
+                world.nodes.update(name) { $0.problems = Self.obstacles([pair[1]]) }
+            }
+        }
         announce(name)
+    }
+
+    /// `obstacle n4 [CODE]`: the agent reports what prevents the start of its server, or that nothing
+    /// does.
+    private mutating func obstacle(_ words: [String]) {
+        guard let identity = world.nodes[NodeID(unchecked: words[0])]?.identity else { return }
+        let problems = Self.obstacles(Array(words.dropFirst()))
+        world.take(
+            .fact(.groupObserved(GroupsReport(observer: identity, groups: [], problems: problems))))
+    }
+
+    private static func obstacles(_ codes: [String]) -> [NodeProblem] {
+        codes.map { NodeProblem(NodeProblem.Code(rawValue: $0) ?? .other, $0).preventingStart }
     }
 
     mutating func announce(_ name: NodeID) {

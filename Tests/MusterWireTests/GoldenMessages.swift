@@ -46,6 +46,7 @@ enum GoldenMessages {
         let facts: [(String, Fact)] = [
             ("nodeUp", .nodeUp(Sample.up)), ("nodeUp.least", .nodeUp(Sample.upLeast)),
             ("nodeUp.later", .nodeUp(Sample.upLater)),
+            ("nodeUp.unable", .nodeUp(Sample.upUnable)),
             ("nodeGroups", .nodeGroups(identity, version: 4, Sample.listed)),
             ("nodeStopping", .nodeStopping(identity)),
             ("nodeReportedDown", .nodeReportedDown(opinion)),

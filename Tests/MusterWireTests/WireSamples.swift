@@ -55,6 +55,12 @@ enum Sample {
                 applied: nil)
         ])
 
+    static let upUnable: NodeUp = {
+        var up = upLeast
+        up.problems = [NodeProblem(.hookMissing, "there is no startMember").preventingStart]
+        return up
+    }()
+
     static let listed = ListedGroups(
         capabilities: capabilities,
         groups: [

@@ -190,6 +190,8 @@ extension Agent {
             } else if !seen.blank {
                 try await bind(seen)
             }
+            let atStart = await startCheck.problems(of: executor, after: seen)
+            seen.problems = atStart + seen.problems.filter { !atStart.contains($0.preventingStart) }
             let complete = await EngineThread.run { [folder, mark, seen] in
                 var seen = seen
                 folder.tidy(&seen, of: mark)
@@ -202,8 +204,8 @@ extension Agent {
         } catch {
             switch error {
             case .unavailable(let reason):
-                mailbox.send(.notObserved(NodeProblem(.unobserved, reason)))
-            case .blocked(let problem): mailbox.send(.notObserved(problem))
+                mailbox.send(.notObserved(startCheck.rated(NodeProblem(.unobserved, reason))))
+            case .blocked(let problem): mailbox.send(.notObserved(startCheck.rated(problem)))
             case .replaced(let reason): mailbox.send(.diskReplaced(reason: reason))
             case .foreign(let reason): mailbox.send(.failed(.halted(reason)))
             }

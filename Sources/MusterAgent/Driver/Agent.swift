@@ -23,6 +23,7 @@ public struct Agent: Sendable {
     let mailbox: Mailbox<AgentInput>
     let onReady: @Sendable () -> Void
     let witness: (any AgentWitness)?
+    let startCheck = StartCheck()
     private let closesLog: Bool
     private let leaves: Bool
 

@@ -6,12 +6,15 @@ internal import Synchronization
 // What would prevent a node without data from joining the cluster.
 
 extension EtcdExecutor {
+    /// The hooks that commands need.
+    static let programs = ["prepareNode", "startMember", "stopMember"]
+
     /// The programs that commands need, and whether the installed etcd can join the others.
     func joiningProblems() async -> [NodeProblem] {
         let moment = now
         let last = state.withLock { $0.slow }
         if let last, moment - last.at < Self.slowInterval { return last.problems }
-        var problems = hooks?.missing(["prepareNode", "startMember", "stopMember"]) ?? []
+        var problems = hooks?.missing(Self.programs) ?? []
         if let problem = await versionProblem() { problems.append(problem) }
         state.withLock { $0.slow = SlowChecks(at: moment, speed: nil, problems: problems) }
         return problems
@@ -47,8 +50,13 @@ extension EtcdExecutor {
     }
 
     /// What the other members have agreed on; nil if none answers.
-    private func clusterVersion() async -> EtcdVersion? {
-        for url in client.others + (await options.neighbours()) where EtcdOptions.isURL(url) {
+    func clusterVersion() async -> EtcdVersion? {
+        if let version = await clusterVersion(at: client.others) { return version }
+        return await clusterVersion(at: await options.neighbours())
+    }
+
+    private func clusterVersion(at urls: [String]) async -> EtcdVersion? {
+        for url in urls where EtcdOptions.isURL(url) {
             // A neighbour that is gone knows nothing.
             guard let text = try? await client.text(url, "/version") else { continue }
             let version = try? JSONReader().read(Array(text.utf8), .input) {

@@ -103,18 +103,8 @@ extension EtcdExecutor {
         _ work: Work, _ own: EtcdMember, _ members: [EtcdMember],
         _ bindings: [UInt64: EtcdBinding], _ hooks: HookExecutor
     ) async -> CommandOutcome {
-        let node = folder.mark.identity.node
-        // etcd takes all URLs with one name for one member.
-        let cluster = EtcdView.seats(members, bindings).flatMap { seat, member -> [String] in
-            let other = seat == node ? member.nameByID : seat
-            return member.peers.map { "\(member.id == own.id ? node : other)=\($0)" }
-        }
-        let ready = hooks.with([
-            "MUSTER_ETCD_NAME=\(node)", "MUSTER_ETCD_CLIENT_URL=\(options.endpoint)",
-            "MUSTER_ETCD_PEER_URL=\(options.peer)",
-            "MUSTER_ETCD_INITIAL_CLUSTER=" + cluster.joined(separator: ","),
-        ])
-        let outcome = await ready.carryOut(work) { _ in }
+        let variables = startVariables(of: own, beside: members, bindings)
+        let outcome = await hooks.with(variables).carryOut(work) { _ in }
         guard case .succeeded = outcome else { return outcome }
         let end = now + options.startLimit
         while now < end, !Task.isCancelled {

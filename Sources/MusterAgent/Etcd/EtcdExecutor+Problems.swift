@@ -65,7 +65,7 @@ extension EtcdExecutor {
         // Without metrics nothing is known of the disk.
         let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
         let speed = metrics.flatMap { EtcdDiskSpeed(metrics: $0) }
-        var problems = hooks?.missing(["prepareNode", "startMember", "stopMember"]) ?? []
+        var problems = hooks?.missing(Self.programs) ?? []
         problems += await certificateProblems()
         if let speed, let before = last?.speed, let time = speed.milliseconds(since: before),
             time >= EtcdDiskSpeed.slowMin

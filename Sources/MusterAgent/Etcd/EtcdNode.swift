@@ -86,6 +86,11 @@ package final class EtcdNode: Executor {
     }
 
     /// As `Executor` has it.
+    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
+        await etcd.problemsAtStart(after: seen)
+    }
+
+    /// As `Executor` has it.
     package func prepare(_ work: Work) async -> Preparation {
         do throws(EtcdClient.Problem) {
             _ = try await prove()

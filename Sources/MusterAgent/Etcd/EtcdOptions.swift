@@ -1,3 +1,4 @@
+internal import Glibc
 package import MusterModel
 
 /// How the agent of an etcd member reaches the cluster.
@@ -8,6 +9,8 @@ package struct EtcdOptions: Sendable {
     package var peer: String
     /// The HTTP address for the agents of other members, if it is not one of the client URLs.
     package var advertised: String?
+    /// The IP address at which the server listens; nil for the hosts of its URLs.
+    package var listen: String?
     /// Client URLs of other members, for a node that is not a member yet.
     package var others: [String] = []
     /// The peer URLs of the other members, as the log has them at this moment.
@@ -34,6 +37,12 @@ package struct EtcdOptions: Sendable {
     /// Whether the text is a possible etcd URL: `http://HOST:PORT` or `https://HOST:PORT`.
     package static func isURL(_ text: String) -> Bool {
         HTTPPlace(text).map { $0.scheme != "tcp" } ?? false
+    }
+
+    /// Whether etcd could listen at this host: it takes IP addresses only.
+    package static func isIPAddress(_ text: String) -> Bool {
+        var (short, long) = (in_addr(), in6_addr())
+        return inet_pton(AF_INET, text, &short) == 1 || inet_pton(AF_INET6, text, &long) == 1
     }
 
     /// Whether an etcd of this version adds a member while a voter is away, if the others are a

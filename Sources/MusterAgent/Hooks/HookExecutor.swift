@@ -13,7 +13,7 @@ internal import Synchronization
 ///
 /// The program `observe` prints the current state as one JSON object: `blank`, `engine`, `list` (as
 /// in `nodeUp`), `groups` (as in `groupObserved`), `member`, `warnings`. Its `MUSTER_NODE` is the
-/// agent's own node.
+/// agent's own node. So is that of `checkStart`, which says why a server could not start.
 package struct HookExecutor: Executor {
     private let folder: HookFolder
     private let data: String
@@ -106,6 +106,28 @@ package struct HookExecutor: Executor {
         } catch {
             throw .unavailable("\(program) \(error)")
         }
+    }
+
+    /// As `Executor` has it: the program that starts the server must exist, and the optional program
+    /// `checkStart` must succeed.
+    package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
+        let absent = missing(["startMember"])
+        if !absent.isEmpty { return absent }
+        let program: String
+        do throws(LocalProblem) {
+            // Never `default`: it may take an action that it does not know for a command.
+            guard let found = try folder.file("checkStart") else { return [] }
+            program = found
+        } catch {
+            return [NodeProblem(.hookMissing, error.description)]
+        }
+        let variables = [HookCall.path, "MUSTER_ACTION=checkStart", "MUSTER_DATA=" + data]
+        let (end, errors) = await run(program, variables + own + extra, []) { _ in false }
+        if end == .exited(0) { return [] }
+        let said = errors.split(whereSeparator: \.isNewline).joined(separator: "; ")
+        let isExplained = [.exited(75), .exited(78)].contains(end) && !said.isEmpty
+        let ending = "\(program) \(end.sentence(limit: timeMax))" + (said.isEmpty ? "" : ": ")
+        return [NodeProblem(.other, isExplained ? said : ending + said)]
     }
 
     // MARK: Carrying out

@@ -45,7 +45,10 @@ package struct HookFolder: Sendable {
     /// - Throws: why it may not be run.
     func program(_ kind: String) throws(LocalProblem) -> String? { try program(for: kind)?.path }
 
-    private func file(_ name: String) throws(LocalProblem) -> String? {
+    /// The path of the program with exactly this name; nil if there is none.
+    ///
+    /// - Throws: why it may not be run.
+    func file(_ name: String) throws(LocalProblem) -> String? {
         let place = path + "/" + name
         var link = stat()
         // A link to nothing is a mistake, not a missing program.

@@ -235,12 +235,13 @@ extension AgentLoop {
     }
 
     private var announcement: NodeUp? {
-        seen.map {
-            NodeUp(
-                identity: identity, boot: boot, role: settings.role, blank: $0.blank,
-                engine: $0.engine, address: settings.address, zone: settings.zone,
-                groupsVersion: groupsVersion, groups: $0.list)
-        }
+        guard let seen else { return nil }
+        var up = NodeUp(
+            identity: identity, boot: boot, role: settings.role, blank: seen.blank,
+            engine: seen.engine, address: settings.address, zone: settings.zone,
+            groupsVersion: groupsVersion, groups: seen.list)
+        up.problems = seen.problems.filter(\.preventsStart).limited
+        return up
     }
 
     /// Announces a changed list of groups again. If the list is long and has only grown, the new

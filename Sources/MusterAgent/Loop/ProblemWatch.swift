@@ -5,6 +5,9 @@ internal import MusterModel
 /// A problem counts when it has lasted for a while, and it ends when it was absent for as long.
 /// Otherwise every restart of a server would be published. What the log has is read from the
 /// members view, so a lost message is repeated.
+///
+/// A change may wait for a problem that prevents the start of the server. So such a problem ends at
+/// once, and one that takes its place counts at once.
 struct ProblemWatch: Sendable {
     private var entries: [Entry] = []
     private var began: Duration?
@@ -25,15 +28,19 @@ struct ProblemWatch: Sendable {
     /// Notes everything that is wrong now.
     mutating func note(_ problems: [NodeProblem], now: Duration) {
         began = began ?? now
+        let prevented = entries.first(where: \.problem.preventsStart)?.began ?? now
         for problem in problems {
             if let place = entries.firstIndex(where: { $0.problem.isSame(as: problem) }) {
                 entries[place].problem = problem
                 entries[place].seen = now
             } else {
-                entries.append(Entry(problem: problem, began: now, seen: now))
+                let since = problem.preventsStart ? prevented : now
+                entries.append(Entry(problem: problem, began: since, seen: now))
             }
         }
-        entries.removeAll { $0.seen < now && now - $0.seen >= Self.delay }
+        entries.removeAll {
+            $0.seen < now && ($0.problem.preventsStart || now - $0.seen >= Self.delay)
+        }
     }
 
     /// The list to publish; nil if there is no news.

@@ -60,6 +60,9 @@ extension Decider {
         {
             throw Obstacle(refusal)
         }
+        for group in cluster.groups(of: node) {
+            try refuse(GroupContext(self, group, mover: node).cannotStart(name, insteadOf: node))
+        }
         let votes = cluster.groups(of: node).filter { group in
             // No member leaves a group in which the node already votes with its new disk.
             let seat = groups[group]?.member(node)?.store ?? store
@@ -92,16 +95,18 @@ extension Decider {
 
     // MARK: Who can come in
 
-    /// The best replacement for a node; nil if there is none. Best is a node whose zone gets no
-    /// majority of the voters, then a replica that is already a learner of the node's groups, then
-    /// the lowest name.
+    /// The best replacement for a node; nil if there is none. Best is a node that can start its
+    /// server, then one whose zone gets no majority of the voters, then a replica that is already a
+    /// learner of the node's groups, then the lowest name.
     ///
     /// - Parameter byRequest: whether nodes count that join only by request.
     func bestNewcomer(for node: NodeID, byRequest: Bool = false) -> NodeID? {
-        let able = newcomers(for: node, byRequest: byRequest).filter { name in
+        let fit = newcomers(for: node, byRequest: byRequest).filter { name in
             guard let known = nodes[name] else { return false }
             return unreliable(name, for: node) == nil && unfit(name, known, for: node) == nil
         }
+        let starting = fit.filter { problemAtStart(of: $0, insteadOf: node) == nil }
+        let able = starting.isEmpty ? fit : starting
         let spread = able.filter { !wouldConcentrate($0, insteadOf: node) }
         let best = spread.isEmpty ? able : spread
         return best.first { nodes[$0]?.role == .replica } ?? best.first

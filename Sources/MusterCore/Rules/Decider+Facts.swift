@@ -188,6 +188,11 @@ extension Decider {
         if let known = nodes[node], known.removal != nil {
             events.append(.removal(.cancelled(node, why: .heard)))
         }
+        if !up.problems.isEmpty {
+            let before = replaced == nil ? nodes[node]?.problems ?? [] : []
+            let problems = up.problems.limited.begun(at: min(said, now), after: before)
+            events.append(.node(.problemsChanged(node, problems)))
+        }
         let foreign = foreignness(NodeState(up, at: now))
         let stated = up.groups + cluster.announced(by: up.identity, version: up.groupsVersion)
         let regressed =

@@ -65,14 +65,15 @@ extension StepMachine {
         return .stillInContact(in: group, node, leader.node, silence, age)
     }
 
-    /// Why the old member may not leave this group yet; nil if it may. Its successor must be up. If
-    /// that is a member already, it must have caught up.
+    /// Why the old member may not leave this group yet; nil if it may. Its successor must be up, and
+    /// able to start. If that is a member already, it must have caught up.
     private var unreadySuccessor: Refusal? {
         guard let name = seat.instead else { return nil }
         guard let known = cluster.nodes[name], known.identity.store == saga.joiner.store,
             known.conflict == nil, context.isHeard(name)
         else { return .nodeDown(in: group, name) }
         if name == node { return nil }
+        if let unable = context.cannotStart(name, insteadOf: node) { return unable }
         // A voter that works does not leave before its successor can be promoted.
         if !context.isDead(node), let bar = decider.holding(of: name) ?? decider.damping(of: name),
             !(bar.override.map(saga.overrides.contains) ?? false)

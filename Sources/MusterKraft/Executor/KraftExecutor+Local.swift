@@ -51,7 +51,7 @@ extension KraftExecutor {
     }
 
     /// What a hook needs to format the disk.
-    private func variables(_ disk: KraftDisk) -> [String] {
+    func variables(_ disk: KraftDisk) -> [String] {
         ["MUSTER_KAFKA_CLUSTER=\(disk.cluster)", "MUSTER_KAFKA_ID=\(disk.id)"]
     }
 

@@ -40,6 +40,9 @@ package struct NodeUp: Hashable, Sendable {
     package var groupsVersion: UInt64
     /// The node's groups, in order, without those of earlier `Fact.nodeGroups`.
     package var groups: [NodeGroup]
+    /// The problems that prevent the start of its server. They come with the announcement, so that
+    /// no manager knows the node without them.
+    package var problems: [NodeProblem] = []
 
     package init(
         identity: NodeIdentity, boot: BootID, role: Role, blank: Bool, engine: EngineIdentity?,

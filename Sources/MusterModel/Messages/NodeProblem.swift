@@ -10,6 +10,8 @@ package struct NodeProblem: Hashable, Sendable {
     package var advice: String
     /// When it began, by the time of the log; nil until a manager has recorded it.
     package var since: Timestamp?
+    /// Whether the agent could not start the node's server because of it (rule 6.14).
+    package var preventsStart = false
 
     /// The kind of a problem. The order is that of importance.
     package enum Code: String, CaseIterable, Hashable, Sendable {
@@ -83,9 +85,17 @@ package struct NodeProblem: Hashable, Sendable {
     /// What is wrong and what to do.
     package var sentence: String { advice.isEmpty ? text : "\(text); \(advice)" }
 
+    /// The same problem as one that prevents the start of the server.
+    package var preventingStart: NodeProblem {
+        var problem = self
+        problem.preventsStart = true
+        return problem
+    }
+
     /// Whether it is the same problem. Numbers in the text may differ: they change all the time.
     package func isSame(as other: NodeProblem) -> Bool {
-        code == other.code && group == other.group && Self.words(text) == Self.words(other.text)
+        code == other.code && group == other.group && preventsStart == other.preventsStart
+            && Self.words(text) == Self.words(other.text)
     }
 
     private static func words(_ text: String) -> [UInt8] {

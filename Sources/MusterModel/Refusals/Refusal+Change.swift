@@ -155,6 +155,15 @@ extension Refusal {
         "if \(node) left \(place), its replacement could not be promoted; not healthy: \(list(away))"
     }
 
+    /// - Parameter why: what the agent of the successor reports.
+    package static let cannotStart = RefusalReason(
+        .notSeeded,
+        .init(
+            "6.14", "a member that still runs is replaced only by a node that can start its server")
+    ) { (_, successor: NodeID, node: NodeID, why: String) in
+        "\(node) still runs, and \(successor) could not start its server: \(why)"
+    }
+
     package static let lapsed = RefusalReason(.lapsed, .transfer) {
         (place, node: NodeID, limit: Duration) in
         "the request to make \(node) the leader of \(place) expired after \(length(limit))"

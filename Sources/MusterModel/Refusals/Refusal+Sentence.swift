@@ -23,6 +23,7 @@ extension Refusal {
         case .foreign where nodes.count > 1: Self.foreignToMajority
         case .learnerSlot where text == "readonly": Self.lastLearnerSlot
         case .learnerSlot where text == "queue": Self.learnerQueue
+        case .notSeeded where !text.isEmpty: Self.cannotStart
         case .superseded where !text.isEmpty: Self.supersededBy
         case .blind where text == Blindness.Kind.lag.rawValue: Self.behindTheLog
         case .outOfRange where !text.isEmpty: Self.tooLarge

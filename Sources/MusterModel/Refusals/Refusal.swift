@@ -25,13 +25,14 @@ package struct Refusal: Hashable, Sendable {
     }
 
     /// Whether the same refusal was reported before. Numbers may differ, except for the end of a
-    /// hold or a pause.
+    /// hold or a pause. The text may differ, except for the reason why a server cannot start.
     ///
     /// - Parameter anyGroup: whether the group may differ, too.
     package func isSaid(by old: Refusal?, anyGroup: Bool = false) -> Bool {
         guard let old, old.code == code, old.nodes == nodes, anyGroup || old.group == group else {
             return false
         }
+        if code == .notSeeded { return old.text == text }
         return code != .held && code != .paused || old.numbers == numbers
     }
 

@@ -11,6 +11,9 @@ extension NodeProblem: WireObject {
         try field("text", &text, "What is wrong.")
         try field("advice", &advice, default: "", "What to do; absent if the text says it.")
         try field("since", &since, "When it began; absent in messages of agents.")
+        try field(
+            "preventsStart", &preventsStart, since: 5, default: false,
+            "Whether the agent could not start the node's server because of it.")
     }
 }
 

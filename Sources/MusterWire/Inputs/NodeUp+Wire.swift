@@ -46,6 +46,9 @@ extension NodeUp: WireObject {
         try field(
             "groups", &groups,
             "The node's groups, without those that nodeGroups messages state.")
+        try field(
+            "problems", &problems, since: 5, default: [],
+            "The problems that prevent the start of the node's server.")
     }
 }
 

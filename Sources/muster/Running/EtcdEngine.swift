@@ -19,6 +19,10 @@ struct EtcdEngine: AgentEngine {
             "the URL of the node's etcd server for the agents of other members; default: its "
                 + "client URLs"),
         CommandOption(
+            "etcd-listen", value: "IP", .text,
+            "the address at which a new etcd server listens, for example behind a NAT; default: the "
+                + "hosts of --etcd and --etcd-peer"),
+        CommandOption(
             "etcd-metrics", value: "URL", .text,
             "the URL of etcd's metrics; default: the client URL"),
         CommandOption(
@@ -64,6 +68,10 @@ struct EtcdEngine: AgentEngine {
         options.others = call.texts("etcd-other").map(Self.withoutSlash)
         options.advertised = call.text("etcd-advertise").map(Self.withoutSlash)
         options.metrics = call.text("etcd-metrics").map(Self.withoutSlash)
+        options.listen = call.text("etcd-listen")
+        if let listen = options.listen, !EtcdOptions.isIPAddress(listen) {
+            throw CommandError.usage("--etcd-listen needs an IP address, not \(listen)")
+        }
         options.group = try call.name(option: "etcd-group") ?? options.group
         options.prefix = call.text("etcd-prefix") ?? options.prefix
         if let name = call.text("etcd-user") {
