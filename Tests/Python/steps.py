@@ -139,6 +139,7 @@ def steps() -> list[Step]:
         Step("etcd-servers", PYTHON + "test_etcd_servers.py {muster}", 1800),
         Step("etcd-disks", PYTHON + "test_etcd_disks.py {muster}", 1800),
         Step("etcd-existing", PYTHON + "test_existing_etcd.py {muster}"),
+        Step("etcd-systemd", PYTHON + "test_systemd_etcd.py {muster}", 1800),
         Step("etcd-agents", PYTHON + "test_agents.py {muster}"),
         Step("etcd-operations", PYTHON + "test_operations.py {muster}", 600),
         Step("etcd-operations-3.5", on_etcd_3_5(PYTHON + "test_operations.py {muster}"), 600),

@@ -39,6 +39,8 @@ class ExistingClusterTests(unittest.TestCase):
         for key, value in {"data": server.folder.parent, "hooks": etcd.hooks, "etcd": server.client, "etcd-peer": server.peer,
                            "etcd-other": old.client, "log": muster.environment["MUSTER_LOG"]}.items():
             text = re.sub(rf"(?m)^{key}: .*", f"{key}: {value}", text)
+        # These servers have no TLS. test_systemd_etcd.py follows the page with TLS and with the shipped hooks.
+        text = re.sub(r"(?m)^tls-.*\n", "", text)
         path = muster.folder / f"agent-{name}.yaml"
         path.write_text(text)
         return path

@@ -242,8 +242,9 @@ class UnitTests(unittest.TestCase):
             data, tools = folder.root / "data", folder.root / "tools"
             for place in (data / "etcd", tools):
                 place.mkdir(parents=True)
-            (data / "muster-node").write_text("mark")
-            (tools / "systemctl").write_text(f"#!/bin/sh\necho \"$@\" >>{tools}/called\n")
+            for name in ("muster-node", "etcd/snapshot.db"):
+                (data / name).write_text("mark")
+            (tools / "systemctl").write_text(f"#!/bin/sh\n[ $1 = show ] || echo \"$@\" >>{tools}/called\n")
             (tools / "systemctl").chmod(0o755)
             given = {"PATH": f"{tools}:/usr/bin:/bin", "MUSTER_DATA": str(data), "MUSTER_NODE": "e4", "MUSTER_ETCD_NAME": "e4",
                      "MUSTER_ETCD_CLIENT_URL": "http://10.0.0.4:2379", "MUSTER_ETCD_PEER_URL": "http://10.0.0.4:2380",
@@ -255,16 +256,23 @@ class UnitTests(unittest.TestCase):
             self.assertEqual([hook(name) for name in ("startMember", "stopMember", "prepareNode")], [0, 0, 0])
             self.assertEqual((tools / "called").read_text(),
                              "start --no-block etcd@e4.service\n" + 2 * "stop etcd@e4.service\n")
-            self.assertEqual(sorted(path.name for path in data.iterdir()), ["muster-etcd.env", "muster-node"])
+            self.assertEqual(sorted(path.name for path in data.rglob("*")),
+                             ["etcd", "muster-etcd.env", "muster-etcd.state", "muster-node", "snapshot.db"])
             self.assertIn("ETCD_INITIAL_CLUSTER=e1=http://10.0.0.1:2380,e4=http://10.0.0.4:2380\n", (data / "muster-etcd.env").read_text())
             for name, more in (("startMember", {"MUSTER_NODE": "e4 x"}), ("stopMember", {"MUSTER_NODE": "$(e4)"}),
                                ("startMember", {"MUSTER_ETCD_INITIAL_CLUSTER": "e1=http://10.0.0.1:2380\nETCD_NAME=other"})):
                 self.assertEqual(hook(name, **more), 78)
             self.assertEqual((tools / "called").read_text().count("\n"), 3)
-            unit = tools / "etcd@.service"
-            unit.write_text((hooks / unit.name).read_text().replace("/usr/bin/etcd", str(folder.root / "usr/bin/muster")))
-            done = run("systemd-analyze", "verify", "--man=no", "--recursive-errors=no", unit)
-            self.assertEqual((done.returncode, done.stdout + done.stderr), (0, ""))
+
+    def test_systemd_takes_the_unit_for_etcd_with_the_file_of_each_installation(self):
+        hooks = ROOT / "examples/systemd-hooks"
+        for drop_in in (None, *hooks.glob("installations/*")):
+            with self.subTest(drop_in), tempfile.TemporaryDirectory() as folder:
+                text = (hooks / "etcd@.service").read_text() + (drop_in.read_text() if drop_in else "")
+                unit = pathlib.Path(folder, "etcd@e4.service")
+                unit.write_text(re.sub(r"/usr(/local)?/bin/etcd", "/bin/true", text))
+                done = run("systemd-analyze", "verify", "--man=no", "--recursive-errors=no", unit)
+                self.assertEqual((done.returncode, done.stdout + done.stderr), (0, ""))
 
     def test_an_agent_may_start_and_stop_the_unit_that_its_hooks_name_and_no_other(self):
         hooks = ROOT / "examples/systemd-hooks"
@@ -272,10 +280,11 @@ class UnitTests(unittest.TestCase):
         units, verbs = re.findall(r"/(\^.*?\$)/\.test", rule)
         (user,) = re.findall(r"(?m)^User=(.*)$", self.text(UNITS[1]))
         self.assertIn(f'subject.user === "{user}"', rule)
-        for name in ("startMember", "stopMember"):
-            verb, unit = re.search(r'systemctl (\w+) .*?"?(etcd@.*)"', (hooks / name).read_text()).groups()
+        for name in ("startMember", "stopMember", "checkStart"):
+            (verb,) = re.findall(r'systemctl (?:--\S+ )?([a-z-]+) (?:--\S+ )?"\$unit"', (hooks / name).read_text())
             self.assertRegex(verb, verbs)
-            self.assertRegex(unit.replace("$MUSTER_NODE", "e4"), units)
+        (unit,) = re.findall(r"(?m)^unit=(.*)", (hooks / "unit.sh").read_text())
+        self.assertRegex(unit.replace("$MUSTER_NODE", "e4.example.test"), units)
         for unit in ("ssh.service", "etcd@e4.service.service2", "muster-manager.service"):
             self.assertNotRegex(unit, units)
         for verb in ("restart", "kill", "set-property"):
