@@ -111,6 +111,7 @@ def steps() -> list[Step]:
         early("kafka-controllers", PYTHON + "test_kraft.py {muster}"),
         early("kafka-takeover", PYTHON + "test_sharing.py {muster} -k killed", needs=("kafka",)),
         # Tests of the server, the packages and the documentation.
+        early("start-check", PYTHON + "test_start_check.py {muster}"),
         early("serving", PYTHON + "test_serve.py {muster}"),
         early("access", PYTHON + "test_access.py {muster}"),
         early("monitoring", PYTHON + "test_monitoring.py {muster}"),

@@ -66,7 +66,7 @@ class ExistingClusterTests(unittest.TestCase):
             muster.wait("kv", "node/e4=up")
             etcd.kill(etcd.servers[2])
             for words in commands(4):
-                muster.run(*words, "--timeout", "5m")
+                muster.run(*words, *(["--timeout", "5m"] if words[0] == "replace" else []))
             wait_for("e4 has taken the place of e3", lambda: etcd.voters() == {"e1": True, "e2": True, "e4": True})
             for words in commands(5):
                 muster.run(*words)

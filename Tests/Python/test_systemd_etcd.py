@@ -278,6 +278,8 @@ class SystemdTests(unittest.TestCase):
         self.assertIn("and the cluster has 9.1", check(ETCD_CLUSTER_VERSION="9.1").stderr)
         new.run("echo 127.0.1.1 e4.example.test >>/etc/hosts")
         self.assertIn("e4.example.test has no address here", check(ETCD_PEER_URL="https://e4.example.test:2380").stderr)
+        # With an address to listen at, the check gets as far as the certificate.
+        self.assertIn("is not valid for e4.example.test", check(ETCD_PEER_URL="https://e4.example.test:2380", ETCD_LISTEN="0.0.0.0").stderr)
         new.run("systemctl unmask etcd; systemctl enable etcd")
         self.assertIn("etcd.service would run beside", check().stderr)
         new.run("rm /etc/polkit-1/rules.d/muster-etcd.rules; systemctl restart polkit")
