@@ -91,7 +91,7 @@ package struct HTTPExchange: Sendable {
             set(CURLOPT_QUICK_EXIT, 1),
             set(CURLOPT_NOSIGNAL, 1),
             set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2),
-            muster_curl_trust(handle, security.authority),
+            muster_curl_trust(handle, security.authority, nil, 0),
             set(CURLOPT_SSLCERT, security.certificate),
             set(CURLOPT_SSLKEY, security.key),
             // Nobody is asked for the password of a key.

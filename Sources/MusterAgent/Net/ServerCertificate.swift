@@ -26,7 +26,7 @@ enum ServerCertificate {
             muster_curl_set(handle, CURLOPT_TIMEOUT_MS, Int(max(1, limit.milliseconds))),
             muster_curl_set(handle, CURLOPT_NOSIGNAL, 1),
             muster_curl_set(handle, CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2)),
-            muster_curl_trust(handle, security.authority),
+            muster_curl_trust(handle, security.authority, nil, 0),
             muster_curl_set_text(handle, CURLOPT_SSLCERT, security.certificate),
             muster_curl_set_text(handle, CURLOPT_SSLKEY, security.key),
             muster_curl_set_text(handle, CURLOPT_KEYPASSWD, ""),

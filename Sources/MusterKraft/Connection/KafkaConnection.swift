@@ -71,9 +71,7 @@ final class KafkaConnection {
             set(CURLOPT_QUICK_EXIT, 1), set(CURLOPT_NOSIGNAL, 1),
             set(CURLOPT_SSL_ENABLE_ALPN, 0), set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2),
             set(CURLOPT_SSL_VERIFYHOST, security.checksHost ? 2 : 0),
-            security.authorities.map {
-                muster_curl_set_data(handle, CURLOPT_CAINFO_BLOB, $0, $0.count)
-            } ?? muster_curl_trust(handle, nil),
+            muster_curl_trust(handle, nil, security.authorities, security.authorities?.count ?? 0),
             muster_curl_set_text(
                 handle, CURLOPT_SSLCERTTYPE, certificate?.isPKCS12 ?? false ? "P12" : "PEM"),
             set(CURLOPT_SSLCERT_BLOB, certificate?.content),

@@ -18,13 +18,17 @@ static inline CURLcode muster_curl_trust_system(CURL *handle, void *context, voi
     return SSL_CTX_set_default_verify_paths((SSL_CTX *)context) == 1 ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
 }
 
-// Trusts the certificate authorities in a file; NULL: those that OpenSSL finds on this system. With
-// libcurl's default, each connection would first read all authorities of the system, which takes 25
-// ms.
-static inline CURLcode muster_curl_trust(CURL *handle, const char *file) {
+// Sets whom a connection trusts: only the certificate authorities in a file, or only those in a PEM
+// text, which libcurl copies. If both are NULL, those that OpenSSL finds on this system.
+//
+// Every connection has to call it. libcurl's defaults add the system's folder to any named
+// authorities, and read all of the system's for each connection, which takes 25 ms.
+static inline CURLcode muster_curl_trust(CURL *handle, const char *file, const void *text, size_t length) {
     CURLcode code = curl_easy_setopt(handle, CURLOPT_CAINFO, file);
     if (code == CURLE_OK) code = curl_easy_setopt(handle, CURLOPT_CAPATH, NULL);
     if (code != CURLE_OK || file != NULL) return code;
+    struct curl_blob blob = {(void *)text, length, CURL_BLOB_COPY};
+    if (text != NULL) return curl_easy_setopt(handle, CURLOPT_CAINFO_BLOB, &blob);
     return curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, muster_curl_trust_system);
 }
 
