@@ -7,6 +7,8 @@ package import MusterAgent
 package struct KafkaClientFile {
     private let path: String
     private let properties: JavaProperties
+    /// The login must have the same characters as for Kafka's tools. Names of files need not.
+    private let module: String?
 
     /// Files with keys and certificates are much smaller.
     private static let bytesMax = 1 << 20
@@ -15,6 +17,7 @@ package struct KafkaClientFile {
     package init(_ content: [UInt8], path: String) {
         self.path = path
         properties = JavaProperties(content)
+        module = JavaProperties(content, isLatin: true)["sasl.jaas.config"]
     }
 
     /// What the properties say about TLS and login.
@@ -29,6 +32,9 @@ package struct KafkaClientFile {
         security.isEncrypted = name.hasSuffix("SSL")
         if security.isEncrypted {
             security.authorities = try authorities()
+            if let text = security.authorities, CertificateEnd.daysLeft(pem: text) == nil {
+                throw problem("the truststore has no certificate", "add that of the authority")
+            }
             security.certificate = try certificate()
             // Kafka's documentation switches the check off with an empty value.
             security.checksHost =
@@ -46,37 +52,14 @@ package struct KafkaClientFile {
             let known = KafkaLogin.Mechanism.allCases.map(\.rawValue).joined(separator: ", ")
             throw problem("sasl.mechanism is \(name)", "supported are \(known)")
         }
-        guard let module = properties["sasl.jaas.config"] else {
+        guard let module else {
             throw problem("sasl.jaas.config is missing", "it contains username and password")
         }
-        let options = Self.options(of: module)
+        let options = LoginModule(module).options
         guard let user = options["username"], let password = options["password"] else {
             throw problem("sasl.jaas.config has no username or no password", "name both")
         }
         return KafkaLogin(mechanism: mechanism, name: user, password: password)
-    }
-
-    /// The options of a login module: `org.example.Module required name="value" other="value";`.
-    static func options(of module: String) -> [String: String] {
-        var found: [String: String] = [:]
-        var rest = module[...]
-        while let equals = rest.firstIndex(of: "=") {
-            let before = rest[..<equals].reversed().drop(while: \.isWhitespace)
-            let name = String(String(before.prefix { !$0.isWhitespace }).reversed())
-            rest = rest[rest.index(after: equals)...].drop(while: \.isWhitespace)
-            var value = ""
-            if rest.first == "\"" {
-                rest = rest.dropFirst()
-                while let next = rest.popFirst(), next != "\"" {
-                    value.append(next == "\\" ? rest.popFirst() ?? next : next)
-                }
-            } else {
-                value = String(rest.prefix { !$0.isWhitespace && $0 != ";" })
-                rest = rest.dropFirst(value.count)
-            }
-            found[name] = value
-        }
-        return found
     }
 
     // MARK: TLS
@@ -87,7 +70,7 @@ package struct KafkaClientFile {
     }
 
     private func authorities() throws(LocalProblem) -> [UInt8]? {
-        if let text = properties["ssl.truststore.certificates"] { return Array(text.utf8) }
+        if let text = pem("ssl.truststore.certificates") { return text }
         guard let name = properties["ssl.truststore.location"] else { return nil }
         switch try store(name) {
         case .pem(let content): return content
@@ -105,11 +88,9 @@ package struct KafkaClientFile {
 
     private func certificate() throws(LocalProblem) -> KafkaSecurity.Certificate? {
         let password = properties["ssl.key.password"] ?? properties["ssl.keystore.password"]
-        if let chain = properties["ssl.keystore.certificate.chain"] {
+        if let chain = pem("ssl.keystore.certificate.chain") {
             return .init(
-                content: Array(chain.utf8),
-                key: properties["ssl.keystore.key"].map { Array($0.utf8) }, password: password,
-                isPKCS12: false)
+                content: chain, key: pem("ssl.keystore.key"), password: password, isPKCS12: false)
         }
         guard let name = properties["ssl.keystore.location"] else { return nil }
         switch try store(name) {
@@ -130,7 +111,11 @@ package struct KafkaClientFile {
                     + "-importkeystore -srckeystore \(name) -destkeystore NEW.p12 "
                     + "-deststoretype PKCS12")
         }
-        return content.first == 0x30 ? .pkcs12(content) : .pem(content)
+        return content.first == 0x30 ? .pkcs12(content) : .pem(PEMText.lined(content))
+    }
+
+    private func pem(_ property: String) -> [UInt8]? {
+        properties[property].map { PEMText.lined(Array($0.utf8)) }
     }
 
     private func problem(_ what: String, _ advice: String) -> LocalProblem {
