@@ -104,6 +104,22 @@ import Testing
         #expect("\(world.reports(command.id))".contains("/data still holds data"))
     }
 
+    @Test func `a renewed store is not announced with an observation of the old one`() {
+        var world = AgentWorld()
+        world.observation = NodeObservation(blank: false)
+        world.observation.store = AgentWorld.store
+        world.begin()
+        world.give(.command(world.command(7, .prepareNode)))
+        world.settle()
+        world.observation = NodeObservation(blank: true)
+        world.observation.store = world.identity.store
+        world.wait(.seconds(10))
+        let announced = world.log.compactMap { message -> NodeUp? in
+            if case .fact(.nodeUp(let up)) = message.content { up } else { nil }
+        }
+        #expect(announced.filter { $0.identity.store != AgentWorld.store }.map(\.blank) == [true])
+    }
+
     @Test func `a repeated command is executed and reported once`() {
         var world = AgentWorld()
         world.begin()

@@ -109,6 +109,7 @@ def steps() -> list[Step]:
         early("etcd-neighbours", PYTHON + "test_etcd_disks.py {muster} -k keeps_everything_beside"),
         early("kafka-clients", PYTHON + "test_kafka.py {muster} ClientTests", needs=("kafka",)),
         early("kafka-controllers", PYTHON + "test_kraft.py {muster}"),
+        early("tls-trust", PYTHON + "test_trust.py {muster}"),
         early("kafka-takeover", PYTHON + "test_sharing.py {muster} -k killed", needs=("kafka",)),
         # Tests of the server, the packages and the documentation.
         early("start-check", PYTHON + "test_start_check.py {muster}"),
@@ -178,6 +179,7 @@ def steps() -> list[Step]:
         Step("kafka-installations", PYTHON + "test_installation.py {muster}", needs=("kafka",)),
         Step("kafka-services", PYTHON + "test_kafka_services.py {muster}", needs=("kafka",)),
         Step("kafka-own-store", PYTHON + "test_own_agent.py {muster}", needs=("kafka",)),
+        Step("kafka-real-controllers", PYTHON + "test_kraft_controllers.py {muster}", 3600, needs=("kafka",)),
         Step("demo-kafka", PYTHON + "test_kraft_demo.py {muster}", 1800, needs=("kafka",)),
         Step("kafka-publishing", PYTHON + "test_publishing.py {muster}", needs=("kafka",)),
         Step("kafka-bad-batches", PYTHON + "test_bad_batches.py {muster}", needs=("kafka",)),

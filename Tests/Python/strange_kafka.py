@@ -36,6 +36,11 @@ def listed(parts):
     return number(len(parts) + 1) + b"".join(parts)
 
 
+def endpoint(name, address):
+    host, port = address.rsplit(":", 1)
+    return text(name) + text(host) + struct.pack(">H", int(port)) + b"\0"
+
+
 def directory(name):
     """The 16 bytes of a log directory's id, which Kafka writes as 22 characters."""
     return base64.urlsafe_b64decode(name + "==")
@@ -75,6 +80,7 @@ class StrangeKafka:
     `faults` may contain "silent" (no answers), "static" (the voters cannot change), "broker" (the listener of a broker),
     "combined" (it is a broker too), "old" (it does not know the newest requests), "garbage", "huge" (the size of the
     answer), "late" (changes end with a time-out and have no effect yet), and "joins" (a removed controller makes itself a voter again).
+    If it "resigns", it answers changes as if it had lost the leadership after writing them. As "3.9.0" it does not name `kraft.version`.
     With "address" it names ports that do not exist, and while it is "idle" its log does not grow. `users` are the passwords by name;
     none: no login. `tls` is the context of a server with TLS.
     """
@@ -82,6 +88,8 @@ class StrangeKafka:
     def __init__(self, controller, disk, *faults, cluster=CLUSTER, users=None, mechanism="PLAIN", leader=None, tls=None):
         self.id, self.disk, self.faults, self.cluster = controller, disk, set(faults), cluster
         self.users, self.mechanism, self.leader = users, mechanism, leader or self
+        # The names and passwords that were sent with PLAIN.
+        self.logins = []
         # The voters and the observers: the number and the id of the directory.
         self.voters, self.observers, self.changes = [(controller, disk)], [], []
         self.began, self.known = time.monotonic(), [self]
@@ -106,6 +114,8 @@ class StrangeKafka:
         self.server.daemon_threads = True
         self.port = self.server.server_address[1]
         self.address = f"127.0.0.1:{self.port}"
+        # Its listeners by name; the addresses that the voters have for it, if they differ; and those that each addition has named.
+        self.listeners, self.listed, self.added = {"CONTROLLER": self.address}, None, []
 
     def __enter__(self):
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
@@ -141,7 +151,8 @@ class StrangeKafka:
         assert VERSIONS[key][0] <= version <= VERSIONS[key][1], (key, version)
         if key == API_VERSIONS:
             known = {each: span for each, span in VERSIONS.items() if not ("old" in self.faults and each >= ADD - 25)}
-            features = listed([text("kraft.version") + struct.pack(">hh", *([0, 0] if "static" in self.faults else [1, 1])) + b"\0"])
+            # Kafka leaves out features of level 0.
+            features = listed([] if self.faults & {"static", "3.9.0"} else [text("kraft.version") + struct.pack(">hh", 1, 1) + b"\0"])
             return (struct.pack(">h", 0) + listed([struct.pack(">hhh", each, *span) + b"\0" for each, span in known.items()])
                     + struct.pack(">i", 0) + number(1) + number(2) + number(len(features)) + features)
         if key == DESCRIBE_CLUSTER:
@@ -163,7 +174,9 @@ class StrangeKafka:
         if name != str(self.id):
             said = f"Unexpected broker id, expected {self.id} or empty string, but received {name}"
             return struct.pack(">i", 0) + listed([struct.pack(">h", INVALID_REQUEST) + text(said) + b"\4" + text(name) + listed([]) + b"\0"]) + b"\0"
-        values = {"process.roles": "broker,controller" if "combined" in self.faults else "controller", "controller.listener.names": "CONTROLLER",
+        values = {"process.roles": "broker,controller" if "combined" in self.faults else "controller", "controller.listener.names": ",".join(self.listeners),
+                  "listeners": ",".join(f"{name}://{address}" for name, address in self.listeners.items()), "advertised.listeners": None,
+                  "controller.quorum.voters": f"{self.id}@{self.address}" if "static" in self.faults else "",
                   "controller.quorum.auto.join.enable": "true" if "joins" in self.faults else "false"}
         entries = [text(key) + text(value) + b"\1\4\0" + listed([]) + b"\2" + text(None) + b"\0" for key, value in values.items()]
         return struct.pack(">i", 0) + listed([struct.pack(">h", 0) + text("") + b"\4" + text(name) + listed(entries) + b"\0"]) + b"\0"
@@ -184,15 +197,23 @@ class StrangeKafka:
 
         part = (struct.pack(">ih", 0, 0) + text(None) + struct.pack(">iiq", self.id, 3, self.end)
                 + replicas(self.voters) + replicas(self.observers) + b"\0")
-        return struct.pack(">h", 0) + text(None) + listed([text("__cluster_metadata") + listed([part]) + b"\0"]) + listed([]) + b"\0"
+        nodes = [struct.pack(">i", each.id) + listed([endpoint(*pair) for pair in (each.listed or each.listeners).items()]) + b"\0"
+                 for each in self.known if (each.id, each.disk) in self.voters]
+        return struct.pack(">h", 0) + text(None) + listed([text("__cluster_metadata") + listed([part]) + b"\0"]) + listed(nodes) + b"\0"
 
     def change(self, key, request):
         cluster = request.bytes().decode()
         limit = request.take("i") if key == ADD else None
         seat = request.take("i"), base64.urlsafe_b64encode(request.data[request.place:request.place + 16]).decode()[:22]
+        request.place += 16
+        if key == ADD:
+            endpoints = [(request.bytes(), request.bytes(), request.take("H"), request.length()) for _ in range(request.length() - 1)]
+            self.added.append({name.decode(): f"{host.decode()}:{port}" for name, host, port, _ in endpoints})
         self.changes.append(("add" if key == ADD else "remove", cluster, limit, seat))
         if "late" in self.faults:
             return struct.pack(">ih", 0, TIMED_OUT) + text("The request timed out.") + b"\0"
+        if "resigns" in self.faults:
+            return struct.pack(">ih", 0, NOT_LEADER) + text(None) + b"\0"
         self.carry_out(key, seat)
         return struct.pack(">ih", 0, 0) + text(None) + b"\0"
 
@@ -221,6 +242,7 @@ class Login:
 
     def plain(self, message):
         _, name, password = message.decode().split("\0")
+        self.kafka.logins.append((name, password))
         self.is_done = self.kafka.users.get(name) == password
         return b"" if self.is_done else None
 

@@ -6,6 +6,7 @@
 import contextlib
 import pathlib
 import re
+import socket
 import ssl
 import subprocess
 import sys
@@ -15,7 +16,7 @@ import test_etcd
 from patience import closed_port, wait_for
 from strange_kafka import ADD, CLUSTER, StrangeKafka
 
-DISKS = {1: "4pWtx8myRmyHflX8f4EAjQ", 2: "VjkpcODkTdyrKkEcFteF8g"}
+DISKS = {1: "4pWtx8myRmyHflX8f4EAjQ", 2: "VjkpcODkTdyrKkEcFteF8g", 3: "E5VPdEPgR-qco-vW2iyMPw"}
 POLICY = ["--heartbeat-interval", "500ms", "--lease", "10m", "--removal-delay", "1h", "--observation-interval", "500ms", "--observation-age-max", "10m",
           "--stabilization", "500ms", "--voters-min", "1", "--change-limit", "10m", "--backoff-min", "100ms"]
 
@@ -44,7 +45,7 @@ class RefusalTests(unittest.TestCase):
         users = {"muster,=": "right"}
         cases = [
             ("static", StrangeKafka(1, DISKS[1], "static"), "", "the controllers are a static quorum, whose members cannot be changed; upgrade it with "
-             "`kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature kraft.version=1`"),
+             "`kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature kraft.version=1`, after all servers run Kafka 4.1 or later"),
             ("other-kafka", StrangeKafka(1, DISKS[1], cluster="other"), "", f"it belongs to the Kafka cluster other, and the disk of this node to {CLUSTER}"),
             ("other-server", StrangeKafka(2, DISKS[2]), "", "this is the server 2 of Kafka, and the node's is 1"),
             ("other-disk", StrangeKafka(1, DISKS[2]), "", "the controller 1 runs on another disk"),
@@ -141,8 +142,8 @@ class TLSTests(unittest.TestCase):
         return "security.protocol=SSL\n" + "".join(f"ssl.{name.replace('_', '.')}={value}\n" for name, value in values.items())
 
     def test_stores_and_certificates_of_each_form_open_a_connection(self):
-        def inline(name):
-            return (self.folder / name).read_text().replace("\n", "\\n")
+        def inline(name, line_end="\\n"):
+            return (self.folder / name).read_text().strip().replace("\n", line_end)
 
         kafka, at = self.controller("server"), self.folder
         files = {
@@ -151,6 +152,8 @@ class TLSTests(unittest.TestCase):
                                       keystore_location=at / "agent.p12", keystore_password="secret"),
             "inline": self.properties(truststore_certificates=inline("server.crt"), keystore_certificate_chain=inline("agent.crt"),
                                       keystore_key=inline("agent.key")),
+            "continued": self.properties(truststore_certificates=inline("elsewhere.crt", " \\\n  ") + " " + inline("server.crt", " \\\n  "),
+                                         keystore_certificate_chain=inline("agent.crt", " \\\n"), keystore_key=inline("agent.key", " ")),
         }
         for name, content in files.items():
             self.muster.beside(name, 1, kafka.address, content)
@@ -183,7 +186,18 @@ class ChangeTests(unittest.TestCase):
                     self.assertEqual([(kind, cluster, seat) for kind, cluster, _, seat in leader.changes], [("add", CLUSTER, (2, DISKS[2]))])
 
     def test_a_change_that_ends_with_a_time_out_is_observed_and_not_repeated(self):
-        with Muster() as muster, StrangeKafka(1, DISKS[1], "late") as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
+        self.is_observed_and_not_repeated("late")
+
+    def test_a_change_whose_leader_resigns_is_observed_and_not_repeated(self):
+        self.is_observed_and_not_repeated("resigns")
+
+    def test_a_controller_joins_a_quorum_that_does_not_name_its_version(self):
+        with Muster() as muster, StrangeKafka(1, DISKS[1], "3.9.0") as leader, StrangeKafka(2, DISKS[2], "3.9.0", leader=leader) as other:
+            self.join(muster, leader, other)
+            wait_for("controller-2 is added", lambda: len(leader.voters) == 2)
+
+    def is_observed_and_not_repeated(self, fault):
+        with Muster() as muster, StrangeKafka(1, DISKS[1], fault) as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
             self.join(muster, leader, other)
             wait_for("the change was sent", lambda: leader.changes)
             wait_for("its outcome is unknown", lambda: "commandInDoubt" in muster.run("log", "--cluster", "kafka").stdout)
@@ -204,6 +218,40 @@ class ChangeTests(unittest.TestCase):
             muster.wait("kafka", "saga/controller-2=ended")
             self.assertEqual(len(leader.voters), 2)
             self.assertEqual(set(reports()), {"configurationObserved"})
+
+    def test_each_listener_is_sent_with_its_own_address(self):
+        with Muster() as muster, StrangeKafka(1, DISKS[1]) as leader, StrangeKafka(2, DISKS[2], leader=leader) as other:
+            for each in (leader, other):
+                first = self.enterContext(socket.create_server(("127.0.0.1", 0), backlog=1000)).getsockname()[1]
+                # The agents use the second one. The first one listens on all interfaces.
+                each.listeners = {"PEERS": f":{first}", "ADMIN": each.address}
+                each.listed = {"PEERS": f"127.0.0.1:{first}", "ADMIN": each.address}
+            self.join(muster, leader, other)
+            wait_for("controller-2 is added", lambda: leader.added)
+            self.assertEqual(leader.added, [other.listed])
+
+    def test_no_proof_relies_on_a_voter_that_only_the_leader_cannot_call(self):
+        def removal():
+            done = muster.run("remove", "controller-1", "--cluster", "kafka", "--dry-run", "-o", "json", check=False)
+            return done.returncode, done.stdout
+
+        with Muster() as muster, StrangeKafka(1, DISKS[1]) as leader, StrangeKafka(2, DISKS[2], leader=leader) as second, \
+                StrangeKafka(3, DISKS[3], leader=leader) as third:
+            for each in (second, third):
+                leader.carry_out(ADD, (each.id, each.disk))
+            for each in (leader, second, third):
+                muster.beside("kafka", each.id, each.address)
+                muster.wait("kafka", f"node/controller-{each.id}=member")
+            muster.run("configure", "--cluster", "kafka", *POLICY)
+            # With `localhost`, each controller would call itself.
+            for address, reason in ((f"127.0.0.1:{closed_port()}", "nobody can be reached"), (leader.address, "another server of Kafka listens")):
+                with self.subTest(reason):
+                    third.listed = None
+                    wait_for("the leader may leave", lambda: removal()[0] == 0)
+                    third.listed = {"CONTROLLER": address}
+                    sentence = f"controller-3 advertises {address} as CONTROLLER, where {reason}"
+                    wait_for("it is named", lambda sentence=sentence: sentence in muster.run("status", "-o", "json", check=False).stdout)
+                    wait_for("the leader may not leave", lambda: '"quorumAfter"' in removal()[1])
 
     def join(self, muster, leader, other, properties=""):
         muster.beside("kafka", 1, leader.address, properties)

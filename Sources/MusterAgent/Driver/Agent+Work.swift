@@ -194,6 +194,7 @@ extension Agent {
             seen.problems = atStart + seen.problems.filter { !atStart.contains($0.preventingStart) }
             let complete = await EngineThread.run { [folder, mark, seen] in
                 var seen = seen
+                seen.store = mark.identity.store
                 folder.tidy(&seen, of: mark)
                 if let problem = FreeSpace(of: folder.path)?.problem(in: folder.path) {
                     seen.problems.append(problem)
@@ -266,7 +267,9 @@ extension Agent {
         do throws(LocalProblem) {
             // The report of the hook is not enough. In a folder that the store shares with others,
             // only `observe` knows what is data.
-            if try await !EngineThread.run(folder.holdsNoData), await !isBlank() {
+            if folder.disk?.stores == nil, try await !EngineThread.run(folder.holdsNoData),
+                await !isBlank()
+            {
                 throw LocalProblem("\(folder.path) still holds data after prepareNode")
             }
         } catch {

@@ -7,14 +7,33 @@ package import MusterModel
 package struct EngineDisk: Sendable {
     /// Finds the server's data in the directory, for the node with this identity.
     package var data: @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> ServerData
-    /// Reads the engine's id of the disk, which then is the node's store; nil if it has none.
-    package var store: @Sendable (String) throws(LocalProblem) -> StoreID?
+    /// Nil if the engine has no ids for its disks. Stores are random then.
+    package var stores: Stores?
+
+    /// How the stores of a node follow from the engine's ids of its disks.
+    ///
+    /// Such an engine tells an old member from a new one by itself. So a node may join again with its
+    /// data, and the executor decides what `prepareNode` has to clear.
+    package struct Stores: Sendable {
+        /// Whether the directory still is the store of this mark.
+        package var isKept: @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> Bool
+        /// A new store for the directory, after the node's last one; nil if it had none.
+        package var next: @Sendable (String, StoreID?) throws(LocalProblem) -> StoreID
+
+        package init(
+            isKept: @escaping @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> Bool,
+            next: @escaping @Sendable (String, StoreID?) throws(LocalProblem) -> StoreID
+        ) {
+            self.isKept = isKept
+            self.next = next
+        }
+    }
 
     package init(
         data: @escaping @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> ServerData,
-        store: @escaping @Sendable (String) throws(LocalProblem) -> StoreID? = { _ in nil }
+        stores: Stores? = nil
     ) {
         self.data = data
-        self.store = store
+        self.stores = stores
     }
 }

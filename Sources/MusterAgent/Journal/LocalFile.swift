@@ -173,6 +173,12 @@ package final class LocalFile: Sendable {
         return names.sorted()
     }
 
+    /// Creates one folder. It fails if the one above it does not exist.
+    static func makeFolder(_ name: String, in folder: String) throws(LocalProblem) {
+        let path = folder + "/" + name
+        if mkdir(path, 0o755) != 0, errno != EEXIST { throw .last(path) }
+    }
+
     static func makeFolder(_ path: String) throws(LocalProblem) {
         var folder = path.hasPrefix("/") ? "/" : ""
         for name in path.split(separator: "/") {

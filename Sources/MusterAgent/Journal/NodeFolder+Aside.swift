@@ -26,6 +26,13 @@ extension NodeFolder {
         }
     }
 
+    /// Moves one file of the server's data aside, unless a link leads to it.
+    package func setAside(only name: String) throws(LocalProblem) {
+        var data = ServerData()
+        try data.add(name, in: path)
+        _ = try setAside(data)
+    }
+
     /// Deletes the data that was moved aside if the node votes again, or if its space is needed, and
     /// reports the files that the agent never deletes.
     ///

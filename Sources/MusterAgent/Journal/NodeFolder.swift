@@ -49,20 +49,21 @@ package final class NodeFolder: Sendable {
     /// - Parameters:
     ///   - unused: an identity of another node that was created by mistake and never used; it is
     ///     replaced by a new one.
+    ///   - known: the identity that the cluster has for the node; nil if there is none.
     ///   - disk: what the engine keeps in the folder; nil if the agent does not know it.
     /// - Throws: an error if the folder is in use, belongs to another node or has a damaged marker
     ///   file. The marker is never guessed: with a wrong store or start, messages of a dead node
     ///   could be accepted.
     package init(
         _ path: String, cluster: ClusterID, node: NodeID, replacing unused: Mark? = nil,
-        disk: EngineDisk? = nil
+        known: NodeIdentity? = nil, disk: EngineDisk? = nil
     ) throws(LocalProblem) {
         try LocalFile.makeFolder(path)
         let path = try LocalFile.resolve(path)
         self.path = path
         self.disk = disk
         lock = Mutex(try Self.lock(path))
-        state = Mutex(try Self.identify(path, cluster, node, replacing: unused, disk))
+        state = Mutex(try Self.identify(path, cluster, node, replacing: unused, known, disk))
         try write(mark)
     }
 
@@ -90,7 +91,7 @@ package final class NodeFolder: Sendable {
         (try? serverData(path, mark, disk).isBlank) ?? false
     }
 
-    private static func serverData(
+    static func serverData(
         _ path: String, _ mark: Mark, _ disk: EngineDisk?
     ) throws(LocalProblem) -> ServerData {
         if let disk { return try disk.data(path, mark) }
@@ -114,12 +115,11 @@ package final class NodeFolder: Sendable {
     /// The identity of the next start by the folder's marker, with the reason if it is a new store.
     private static func identify(
         _ path: String, _ cluster: ClusterID, _ node: NodeID, replacing unused: Mark?,
-        _ disk: EngineDisk?
+        _ known: NodeIdentity?, _ disk: EngineDisk?
     ) throws(LocalProblem) -> (mark: Mark, reason: String?) {
         let name = path + "/" + markName
         guard let bytes = try LocalFile.read(name, max: 64 * 1024) else {
-            let mark = Mark(cluster: cluster, identity: try fresh(node, path, disk))
-            return (mark, "\(path) contained no identity")
+            return try unmarked(path, cluster, node, known, disk)
         }
         guard let mark: Mark = SummedLine.decode(bytes[...]) else {
             throw LocalProblem(
@@ -130,7 +130,8 @@ package final class NodeFolder: Sendable {
             let reason =
                 "\(path) contained an identity that was never used, of the node "
                 + "\(mark.identity.node) of the cluster \(mark.cluster)"
-            return (Mark(cluster: cluster, identity: try fresh(node, path, disk)), reason)
+            let identity = try fresh(node, after: known?.store, path, disk)
+            return (Mark(cluster: cluster, identity: identity), reason)
         }
         guard mark.cluster == cluster, mark.identity.node == node else {
             throw LocalProblem(
@@ -139,27 +140,6 @@ package final class NodeFolder: Sendable {
                     + "name, or give the node another directory", .identity)
         }
         return try next(mark, path, disk)
-    }
-
-    /// The identity of the next start. If the member's data is gone, or the engine has marked the
-    /// disk anew, it is a new store, with the reason.
-    private static func next(
-        _ mark: Mark, _ path: String, _ disk: EngineDisk?
-    ) throws(LocalProblem) -> (mark: Mark, reason: String?) {
-        let marked = try disk?.store(path)
-        var reason: String?
-        if let marked, marked != mark.identity.store {
-            reason = "the disk at \(path) was formatted again"
-        } else if mark.hasData, try serverData(path, mark, disk).isBlank {
-            reason = "\(path) does not contain the data of the node any more"
-        }
-        if reason != nil {
-            let identity = try fresh(mark.identity.node, path, disk)
-            return (Mark(cluster: mark.cluster, identity: identity), reason)
-        }
-        var next = mark
-        next.identity.start = next.identity.start.next
-        return (next, nil)
     }
 
     /// Durably binds the store to the engine's names for its member and its cluster.
@@ -218,7 +198,8 @@ package final class NodeFolder: Sendable {
         if disk != nil, Self.mark(in: path) == nil, try !holdsNoData() {
             return try Self.next(old, path, disk)
         }
-        var found = try Self.identify(path, old.cluster, old.identity.node, replacing: nil, disk)
+        var found = try Self.identify(
+            path, old.cluster, old.identity.node, replacing: nil, old.identity, disk)
         if found.mark.identity.store == old.identity.store {
             found.mark.identity.start = max(found.mark.identity.start, old.identity.start.next)
         }
@@ -228,18 +209,9 @@ package final class NodeFolder: Sendable {
     /// Durably creates a new store.
     package func renew() throws(LocalProblem) -> NodeIdentity {
         let old = mark
-        try write(
-            Mark(cluster: old.cluster, identity: try Self.fresh(old.identity.node, path, disk)))
-        return mark.identity
-    }
-
-    private static func fresh(
-        _ node: NodeID, _ path: String, _ disk: EngineDisk?
-    ) throws(LocalProblem) -> NodeIdentity {
-        var random = SystemRandomNumberGenerator()
-        let store =
-            try disk?.store(path) ?? Identifier(high: random.next(), low: random.next())
-        return NodeIdentity(node: node, store: store, start: Incarnation(1))
+        let identity = try Self.fresh(old.identity.node, after: old.identity.store, path, disk)
+        try write(Mark(cluster: old.cluster, identity: identity))
+        return identity
     }
 
     private func write(_ mark: Mark) throws(LocalProblem) {

@@ -174,7 +174,10 @@ package struct AgentLoop: Sendable {
         case .noted(let token): noted(token, failure: nil)
         case .noteFailed(let token, let reason): noted(token, failure: reason)
         case .observed(let observation):
-            if isEmptied(observation) {
+            if let store = observation.store, store != identity.store {
+                // The store was renewed while this observation was on its way.
+                isObserving = false
+            } else if isEmptied(observation) {
                 // The announced disk does not exist any more.
                 beginAnew("the data of the node is gone: its disk is empty now")
             } else {

@@ -57,6 +57,8 @@ package struct NodeObservation: Hashable, Sendable {
     /// Whether the servers contain data of another cluster than the node's store is bound to. They
     /// are not changed until Muster's cluster accepts the node with this data.
     package var isForeign = false
+    /// The store that was observed; nil if it is the present one in any case.
+    package var store: StoreID?
 
     package init(
         blank: Bool, engine: EngineIdentity? = nil, list: [NodeGroup] = [],

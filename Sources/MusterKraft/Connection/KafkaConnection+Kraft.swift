@@ -34,9 +34,9 @@ extension KafkaConnection {
 
     /// Makes a running controller a voter. Returns when a majority has written it.
     ///
-    /// - Parameter listener: the name of the listener at the address.
+    /// - Parameter endpoints: its listeners for controllers, with the first one of the leader.
     func add(
-        _ seat: KraftSeat, of cluster: String, listener: String, at address: KafkaAddress
+        _ seat: KraftSeat, of cluster: String, at endpoints: [KraftEndpoint]
     ) throws(KafkaProblem) {
         try abilities.require(.addRaftVoter)
         let limit = Int32(clamping: (left * 4 / 5).milliseconds)
@@ -45,11 +45,14 @@ extension KafkaConnection {
             request.number(limit)
             request.number(seat.id)
             request.directory(seat.directory)
-            request.length(1)
-            request.text(listener)
-            request.text(address.host)
-            request.number(address.port)
-            for _ in 0..<2 { request.end() }
+            request.length(endpoints.count)
+            for endpoint in endpoints {
+                request.text(endpoint.listener)
+                request.text(endpoint.address.host)
+                request.number(endpoint.address.port)
+                request.end()
+            }
+            request.end()
         }
     }
 
@@ -71,6 +74,10 @@ extension KafkaConnection {
         let _: Int32 = try answer.number()
         let code: Int16 = try answer.number()
         let message = try answer.text()
+        // A leader that resigns also answers this for a change that it has written already.
+        if code == KafkaError.notLeader {
+            throw .unknown("the controller does not lead any more, and may have written the change")
+        }
         if code != KafkaError.none { throw KafkaError.problem(code, message) }
     }
 }

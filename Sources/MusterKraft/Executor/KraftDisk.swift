@@ -8,8 +8,8 @@ package struct KraftDisk: Hashable, Sendable {
     package var cluster: String
     /// The number of the controller.
     package var id: Int32
-    /// The id of the directory, which Kafka creates when it formats it. A lost disk has another one,
-    /// so it also is the node's store.
+    /// The id of the directory, which Kafka creates when it formats it. The node's store follows from
+    /// it: see `KraftStore`.
     package var directory: StoreID
 
     /// The node that belongs to the disk.
@@ -30,7 +30,7 @@ package struct KraftDisk: Hashable, Sendable {
     /// - Returns: nil if there is none.
     init?(clearedIn folder: String, of store: StoreID) throws(LocalProblem) {
         try self.init(folder + Self.keptName)
-        if directory != store { return nil }
+        if !seat.carries(store) { return nil }
     }
 
     /// Keeps a copy of Kafka's file, because the disk is cleared before it is formatted again.

@@ -34,9 +34,11 @@ extension KraftExecutor {
             }
             quorum = found
             let roster = try await roster()
+            let unreachable = Set(await faults(disk, sight, anew: true).keys)
             report = memory.withLock { memory in
                 memory.note(quorum)
-                return leaderReport(disk, quorum, memory.view(quorum, among: roster))
+                let view = memory.view(quorum, among: roster, unreachable: unreachable)
+                return leaderReport(disk, quorum, view)
             }
         } catch {
             return .over(.failed(.failed, "the controllers cannot be observed: \(error)"))
@@ -72,7 +74,9 @@ extension KraftExecutor {
     ) async -> CommandOutcome {
         let replicas = quorum.voters + quorum.observers
         let named = replicas.filter { $0.seat.node == command.node }.map(\.seat)
-        let seat = named.first { $0.directory == command.store }
+        // Muster knows no store of a voter that has never had an agent.
+        let isUnknown = command.store == StoreID(high: 0, low: 0)
+        let seat = named.first { isUnknown || $0.carries(command.store) }
         let voter = quorum.voters.map(\.seat).first { $0.node == command.node }
         if case .removeMember = command.action {
             guard let seat else { return .succeeded(detail: "it is not a member") }
@@ -81,7 +85,7 @@ extension KraftExecutor {
                     try connection.remove(seat, of: disk.cluster)
                 }
             }
-            memory.withLock { $0.change(seat, isLearner: false) }
+            memory.withLock { $0.note(.removed, of: seat) }
             return .succeeded(detail: "it has no vote")
         }
         guard let seat else {
@@ -99,15 +103,23 @@ extension KraftExecutor {
             guard role.member == .learner else {
                 return .failed(.unsupported, retryable: false, "a controller is promoted")
             }
-            memory.withLock { $0.change(seat, isLearner: true) }
+            memory.withLock { $0.note(.added(command.store), of: seat) }
             return .succeeded(detail: "it reads the log")
         }
-        guard let address = sight.controllers.address(of: seat.id) else {
-            return .failed(.failed, "\(command.node) has not registered its address yet")
+        return await promote(seat, disk, sight)
+    }
+
+    private func promote(
+        _ seat: KraftSeat, _ disk: KraftDisk, _ sight: KraftSight
+    ) async -> CommandOutcome {
+        let endpoints: [KraftEndpoint]
+        do throws(KafkaProblem) {
+            endpoints = try await self.endpoints(of: seat.id, sight)
+        } catch {
+            return .failed(.failed, "\(error)")
         }
-        let listener = sight.server.listener
         return await send { connection throws(KafkaProblem) in
-            try connection.add(seat, of: disk.cluster, listener: listener, at: address)
+            try connection.add(seat, of: disk.cluster, at: endpoints)
         }
     }
 

@@ -21,7 +21,6 @@ extension KraftExecutor {
             return .failed(.failed, error.description)
         }
         if case .startMember = work.command.action { return await start(work, disk) }
-        let isStop = work.command.action == .stopMember
         var (isRunning, isBroker) = (false, false)
         do throws(KafkaProblem) {
             let sight = try await look(disk)
@@ -37,14 +36,26 @@ extension KraftExecutor {
         } catch {
             return .failed(.failed, "\(error)")
         }
-        guard let hooks = hooks?.with(variables(disk)), !isBroker else {
+        return await retire(work, disk, isRunning: isRunning, isBroker: isBroker)
+    }
+
+    /// Stops or clears a controller without a vote, as far as that harms nothing else.
+    private func retire(
+        _ work: Work, _ disk: KraftDisk, isRunning: Bool, isBroker: Bool
+    ) async -> CommandOutcome {
+        let isStop = work.command.action == .stopMember
+        let (isOnlyController, canClear): (Bool, Bool)
+        do throws(LocalProblem) {
+            isOnlyController = try !KraftDisk.isOfBroker(folder.path) && !isBroker
+            canClear = try folder.serverData().doubts.isEmpty
+        } catch {
+            return .failed(.failed, error.description)
+        }
+        guard let hooks = hooks?.with(variables(disk)), isOnlyController, isStop || canClear else {
             // A controller without a vote disturbs no election.
             if isStop { return .succeeded(detail: "it has no vote, and may continue to run") }
-            return .failed(
-                .unsupported, retryable: false,
-                isBroker
-                    ? "the controller \(disk.id) is also a broker, and Muster clears no brokers"
-                    : "the agent was given no directory of hooks")
+            // Kafka gives its log to any observer, and a vote only when it is up to date.
+            return .succeeded(detail: "it joins with its data, and no file was changed")
         }
         if isStop { return await hooks.carryOut(work) { _ in } }
         return await clear(work, disk, hooks, isRunning: isRunning)
@@ -58,6 +69,11 @@ extension KraftExecutor {
     /// Starts the controller, or waits for it if somebody else starts it.
     private func start(_ work: Work, _ disk: KraftDisk) async -> CommandOutcome {
         if await !isListening(), let hooks = hooks?.with(variables(disk)) {
+            do throws(LocalProblem) {
+                try await setOwnVoteAside(disk)
+            } catch {
+                return .failed(.failed, error.description)
+            }
             let outcome = await hooks.carryOut(work) { _ in }
             guard case .succeeded = outcome else { return outcome }
         }

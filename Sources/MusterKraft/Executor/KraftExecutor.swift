@@ -1,6 +1,6 @@
 package import MusterAgent
 internal import MusterModel
-internal import MusterWire
+internal import MusterRuntime
 internal import Synchronization
 
 /// Observes and controls one of Kafka's controllers (KRaft).
@@ -13,6 +13,7 @@ package final class KraftExecutor: Executor {
     let folder: NodeFolder
     let hooks: HookExecutor?
     let client: KraftClient
+    let routes: KraftRoutes
     let memory = Mutex(KraftMemory())
 
     /// - Parameters:
@@ -24,84 +25,126 @@ package final class KraftExecutor: Executor {
         self.folder = folder
         self.hooks = hooks
         client = KraftClient(security: options.security, limit: options.limit)
+        routes = KraftRoutes(security: options.security)
     }
 
     /// As `Executor` has it.
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
-        let disk = try disk()
+        let mark = folder.mark
+        guard let disk = try disk(of: mark) else { return try unformatted(mark) }
+        let unstamped = await write { [folder] () throws(LocalProblem) in
+            try folder.stamp(KraftDisk.log(in: folder.path), as: mark)
+        }
+        var seen = try await observe(disk)
+        seen.problems += unstamped
+        let leads = seen.groups.contains { $0.state == .leader }
+        if !leads, let problem = await ownVoteProblem(disk) { seen.problems.append(problem) }
+        return seen
+    }
+
+    private func observe(_ disk: KraftDisk) async throws(ExecutorProblem) -> NodeObservation {
         let sight: KraftSight
         do throws(KafkaProblem) {
             sight = try await look(disk)
         } catch {
             return try unseen(disk, error)
         }
-        guard let quorum = sight.quorum else { return lastKnown(disk, .candidate, []) }
+        let faults = await faults(disk, sight)
         let roster = try await roster()
+        var problems = problems(faults, disk, sight, roster) + sight.problems(of: disk.seat)
+        problems += await write { [folder] () throws(LocalProblem) in
+            try KraftDisk.note(isBroker: sight.server.isBroker, in: folder.path)
+        }
+        guard let quorum = sight.quorum else { return lastKnown(disk, .candidate, problems) }
+        if roster.isSeparate(quorum) { problems.append(separation) }
         var seen = memory.withLock { memory in
             memory.note(quorum)
-            return observation(disk, quorum, &memory, among: roster)
+            return observation(disk, quorum, &memory, roster, unreachable: Set(faults.keys))
         }
-        seen.problems = sight.problems(of: disk.seat)
+        seen.problems = problems
         return seen
+    }
+
+    /// The manager names a stray server, and only the agent knows which files have to go.
+    private var separation: NodeProblem {
+        NodeProblem(
+            .other, group: KraftOptions.group,
+            "the controller has a quorum of its own, as after a format with --standalone",
+            advice: "to join the others, stop it, move only \(KraftDisk.log(in: folder.path)) out "
+                + "of its directory, and start it")
+    }
+
+    /// Writes a note about the disk. The controller can be observed without it.
+    private func write(
+        _ body: @escaping @Sendable () throws(LocalProblem) -> Void
+    ) async -> [NodeProblem] {
+        do throws(LocalProblem) {
+            try await EngineThread.run(body)
+            return []
+        } catch {
+            return [NodeProblem(.other, "the agent cannot mark the controller's disk: \(error)")]
+        }
     }
 
     private func observation(
         _ disk: KraftDisk, _ quorum: KraftQuorum, _ memory: inout KraftMemory,
-        among roster: SortedMap<NodeID, MemberRecord>
+        _ roster: KraftRoster, unreachable: Set<Int32>
     ) -> NodeObservation {
-        let voter = quorum.voters.first { $0.seat == disk.seat }
-        let own = voter ?? quorum.observers.first { $0.seat == disk.seat }
-        let isLearner = memory.learners(quorum, among: roster).contains { $0.seat == disk.seat }
-        let isLeader = voter != nil && quorum.leader == disk.id
+        let own = (quorum.voters + quorum.observers).first { $0.seat == disk.seat }
+        // Kafka takes a new disk with the id of a lost one for the voter. For Muster it is none.
+        let role = memory.members(quorum, among: roster).first {
+            $0.node == disk.node && $0.store == roster.own.store
+        }?.role
+        let isLeader = quorum.leader == disk.id && quorum.voters.contains { $0.seat == disk.seat }
         let applied = own.flatMap { $0.end < 0 ? nil : LogIndex(UInt64($0.end)) }
         let report = GroupReport(
             group: KraftOptions.group,
             state: isLeader
-                ? .leader : voter != nil ? .follower : own != nil ? .learner : .candidate,
+                ? .leader : role == .voter ? .follower : own != nil ? .learner : .candidate,
             term: Term(UInt64(max(0, quorum.epoch))), leader: KraftSeat.node(of: quorum.leader),
-            applied: applied, view: isLeader ? memory.report(quorum, among: roster) : nil)
+            applied: applied,
+            view: isLeader ? memory.report(quorum, among: roster, unreachable: unreachable) : nil)
         let entry = NodeGroup(
             group: KraftOptions.group, capabilities: KraftOptions.capabilities, applied: applied)
         // Kafka gives a vote only to controllers that were added. So the data of one without a vote
         // is no danger, and it can join with it.
         return NodeObservation(
-            blank: voter == nil, engine: engine(disk),
-            list: voter != nil || isLearner ? [entry] : [], groups: [report],
-            member: voter.map { "\($0.seat.directory)" })
+            blank: role != .voter, engine: engine(disk), list: role == nil ? [] : [entry],
+            groups: [report], member: role == .voter ? "\(disk.directory)" : nil)
     }
 
     // MARK: Asking
 
     /// The disk of this node. It was formatted, and may have been cleared since.
     func disk() throws(ExecutorProblem) -> KraftDisk {
-        let identity = folder.mark.identity
-        var found: KraftDisk?
+        guard let disk = try disk(of: folder.mark) else { throw .blocked(formatMissing) }
+        return disk
+    }
+
+    /// Nil if the directory is not formatted.
+    private func disk(of mark: NodeFolder.Mark) throws(ExecutorProblem) -> KraftDisk? {
+        let (path, identity) = (folder.path, mark.identity)
+        let (disk, isKept): (KraftDisk?, Bool)
         do throws(LocalProblem) {
-            found = try KraftDisk(in: folder.path)
-            if found == nil {
-                found = try KraftDisk(clearedIn: folder.path, of: identity.store)
-            }
+            let formatted = try KraftDisk(in: path)
+            disk = try formatted == nil ? KraftDisk(clearedIn: path, of: identity.store) : formatted
+            isKept = try KraftStore.isKept(in: path, mark)
         } catch {
             throw .unavailable(error.description)
         }
-        guard let disk = found else {
-            throw .unavailable(
-                "\(folder.path) is not formatted; run kafka-storage.sh format with "
-                    + "--no-initial-controllers")
+        if let disk, disk.node != identity.node {
+            throw .foreign("\(path) is of \(disk.node), not of \(identity.node)")
         }
-        guard disk.node == identity.node else {
-            throw .foreign("\(folder.path) is of \(disk.node), not of \(identity.node)")
-        }
-        guard disk.directory == identity.store else {
-            throw .replaced("\(folder.path) was formatted, so it is another disk")
+        guard isKept else {
+            throw .replaced("\(path) was emptied or formatted, so it is another disk")
         }
         return disk
     }
 
     /// The nodes that Muster has now.
-    func roster() async throws(ExecutorProblem) -> SortedMap<NodeID, MemberRecord> {
+    func roster() async throws(ExecutorProblem) -> KraftRoster {
         do {
-            return try await options.roster()
+            return KraftRoster(records: try await options.roster(), own: folder.mark.identity)
         } catch {
             throw .unavailable("the members view of the log cannot be read: \(error)")
         }
@@ -119,9 +162,7 @@ package final class KraftExecutor: Executor {
                         + "node to \(disk.cluster); correct --kafka-controller")
             }
             let server = try KraftServer(disk.id, asking: connection)
-            if connection.abilities.quorumLevel == 0 {
-                throw .refused(.versionRefused, KafkaError.staticQuorum)
-            }
+            if server.isStatic { throw .refused(.versionRefused, KafkaError.staticQuorum) }
             let isLeader = controllers.leader == disk.id
             return KraftSight(
                 server: server, controllers: controllers,
@@ -151,6 +192,19 @@ package final class KraftExecutor: Executor {
     }
 
     // MARK: Without an answer
+
+    /// The observation of a lost disk. A node that has never had one is not announced.
+    private func unformatted(_ mark: NodeFolder.Mark) throws(ExecutorProblem) -> NodeObservation {
+        if KraftStore.isFirst(mark.identity.store) { throw .blocked(formatMissing) }
+        return NodeObservation(blank: true, problems: [formatMissing])
+    }
+
+    private var formatMissing: NodeProblem {
+        NodeProblem(
+            .unobserved, "\(folder.path) is not formatted",
+            advice: "mount its volume, or run kafka-storage.sh format with --no-initial-controllers"
+        )
+    }
 
     /// The observation if the node's controller or the leader cannot be asked.
     private func unseen(

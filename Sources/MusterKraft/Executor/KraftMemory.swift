@@ -1,6 +1,5 @@
 internal import MusterAgent
 internal import MusterModel
-internal import MusterWire
 
 /// What an agent remembers of the controllers between two observations.
 struct KraftMemory: Sendable {
@@ -9,10 +8,17 @@ struct KraftMemory: Sendable {
     private var voters: [KraftSeat] = []
     /// The end of the leader's log when these voters were first seen.
     private var end: Int64 = 0
-    /// Whether the controllers on these disks are learners, until the members view shows it.
-    private var changed: [StoreID: Bool] = [:]
+    /// What commands have done to the controllers on these directories, until the members view shows
+    /// it.
+    private var changed: [StoreID: Change] = [:]
     /// The view in which the members or `pending` last changed. The manager has stored its version.
     private var reported: LeaderView?
+
+    /// A change of the learners, which Kafka does not know.
+    enum Change: Hashable, Sendable {
+        case added(StoreID)
+        case removed
+    }
 
     /// Notes the voters of the leader's newest view.
     mutating func note(_ quorum: KraftQuorum) {
@@ -26,9 +32,7 @@ struct KraftMemory: Sendable {
     }
 
     /// Notes that a command has made a controller a learner, or has removed the learner.
-    mutating func change(_ seat: KraftSeat, isLearner: Bool) {
-        changed[seat.directory] = isLearner
-    }
+    mutating func note(_ change: Change, of seat: KraftSeat) { changed[seat.directory] = change }
 
     /// Whether the newest voters may not be committed yet. Kafka does not say it, and its leader
     /// lists them as soon as they are written.
@@ -36,35 +40,32 @@ struct KraftMemory: Sendable {
 
     func isInForce(_ version: ConfigurationVersion) -> Bool { age.isInForce(version, voters) }
 
-    /// The observers that are learners: those that Muster has added. Others are brokers, or are no
-    /// members any more and still run. Kafka makes no difference between them.
-    func learners(
-        _ quorum: KraftQuorum, among roster: SortedMap<NodeID, MemberRecord>
-    ) -> [KraftQuorum.Replica] {
-        quorum.observers.filter { replica in
-            let seat = replica.seat
-            if quorum.voters.contains(where: { $0.seat.id == seat.id }) { return false }
-            if let changed = changed[seat.directory] { return changed }
-            guard let record = roster[seat.node], record.store == seat.directory else {
-                return false
-            }
-            return record.groups.contains {
-                $0.group == KraftOptions.group && $0.role == .learner
-            }
+    /// The voters, and the observers that Muster has added as learners. Other observers are brokers,
+    /// or are no members any more and still run. Kafka makes no difference between them.
+    func members(_ quorum: KraftQuorum, among roster: KraftRoster) -> [Member] {
+        let voters = quorum.voters.map(\.seat).map {
+            Member(node: $0.node, store: roster.store(of: $0), role: .voter)
         }
+        let learners = quorum.observers.map(\.seat).compactMap { seat -> Member? in
+            if voters.contains(where: { $0.node == seat.node }) { return nil }
+            let store: StoreID? =
+                switch changed[seat.directory] {
+                case .added(let store): store
+                case .removed: nil
+                case nil: roster.isLearner(seat) ? roster.store(of: seat) : nil
+                }
+            return store.map { Member(node: seat.node, store: $0, role: .learner) }
+        }
+        return (voters + learners).sorted { $0.node < $1.node }
     }
 
     /// The leader's view of the group.
+    ///
+    /// - Parameter unreachable: the numbers of the voters that it cannot call.
     func view(
-        _ quorum: KraftQuorum, among roster: SortedMap<NodeID, MemberRecord>
+        _ quorum: KraftQuorum, among roster: KraftRoster, unreachable: Set<Int32>
     ) -> LeaderView {
-        func member(_ replica: KraftQuorum.Replica, _ role: MemberRole) -> Member {
-            Member(node: replica.seat.node, store: replica.seat.directory, role: role)
-        }
-        let members =
-            quorum.voters.map { member($0, .voter) }
-            + learners(quorum, among: roster).map { member($0, .learner) }
-        return quorum.view(of: members, isPending: isPending(quorum))
+        quorum.view(of: members(quorum, among: roster), unreachable, isPending: isPending(quorum))
     }
 
     /// The view for the manager, which accepts only one list of members for each version.
@@ -73,16 +74,19 @@ struct KraftMemory: Sendable {
     /// members can change within a version. Until the next one, the earlier members are reported with
     /// a pending change.
     mutating func report(
-        _ quorum: KraftQuorum, among roster: SortedMap<NodeID, MemberRecord>
+        _ quorum: KraftQuorum, among roster: KraftRoster, unreachable: Set<Int32>
     ) -> LeaderView {
-        let view = view(quorum, among: roster)
+        let view = view(quorum, among: roster, unreachable: unreachable)
         if let reported {
-            let earlier = reported.members.map(\.member)
-            let isSame = earlier == view.members.map(\.member)
-            if !isSame && reported.version == view.version {
-                return quorum.view(of: earlier, isPending: true)
+            let (earlier, present) = (reported.members.map(\.member), view.members.map(\.member))
+            // A store that becomes known is no change.
+            let agrees = earlier.elementsEqual(present) {
+                $0 == $1 || $0.store == nil && $0.node == $1.node && $0.role == $1.role
             }
-            if isSame && reported.pending == view.pending { return view }
+            if !agrees && reported.version == view.version {
+                return quorum.view(of: earlier, unreachable, isPending: true)
+            }
+            if earlier == present && reported.pending == view.pending { return view }
         }
         reported = view
         return view
@@ -90,16 +94,19 @@ struct KraftMemory: Sendable {
 }
 
 extension KraftQuorum {
-    fileprivate func view(of members: [Member], isPending: Bool) -> LeaderView {
+    fileprivate func view(
+        of members: [Member], _ unreachable: Set<Int32>, isPending: Bool
+    ) -> LeaderView {
         let replicas = voters + observers
-        let seen = members.sorted { $0.node < $1.node }.map { member in
+        let seen = members.map { member in
             let replica = replicas.first {
-                $0.seat.node == member.node && $0.seat.directory == member.store
+                $0.seat.node == member.node && member.store.map($0.seat.carries) ?? true
             }
             return MemberView(
                 member: member,
                 match: replica.flatMap { $0.end < 0 ? nil : LogIndex(UInt64($0.end)) },
-                contactAge: replica.flatMap(age))
+                contactAge: replica.flatMap { unreachable.contains($0.seat.id) ? nil : age(of: $0) }
+            )
         }
         return LeaderView(
             confirmed: isConfirmed, changePermitted: isConfirmed && !isPending && commit >= 0,

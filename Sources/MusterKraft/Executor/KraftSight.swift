@@ -7,6 +7,28 @@ struct KraftSight: Sendable {
     /// The leader's view; nil if there is no leader.
     var quorum: KraftQuorum?
 
+    /// How the other controllers call this one; nil if that is not known.
+    func route(to id: Int32) -> KraftRoutes.Route? {
+        let registered = controllers.address(of: id)
+        var endpoints = quorum?.endpoints[id]
+        if id == server.id, let registered {
+            // The voters may have an earlier address of this number, until its old disk has left.
+            let own = server.endpoints(on: registered.host)
+            if own.first?.listener == server.listener { endpoints = own }
+        }
+        guard let endpoints else { return nil }
+        let address = endpoints.first { $0.listener == server.listener }?.address
+        return KraftRoutes.Route(
+            id: id, cluster: controllers.cluster, listener: server.listener, address: address,
+            canAsk: server.listeners.count < 2 || address == registered)
+    }
+
+    /// Whether the voter with this number runs and reaches the leader.
+    func isFetching(_ id: Int32) -> Bool {
+        guard let quorum else { return false }
+        return quorum.voters.contains { $0.seat.id == id && quorum.isRecent($0) }
+    }
+
     /// The problems that the settings of the controller cause.
     func problems(of seat: KraftSeat) -> [NodeProblem] {
         var found: [NodeProblem] = []

@@ -3,8 +3,9 @@ internal import MusterModel
 /// Which requests a server understands, and whether the members of its controllers can change.
 struct KafkaAbilities {
     private var versions: [Int16: ClosedRange<Int16>] = [:]
-    /// The level of the feature `kraft.version`; 0 for a static quorum.
-    private(set) var quorumLevel: Int16 = 0
+    /// The level of the feature `kraft.version`; 0 for a static quorum. Nil if it is not named, as
+    /// for a static quorum, and for any quorum of Kafka 3.9.0.
+    private(set) var quorumLevel: Int16?
 
     private static let features = 2
 
@@ -28,7 +29,7 @@ struct KafkaAbilities {
         }
         for (key, from, upTo) in known where from <= upTo { versions[key] = from...upTo }
         let _: Int32 = try answer.number()
-        var level: Int16 = 0
+        var level: Int16?
         try answer.end { tag, part throws(KafkaProblem) in
             if tag != Self.features { return }
             let features = try part.list { entry throws(KafkaProblem) -> (String?, Int16) in
@@ -37,7 +38,7 @@ struct KafkaAbilities {
                 try entry.end()
                 return found
             }
-            level = features.first { $0.0 == "kraft.version" }?.1 ?? 0
+            level = features.first { $0.0 == "kraft.version" }?.1
         }
         quorumLevel = level
     }

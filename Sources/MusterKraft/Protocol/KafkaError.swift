@@ -40,5 +40,6 @@ enum KafkaError {
     /// What is wrong with controllers whose members cannot be changed at run time.
     static let staticQuorum =
         "the controllers are a static quorum, whose members cannot be changed; upgrade it with "
-        + "`kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature kraft.version=1`"
+        + "`kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature kraft.version=1`, "
+        + "after all servers run Kafka 4.1 or later; before that, the command changes nothing"
 }

@@ -31,6 +31,7 @@ struct KraftControllers: Hashable, Sendable {
         addresses = Dictionary(list) { first, _ in first }
     }
 
-    /// Where a controller listens for the others; nil if it has never registered.
+    /// The address of a controller's listener that has the name of the asked one; nil if it has not
+    /// registered any.
     func address(of id: Int32) -> KafkaAddress? { addresses[id] }
 }

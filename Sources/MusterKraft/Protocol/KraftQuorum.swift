@@ -9,6 +9,8 @@ struct KraftQuorum: Hashable, Sendable {
     var voters: [Replica]
     /// Brokers and controllers that only read.
     var observers: [Replica]
+    /// Where the voters call each other, by their numbers.
+    var endpoints: [Int32: [KraftEndpoint]] = [:]
 
     /// A controller or broker, and how far it is.
     struct Replica: Hashable, Sendable {
@@ -56,6 +58,14 @@ extension KraftQuorum {
             throw .unknown("the answer names no controllers")
         }
         self = quorum
+        let nodes = try answer.list { node throws(KafkaProblem) -> (Int32, [KraftEndpoint]) in
+            let found: (Int32, [KraftEndpoint?]) = (
+                try node.number(), try node.list(KraftEndpoint.init(reading:))
+            )
+            try node.end()
+            return (found.0, found.1.compactMap { $0 })
+        }
+        endpoints = Dictionary(nodes) { first, _ in first }
     }
 
     private init(readingPartition part: inout AnswerBytes) throws(KafkaProblem) {

@@ -3,16 +3,26 @@ internal import MusterModel
 /// What a running controller says of its own configuration. Only the server with the given number
 /// answers, so this also proves who listens at an address.
 struct KraftServer: Hashable, Sendable {
+    var id: Int32
     /// Whether the same process is a broker.
     var isBroker: Bool
-    /// The name of the listener for the other controllers.
-    var listener: String
+    /// The names of its listeners as a controller. It calls other controllers at the first one.
+    var listeners: [String]
     /// Whether the controller makes itself a voter (`controller.quorum.auto.join.enable`).
     var joinsByItself: Bool
+    /// Whether the members of its quorum cannot be changed.
+    var isStatic: Bool
+    /// `NAME://HOST:PORT` of all listeners, the advertised ones first.
+    private var places: [String]
+
+    /// The name of the listener at which it calls other controllers.
+    var listener: String { listeners.first ?? "CONTROLLER" }
 
     private static let roles = "process.roles"
     private static let listeners = "controller.listener.names"
+    private static let places = ["advertised.listeners", "listeners"]
     private static let autoJoin = "controller.quorum.auto.join.enable"
+    private static let voters = "controller.quorum.voters"
     private static let serverType: Int8 = 4
 
     /// - Parameter id: the expected number of the controller.
@@ -21,8 +31,9 @@ struct KraftServer: Hashable, Sendable {
             request.length(1)
             request.number(Self.serverType)
             request.text("\(id)")
-            request.length(3)
-            for name in [Self.roles, Self.listeners, Self.autoJoin] { request.text(name) }
+            let names = [Self.roles, Self.listeners, Self.autoJoin, Self.voters] + Self.places
+            request.length(names.count)
+            for name in names { request.text(name) }
             request.end()
             // Neither synonyms nor descriptions.
             for _ in 0..<2 { request.bool(false) }
@@ -36,9 +47,30 @@ struct KraftServer: Hashable, Sendable {
         func words(_ name: String) -> [String] {
             (settings[name] ?? "").split(separator: ",").map { $0.filter { !$0.isWhitespace } }
         }
+        self.id = id
         isBroker = words(Self.roles).contains("broker")
-        listener = words(Self.listeners).first ?? "CONTROLLER"
+        listeners = words(Self.listeners).map { $0.uppercased() }
         joinsByItself = settings[Self.autoJoin] == "true"
+        isStatic = connection.abilities.quorumLevel.map { $0 == 0 } ?? !words(Self.voters).isEmpty
+        places = Self.places.flatMap(words)
+    }
+
+    /// The addresses that it advertises as a controller. A listener whose port the system chooses
+    /// is left out.
+    ///
+    /// - Parameter host: its name, for a listener on all interfaces.
+    func endpoints(on host: String) -> [KraftEndpoint] {
+        listeners.compactMap { name in
+            let prefix = name + "://"
+            guard let place = places.first(where: { $0.uppercased().hasPrefix(prefix) }),
+                let colon = place.lastIndex(of: ":"), let port = Int32(place[colon...].dropFirst())
+            else { return nil }
+            let named = place[..<colon].dropFirst(prefix.count).filter { !"[]".contains($0) }
+            let isAny = ["", "0.0.0.0", "::"].contains(named)
+            return KafkaAddress(host: isAny ? host : String(named), port: port).map {
+                KraftEndpoint(listener: name, address: $0)
+            }
+        }
     }
 
     private static func settings(

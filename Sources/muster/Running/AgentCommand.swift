@@ -3,6 +3,7 @@ import MusterCommandLine
 import MusterLog
 import MusterModel
 import MusterRuntime
+import MusterWire
 
 /// The command `agent`: runs beside one node, or watches services that have no agent.
 enum AgentCommand {
@@ -131,10 +132,12 @@ enum AgentCommand {
             let unused = try await FolderOwner(
                 cluster: cluster, node: node, address: settings.address, disk: engine?.disk
             ).check(data, log)
+            let known = try await knownIdentity(of: node, in: cluster, engine, log)
             let folder: NodeFolder
             do throws(LocalProblem) {
                 folder = try NodeFolder(
-                    data, cluster: cluster, node: node, replacing: unused, disk: engine?.disk)
+                    data, cluster: cluster, node: node, replacing: unused, known: known,
+                    disk: engine?.disk)
             } catch {
                 throw CommandError(error, "the data directory cannot be used")
             }
@@ -146,6 +149,18 @@ enum AgentCommand {
             let limit: Duration? = call.flag("leave") ? nil : .seconds(30)
             try await monitoring.run("agent", on: log, stopLimit: limit) { try await agent.run() }
             return .ok
+        }
+    }
+
+    /// The node's identity in the members view, if its next store can depend on it.
+    private static func knownIdentity(
+        of node: NodeID, in cluster: ClusterID, _ engine: (any AgentEngine)?, _ log: any EventLog
+    ) async throws -> NodeIdentity? {
+        guard engine?.disk.stores != nil, try await !log.partitions(of: .members).isEmpty else {
+            return nil
+        }
+        return try await RosterReader(log, of: cluster).members()[node].map {
+            NodeIdentity(node: node, store: $0.store, start: $0.start)
         }
     }
 
