@@ -54,9 +54,15 @@ final class BrokerClient: Sendable {
         }
     }
 
-    /// Records the disk of this broker in RabbitMQ, for the agents of the others.
-    func record(_ disk: StoreID) async throws(ErlangProblem) {
-        _ = try await call("record", .text("\(disk)"))
+    /// Changes the records of disks, in order.
+    func record(_ edits: [DiskRecords.Edit]) async throws(ErlangProblem) {
+        let terms = edits.map { edit in
+            ErlangTerm.tuple([
+                .atom(edit.kind.rawValue), .text(edit.node.text),
+                edit.store.map { .text("\($0)") } ?? .atom("none"),
+            ])
+        }
+        _ = try await call("record", .list(terms))
     }
 
     // MARK: The brokers of the cluster

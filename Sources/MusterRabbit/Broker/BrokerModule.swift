@@ -8,7 +8,7 @@
 /// would take twenty times the processor time.
 package enum BrokerModule {
     /// Its name is set when it is loaded.
-    package static let text = observation + changes + brokers + common
+    package static let text = observation + marks + changes + brokers + common
 
     /// `observe`: the broker, and all quorum queues with a member on it. Of each other node, only its
     /// own broker is asked, because a frozen one delays every answer.
@@ -25,10 +25,7 @@ package enum BrokerModule {
           Sight.
 
         sight() ->
-          Globals = [{proplists:get_value(name, P), proplists:get_value(value, P)}
-            || P <- rabbit_runtime_parameters:list_global()],
-          Disks = [{Node, Value} || {Key, Value} <- Globals, is_binary(Value),
-            <<"muster-disk ", Node/binary>> <- [atom_to_binary(Key, utf8)]],
+          Globals = globals(),
           Queues = [Q || Q <- queues(), is_quorum(Q)],
           Owners = owners(node(), Queues),
           Here = lists:append([here(Q, server(Q)) || Q <- Queues, not is_taken(Q, Owners)]),
@@ -39,15 +36,10 @@ package enum BrokerModule {
             || {{Name, _} = Id, Confirmed, State} <- lists:zip3(Led, Sure, look(Led))]),
           {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
             has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
-            nodes(), partitions(), Disks, alarms(),
+            nodes(), partitions(), records(Globals), alarms(),
             [queue(Q, Entry, maps:get(Name, Views, none)) || {Q, {Name, _, _} = Entry} <- Here]}.
 
         names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
-
-        record(Disk) ->
-          Key = list_to_atom("muster-disk " ++ atom_to_list(node())),
-          rabbit_runtime_parameters:set_global(Key, Disk, <<"muster">>),
-          ok.
 
         is_quorum(Q) -> amqqueue:get_type(Q) =:= rabbit_quorum_queue.
 
@@ -80,31 +72,6 @@ package enum BrokerModule {
         has_learners() ->
           is_modern() andalso
             (catch rabbit_feature_flags:is_enabled(quorum_queue_non_voters)) =:= true.
-
-        disk() ->
-          case catch rabbit_feature_flags:is_enabled(khepri_db) of
-            true ->
-              case catch ra_directory:uid_of(coordination, rabbitmq_metadata) of
-                Id when is_binary(Id) -> Id;
-                _ -> undefined
-              end;
-            _ -> marked_disk()
-          end.
-
-        %% A file with a random id, which RabbitMQ deletes with the data.
-        marked_disk() ->
-          File = filename:join(rabbit_mnesia:dir(), "muster-disk"),
-          case file:read_file(File) of
-            {ok, <<Id:32/binary>>} -> Id;
-            {ok, _} -> mark_disk(File);
-            {error, enoent} -> mark_disk(File);
-            _ -> undefined
-          end.
-
-        mark_disk(File) ->
-          Id = iolist_to_binary([io_lib:format("~2.16.0b", [Byte])
-            || <<Byte>> <= crypto:strong_rand_bytes(16)]),
-          case file:write_file(File, Id) of ok -> Id; _ -> undefined end.
 
         %% The brokers that have another copy of the metadata since a partition of the network.
         partitions() -> case catch rabbit_node_monitor:partitions() of {'EXIT', _} -> []; L -> L end.

@@ -17,8 +17,7 @@ package struct BrokerSight: Hashable, Sendable {
     package var connected: [NodeID]
     /// The others that have another copy of RabbitMQ's metadata since a partition of the network.
     package var partitioned: [NodeID]
-    /// The disk of each broker, as its agent has recorded it.
-    package var disks: SortedMap<NodeID, StoreID>
+    package var records: DiskRecords
     /// The resources that are used up: `memory`, `disk`.
     package var alarms: [String]
     package var queues: [Queue]
@@ -67,16 +66,27 @@ extension BrokerSight {
         nodes = try fields[4].nodes()
         connected = try fields[5].nodes()
         partitioned = try fields[6].nodes()
-        disks = SortedMap()
-        for entry in try fields[7].elements() {
-            let pair = try entry.fields(2)
-            // Somebody else may have written a parameter with such a name.
-            disks[try pair[0].node()] = StoreID(hex: try pair[1].string())
-        }
+        records = try DiskRecords(fields[7])
         alarms = []
         for alarm in try fields[8].elements() { alarms.append(try alarm.string()) }
         queues = []
         for queue in try fields[9].elements() { queues.append(try Queue(queue)) }
+    }
+}
+
+extension DiskRecords {
+    fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
+        self.init()
+        for entry in try term.elements() {
+            let fields = try entry.fields(3)
+            // Somebody else may have written a parameter with such a name.
+            let (node, store) = (try fields[1].node(), StoreID(hex: try fields[2].string()))
+            if fields[0] == .atom(Kind.hidden.rawValue) {
+                hidden[node] = store
+            } else {
+                exported[node] = store
+            }
+        }
     }
 }
 

@@ -34,7 +34,9 @@ extension BrokerSight {
             found.append(
                 NodeProblem(
                     .wrongServer, "the broker \(own) is in no cluster with \(other.node)",
-                    advice: "run `rabbitmqctl join_cluster \(other.node)` on its machine"))
+                    advice: "run `rabbitmqctl join_cluster \(other.node)` on its machine, after "
+                        + "`stop_app`; this resets the broker, so its own queues, messages, users "
+                        + "and settings are deleted"))
         }
         return found + problemsOfQueues(after: memory)
     }
@@ -50,6 +52,11 @@ extension BrokerSight {
                 "the members of \(counted(stopped.count, "queue")) do not run on this broker",
                 advice: "restart the broker, or delete a queue whose deletion was interrupted")
         }
+    }
+
+    /// Whether a majority of the brokers runs.
+    func hasMajority(seenBy own: NodeID) -> Bool {
+        nodes.count { $0 == own || connected.contains($0) } > nodes.count / 2
     }
 
     /// Whether a majority of the brokers runs without this one. RabbitMQ's metadata store needs it.

@@ -28,11 +28,11 @@ extension RabbitExecutor {
         let store = folder.mark.identity.store
         do throws(ErlangProblem) {
             let sight = await sight()
-            if let sight, sight.disks[options.node] == store, sight.nodes.count > 1 {
+            if let sight, try await recordedDisk(sight) == store, sight.nodes.count > 1 {
                 return .succeeded(detail: "the broker runs")
             }
             let other = try await otherBroker()
-            if let other, await isOnNewDisk(other.sight.disks[options.node]) {
+            if let other, await isOnNewDisk(try await recordedDisk(other.sight)) {
                 try await leave(other.node, isRunning: sight != nil)
             }
             if sight == nil, let hooks {
@@ -47,11 +47,18 @@ extension RabbitExecutor {
                         : "the broker was started and does not answer")
             }
             if let other, sight.nodes == [options.node] { try await client.join(other.node) }
-            try await client.record(store)
+            // The broker has the records of the cluster now.
+            try await client.record(edits(try await client.look(), try await members()))
             return .succeeded(detail: "the broker runs")
         } catch {
             return .failed(.failed, "the broker cannot be started: \(error)")
         }
+    }
+
+    /// The disk on which this broker has its members, as a broker knows it.
+    private func recordedDisk(_ sight: BrokerSight) async throws(ErlangProblem) -> StoreID? {
+        let roster = try await members()
+        return sight.records.disks { roster[$0]?.store }[options.node]
     }
 
     /// Whether members that RabbitMQ has on this broker are not on this disk.

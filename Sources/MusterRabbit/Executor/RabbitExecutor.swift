@@ -19,7 +19,7 @@ package final class RabbitExecutor: Executor {
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
     /// The identity for a new disk that was noticed, until the agent uses it.
-    private let renewed = Mutex<NodeIdentity?>(nil)
+    let renewed = Mutex<NodeIdentity?>(nil)
 
     /// - Parameters:
     ///   - folder: the broker's data directory.
@@ -56,7 +56,7 @@ package final class RabbitExecutor: Executor {
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
         problems += await dismissRemoved(sight, roster)
-        await recordDisk(&sight)
+        let disks = await recordDisk(sight, roster)
         let now = Self.now
         let (reports, renewed) = memory.withLock { memory in
             memory.hasLearners = sight.hasLearners
@@ -64,7 +64,7 @@ package final class RabbitExecutor: Executor {
             sight.queues.removeAll { renewed.contains($0.name.group) }
             let reports = sight.queues.compactMap { queue in
                 memory.report(
-                    queue, sight.disks, own: options.node, permitsChange: !sight.reconciles,
+                    queue, disks, own: options.node, permitsChange: !sight.reconciles,
                     now: now)
             }
             return (reports, renewed)
@@ -72,7 +72,7 @@ package final class RabbitExecutor: Executor {
         let capabilities = RabbitOptions.capabilities(hasLearners: sight.hasLearners)
         // Members that were on an earlier disk are not here, whatever the broker has made of them.
         let store = folder.mark.identity.store
-        let isHere = (sight.disks[options.node] ?? store) == store
+        let isHere = (disks[options.node] ?? store) == store
         let list = (isHere ? sight.queues : []).map {
             NodeGroup(group: $0.name.group, capabilities: capabilities, applied: $0.applied)
         }
@@ -112,56 +112,6 @@ package final class RabbitExecutor: Executor {
             return try await options.roster()
         } catch {
             throw .unavailable("the members view of the log cannot be read: \(error)")
-        }
-    }
-
-    // MARK: The disk
-
-    /// Notices a broker that was reset while the agent's files stayed. Its queues may have their messages
-    /// again before the agent looks. Only the kind of the id changes when RabbitMQ moves from Mnesia to
-    /// Khepri.
-    private func checkDisk(_ sight: BrokerSight) throws(ExecutorProblem) {
-        let mark = folder.mark
-        if renewed.withLock({ $0 != mark.identity }) {
-            guard let known = mark.member, let disk = sight.disk, disk != known else { return }
-            do throws(LocalProblem) {
-                let isMoved = (StoreID(hex: known) == nil) != (StoreID(hex: disk) == nil)
-                if isMoved, sight.queues.contains(where: { $0.applied > LogIndex(0) }) {
-                    return try folder.bindAnew(to: mark.engine, as: disk)
-                }
-                let new = try folder.renew()
-                renewed.withLock { $0 = new }
-            } catch {
-                throw .unavailable(error.description)
-            }
-        }
-        throw .replaced("the data of the broker was reset")
-    }
-
-    /// Records this disk in RabbitMQ. Members that were on another disk are not on this one, whatever
-    /// the broker has made of them, so they have to leave their queues first.
-    private func recordDisk(_ sight: inout BrokerSight) async {
-        let store = folder.mark.identity.store
-        let known = sight.disks[options.node]
-        if known == store || known != nil && !sight.queues.isEmpty { return }
-        // The next observation tries again.
-        guard (try? await client.record(store)) != nil else { return }
-        sight.disks[options.node] = store
-    }
-
-    /// Whether no broker has used the disk yet.
-    var isBlank: Bool {
-        get async {
-            if folder.mark.engine != nil { return false }
-            return await holdsNoData
-        }
-    }
-
-    /// Whether the disk is empty now.
-    var holdsNoData: Bool {
-        get async {
-            // What cannot be read may be data.
-            (try? await EngineThread.run(folder.holdsNoData)) ?? false
         }
     }
 

@@ -1,0 +1,88 @@
+internal import MusterAgent
+internal import MusterModel
+internal import MusterRuntime
+internal import MusterWire
+internal import Synchronization
+
+// Which disk the broker has, and on which one its members of queues are.
+
+extension RabbitExecutor {
+    /// Notices a broker that was reset while the agent's files stayed. Its queues may have their messages
+    /// again before the agent looks. Only the kind of the id changes when RabbitMQ moves from Mnesia to
+    /// Khepri.
+    func checkDisk(_ sight: BrokerSight) throws(ExecutorProblem) {
+        let mark = folder.mark
+        if renewed.withLock({ $0 != mark.identity }) {
+            guard let known = mark.member, let disk = sight.disk, disk != known else { return }
+            do throws(LocalProblem) {
+                let isMoved = (StoreID(hex: known) == nil) != (StoreID(hex: disk) == nil)
+                if isMoved, sight.queues.contains(where: { $0.applied > LogIndex(0) }) {
+                    return try folder.bindAnew(to: mark.engine, as: disk)
+                }
+                let new = try folder.renew()
+                renewed.withLock { $0 = new }
+            } catch {
+                throw .unavailable(error.description)
+            }
+        }
+        throw .replaced("the data of the broker was reset")
+    }
+
+    /// Records this disk in RabbitMQ. Members that were on another disk are not on this one, whatever
+    /// the broker has made of them, so they have to leave their queues first.
+    ///
+    /// - Returns: the disk on which each broker has its members.
+    func recordDisk(
+        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
+    ) async -> SortedMap<NodeID, StoreID> {
+        let (own, store) = (options.node, folder.mark.identity.store)
+        var disks = sight.records.disks { roster[$0]?.store }
+        if let known = disks[own] {
+            // Without a majority, RabbitMQ takes long to refuse a write that can wait.
+            if known == store, !sight.hasMajority(seenBy: own) { return disks }
+            if known != store, !sight.queues.isEmpty, !isRecordFromBackup(sight, roster) {
+                return disks
+            }
+        }
+        let edits = edits(sight, roster)
+        // The next observation tries again.
+        if !edits.isEmpty, (try? await client.record(edits)) == nil { return disks }
+        disks[own] = store
+        return disks
+    }
+
+    /// What has to be written so that all agents know this disk.
+    func edits(
+        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
+    ) -> [DiskRecords.Edit] {
+        sight.records.edits(
+            recording: folder.mark.identity.store, of: options.node, among: sight.nodes
+        ) { roster[$0]?.store }
+    }
+
+    /// Whether a record that names another disk must have come from a backup. A store is bound to the
+    /// broker's data only when it is the recorded one.
+    private func isRecordFromBackup(
+        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
+    ) -> Bool {
+        let (own, mark) = (options.node, folder.mark)
+        return sight.records.hidden[own] == nil && mark.member != nil && mark.member == sight.disk
+            && roster[own]?.store == mark.identity.store && roster[own]?.refusal == nil
+    }
+
+    /// Whether no broker has used the disk yet.
+    var isBlank: Bool {
+        get async {
+            if folder.mark.engine != nil { return false }
+            return await holdsNoData
+        }
+    }
+
+    /// Whether the disk is empty now.
+    var holdsNoData: Bool {
+        get async {
+            // What cannot be read may be data.
+            (try? await EngineThread.run(folder.holdsNoData)) ?? false
+        }
+    }
+}
