@@ -16,8 +16,8 @@ struct BrokerTests {
             let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
             let orders = ["jobs", "broken", "gone"].enumerated().map { number, name in
                 ErlangTerm.tuple([
-                    .integer(Int64(number)), .text("/"), .text(name), .atom("remove"),
-                    .text("r2@a"),
+                    .integer(Int64(number)), .text("/"), .text(name), .atom("undefined"),
+                    .atom("remove"), .text("r2@a"),
                     .tuple([.integer(1), .integer(1), .integer(1), .integer(1)]),
                 ])
             }

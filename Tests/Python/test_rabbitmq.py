@@ -185,7 +185,7 @@ class BrokerTests(unittest.TestCase):
         """One call has hundreds of changes. None has an effect if the term, the version or the number of voters is another one."""
         change = """begin
             [Module] = [Each || {Each, _} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
-            Remove = fun(Orders) -> Module:change([{0, <<"/">>, Queue, remove, atom_to_binary(hd(nodes())), If} || {Queue, If} <- Orders]) end,
+            Remove = fun(Orders) -> Module:change([{0, <<"/">>, Queue, undefined, remove, atom_to_binary(hd(nodes())), If} || {Queue, If} <- Orders]) end,
             case Remove([{<<"orders">>, {0, 0, 0, 0}}]) of
                 [{_, {Term, _, Index, IndexTerm, true, true, _}, _}] ->
                     Wrong = [{Term - 1, Index, IndexTerm, 2}, {Term, Index + 1, IndexTerm, 2}, {Term, Index, IndexTerm, 3}],
@@ -207,7 +207,7 @@ class BrokerTests(unittest.TestCase):
         until("each has its member", lambda: {group: muster.voters().get(group) for group in wanted} == wanted)
         add = f"""begin
             [Module] = [Each || {{Each, _}} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
-            Add = fun(If) -> Module:change([{{0, <<"a">>, <<"b_c">>, voter, <<"{second.name}">>, If}}]) end,
+            Add = fun(If) -> Module:change([{{0, <<"a">>, <<"b_c">>, undefined, voter, <<"{second.name}">>, If}}]) end,
             [{{_, {{Term, _, Index, IndexTerm, _, _, _}}, _}}] = Add({{0, 0, 0, 0}}),
             element(3, hd(Add({{Term, Index, IndexTerm, 1}}))) end"""
         self.assertEqual(until("the condition is met", lambda: {first.evaluate(add)} - {"unmet"}), {"name_taken"})

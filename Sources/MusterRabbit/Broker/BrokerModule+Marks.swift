@@ -1,5 +1,6 @@
 extension BrokerModule {
-    /// What tells disks apart, which RabbitMQ does not do itself.
+    /// What tells two disks of a broker apart, and two queues of one name. RabbitMQ does neither: all
+    /// ids of a queue belong to one member.
     static let marks = #"""
         %% RabbitMQ exports no parameter whose name begins with "internal".
         prefix(hidden) -> <<"internal-muster-disk ">>;
@@ -48,9 +49,48 @@ extension BrokerModule {
           end.
 
         mark_disk(File) ->
-          Id = iolist_to_binary([io_lib:format("~2.16.0b", [Byte])
-            || <<Byte>> <= crypto:strong_rand_bytes(16)]),
+          Id = random_text(16),
           case file:write_file(File, Id) of ok -> Id; _ -> undefined end.
+
+        random_text(Bytes) ->
+          iolist_to_binary([io_lib:format("~2.16.0b", [Byte])
+            || <<Byte>> <= crypto:strong_rand_bytes(Bytes)]).
+
+        %% A random id in the queue's record. All brokers have it, it ends with the queue, and it is no
+        %% part of the definitions.
+        incarnation(Q) -> maps:get(muster_incarnation, amqqueue:get_options(Q), undefined).
+
+        %% Whether this queue still has its name. Then what was read since its record is about it.
+        is_current(Q) ->
+          case rabbit_amqqueue:lookup(amqqueue:get_name(Q)) of
+            {ok, Now} -> is_quorum(Now) andalso incarnation(Now) =:= incarnation(Q);
+            _ -> false
+          end.
+
+        %% Gives an id to the new queues that this broker leads. The metadata may take long to accept
+        %% that, so one process does it, and the observation waits only for a second.
+        mark_queues() ->
+          New = [Q || Q <- queues(), is_quorum(Q), incarnation(Q) =:= undefined,
+            lists:member(node(), recorded(Q)), leads(Q)],
+          New =/= [] andalso begin
+            {_, End} = spawn_monitor(fun() ->
+              catch register(muster_marking, self()) andalso lists:foreach(fun mark_queue/1, New)
+            end),
+            receive {'DOWN', End, _, _, _} -> ok after 1000 -> ok end
+          end.
+
+        %% Only the side of a partition on which the queue has its majority writes an id.
+        mark_queue(Q) ->
+          Mark = fun(Now) ->
+            Options = maps:merge(#{muster_incarnation => random_text(8)}, amqqueue:get_options(Now)),
+            amqqueue:set_options(Now, Options)
+          end,
+          Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Mark) end,
+          confirm([{server(Q), node()}]) =:= [true] andalso
+            case erlang:function_exported(rabbit_misc, execute_mnesia_transaction, 1) of
+              true -> rabbit_misc:execute_mnesia_transaction(Update);
+              false -> Update()
+            end.
 
         """#
 }

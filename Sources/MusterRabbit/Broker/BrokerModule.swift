@@ -25,6 +25,7 @@ package enum BrokerModule {
           Sight.
 
         sight() ->
+          mark_queues(),
           Globals = globals(),
           Queues = [Q || Q <- queues(), is_quorum(Q)],
           Owners = owners(node(), Queues),
@@ -34,10 +35,12 @@ package enum BrokerModule {
           Led =/= [] andalso timer:sleep(50),
           Views = maps:from_list([{Name, view(Id, State, Confirmed)}
             || {{Name, _} = Id, Confirmed, State} <- lists:zip3(Led, Sure, look(Led))]),
+          Seen = [{Q, queue(Q, Entry, maps:get(Name, Views, none))}
+            || {Q, {Name, _, _} = Entry} <- Here],
           {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
             has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
             nodes(), partitions(), records(Globals), alarms(),
-            [queue(Q, Entry, maps:get(Name, Views, none)) || {Q, {Name, _, _} = Entry} <- Here]}.
+            [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined]}.
 
         names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
 
@@ -105,7 +108,12 @@ package enum BrokerModule {
               end
           end,
           Wanted = case View of none -> 0; _ -> wanted(Q) end,
-          {VHost, Queue, State, Role, Term, Applied, View, Wanted}.
+          %% A broker that missed the deletion of a queue still runs its server, under the same name.
+          IsMember = lists:member(node(), recorded(Q)) orelse is_tuple(View) andalso element(6, View),
+          case IsMember of
+            true -> {VHost, Queue, State, Role, Term, Applied, View, Wanted, incarnation(Q)};
+            false -> {VHost, Queue, State, Role, 0, Applied, none, 0, undefined}
+          end.
 
         %% The number of members that the queue's policies or its declaration ask for; 0: none. Policies
         %% that a version does not know are undefined.
@@ -131,12 +139,13 @@ package enum BrokerModule {
             try change_one(Order) catch _:Why -> {element(1, Order), none, result(Why)} end
           end, Orders).
 
-        change_one({Number, VHost, Queue, Kind, Target, Condition}) ->
+        change_one({Number, VHost, Queue, Incarnation, Kind, Target, Condition}) ->
           Node = try binary_to_existing_atom(Target, utf8) catch _:_ -> unknown end,
-          %% Another kind of queue may have got the name.
+          %% Another queue may have got the name, also one of another kind.
           Found = rabbit_amqqueue:lookup({resource, VHost, queue, Queue}),
-          {View, Result} = case [Q || {ok, Q} <- [Found], is_quorum(Q)] of
-            [Q] ->
+          {View, Result} = case [{Q, incarnation(Q)} || {ok, Q} <- [Found], is_quorum(Q)] of
+            [{_, Other}] when Incarnation =/= undefined, Other =/= Incarnation -> {none, declared_again};
+            [{Q, _}] ->
               catch rabbit_quorum_queue:repair_amqqueue_nodes(Q),
               Id = {server(Q), node()},
               case confirm([Id]) of
@@ -152,7 +161,7 @@ package enum BrokerModule {
           timer:sleep(50),
           View = view_now(Id, true),
           IsMet = is_met(Kind, Node, Condition, View) andalso
-            (Kind =/= transfer orelse can_lead(Id, Node, View)),
+            (Kind =/= transfer orelse can_lead(Id, Node, View)) andalso is_current(Q),
           case IsMet of
             true ->
               case catch make_room(Kind, Q, Node, View) of

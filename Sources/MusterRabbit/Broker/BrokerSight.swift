@@ -33,6 +33,9 @@ package struct BrokerSight: Hashable, Sendable {
         /// The number of members that the queue's policies or its declaration ask for; nil: none, or
         /// the member does not lead.
         package var wanted: UInt32?
+        /// What tells it from other queues of this name; nil before its leader's agent has seen it, or
+        /// if the server is no member.
+        package var incarnation: GroupIncarnation?
     }
 
     /// What the leader of a queue knows.
@@ -92,8 +95,9 @@ extension DiskRecords {
 
 extension BrokerSight.Queue {
     fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(8)
+        let fields = try term.fields(9)
         name = try QueueName(fields[0], fields[1])
+        if !fields[8].isUndefined { incarnation = GroupIncarnation(unchecked: try fields[8].string()) }
         let role = MemberRole(fields[3])
         self.term = Term(try fields[4].count())
         applied = LogIndex(try fields[5].count())

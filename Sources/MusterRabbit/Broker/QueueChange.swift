@@ -4,6 +4,8 @@ package import MusterModel
 /// A change of a queue's members or of its leader, with its condition.
 package struct QueueChange: Hashable, Sendable {
     package var queue: QueueName
+    /// The queue of this name that is meant; nil: any.
+    package var incarnation: GroupIncarnation?
     package var kind: Kind
     /// The member that is changed, or that gets the leadership.
     package var node: NodeID
@@ -26,6 +28,7 @@ package struct QueueChange: Hashable, Sendable {
         case .prepareNode, .syncGroup, .startMember, .stopMember, .observeGroup: return nil
         }
         self.queue = queue
+        incarnation = command.incarnation
         self.node = node
         self.require = require
     }
@@ -33,7 +36,8 @@ package struct QueueChange: Hashable, Sendable {
     /// The change with its number in a call of `change`.
     func term(_ number: Int) -> ErlangTerm {
         .tuple([
-            .integer(Int64(number)), .text(queue.host), .text(queue.queue), .atom(kind.rawValue),
+            .integer(Int64(number)), .text(queue.host), .text(queue.queue),
+            incarnation.map { .text($0.text) } ?? .atom("undefined"), .atom(kind.rawValue),
             .text(node.text),
             .tuple([
                 .number(require.term.value), .number(require.version.index.value),
@@ -70,6 +74,8 @@ package struct QueueChange: Hashable, Sendable {
         case .atom("node_not_running"):
             return .failed(
                 .failed, "\(node) does not run, or is not in the cluster of RabbitMQ")
+        case .atom("declared_again"):
+            return .failed(.preconditionFailed, "the queue was deleted and declared again")
         case .atom("not_answering"): return .failed(.failed, "\(node) does not answer")
         case .atom("name_taken"):
             return .failed(

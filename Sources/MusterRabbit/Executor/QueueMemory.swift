@@ -8,9 +8,9 @@ struct QueueMemory: Sendable {
 
     private struct Entry {
         var name: QueueName
+        var incarnation: GroupIncarnation?
         /// When each member last answered this leader.
         var answers: [NodeID: Duration] = [:]
-        var applied = LogIndex(0)
     }
 
     /// The last report about each member that does not lead, and when it was made.
@@ -28,23 +28,17 @@ struct QueueMemory: Sendable {
     /// Whether the member did not run when it was last reported.
     func wasStopped(_ group: GroupID) -> Bool { told[group]?.state == .stopped }
 
-    /// Notes the queues of an observation.
-    ///
-    /// - Returns: the groups whose queue was deleted and declared again. Their earlier state does not
-    ///   count any more.
-    mutating func note(_ queues: [BrokerSight.Queue], now: Duration) -> [GroupID] {
-        var (next, renewed): ([GroupID: Entry], [GroupID]) = ([:], [])
+    /// Notes the queues of an observation. Nothing is kept of an earlier queue of the same name.
+    mutating func note(_ queues: [BrokerSight.Queue], now: Duration) {
+        var next: [GroupID: Entry] = [:]
         next.reserveCapacity(queues.count)
         for queue in queues {
             let group = queue.name.group
             var entry = entries[group] ?? Entry(name: queue.name)
-            let applied = max(queue.applied, queue.view?.commit ?? queue.applied)
-            // What is committed never gets less.
-            if let view = queue.view, view.isConfirmed, applied < entry.applied {
-                renewed.append(group)
-                continue
+            if entry.incarnation != queue.incarnation {
+                entry = Entry(name: queue.name, incarnation: queue.incarnation)
+                told[group] = nil
             }
-            entry.applied = max(entry.applied, applied)
             if let view = queue.view {
                 for seat in view.members where seat.hasAnswered { entry.answers[seat.node] = now }
             } else {
@@ -54,7 +48,6 @@ struct QueueMemory: Sendable {
         }
         entries = next
         told = told.filter { next[$0.key] != nil }
-        return renewed
     }
 
     /// The report about a queue; nil if there is nothing new to say.
@@ -68,14 +61,14 @@ struct QueueMemory: Sendable {
             guard isNews(group, queue.state, queue.term, now) else { return nil }
             return GroupReport(
                 group: group, state: queue.state, term: queue.term, leader: nil,
-                applied: queue.applied, view: nil)
+                applied: queue.applied, view: nil, incarnation: queue.incarnation)
         }
         told[group] = nil
         return GroupReport(
             group: group, state: .leader, term: view.term, leader: own, applied: queue.applied,
             view: view.seen(
                 disks, own: own, permitsChange: permitsChange, now: now, answers: answers),
-            replicas: queue.wanted)
+            replicas: queue.wanted, incarnation: queue.incarnation)
     }
 
     /// The reports about groups whose broker does not run.

@@ -42,7 +42,7 @@ package final class RabbitExecutor: Executor {
 
     /// As `Executor` has it.
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
-        var sight: BrokerSight
+        let sight: BrokerSight
         do throws(ErlangProblem) {
             sight = try await client.look()
         } catch {
@@ -58,16 +58,14 @@ package final class RabbitExecutor: Executor {
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
         let now = Self.now
-        let (reports, renewed) = memory.withLock { memory in
+        let reports = memory.withLock { memory in
             memory.hasLearners = sight.hasLearners
-            let renewed = memory.note(sight.queues, now: now)
-            sight.queues.removeAll { renewed.contains($0.name.group) }
-            let reports = sight.queues.compactMap { queue in
+            memory.note(sight.queues, now: now)
+            return sight.queues.compactMap { queue in
                 memory.report(
                     queue, disks, own: options.node, permitsChange: !sight.reconciles,
                     now: now)
             }
-            return (reports, renewed)
         }
         let capabilities = RabbitOptions.capabilities(hasLearners: sight.hasLearners)
         // Members that were on an earlier disk are not here, whatever the broker has made of them.
@@ -82,10 +80,9 @@ package final class RabbitExecutor: Executor {
             list: list.sorted { $0.group < $1.group },
             groups: reports.sorted { $0.group < $1.group },
             member: isBlank ? nil : sight.disk, problems: problems)
-        seen.deleted = renewed
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
-            seen.deleted += await deleted(list, roster)
+            seen.deleted = await deleted(list, roster)
         }
         return seen
     }
