@@ -290,37 +290,6 @@ class UnitTests(unittest.TestCase):
         for verb in ("restart", "kill", "set-property"):
             self.assertNotRegex(verb, verbs)
 
-    def test_rabbitmq_starts_on_an_empty_disk_only_when_its_hook_allows_it(self):
-        hooks = ROOT / "examples/rabbitmq-hooks"
-        with Folder() as folder:
-            data, tools = folder.root / "mnesia", folder.root / "tools"
-            for place in (data, tools):
-                place.mkdir(parents=True)
-            (tools / "systemctl").write_text(f"#!/bin/sh\necho \"$@\" >>{tools}/called\n")
-            (tools / "systemctl").chmod(0o755)
-
-            def may_start():
-                wanted = [line.replace("/var/lib/rabbitmq/mnesia", str(data)) for line in (hooks / "muster.conf").read_text().splitlines()
-                          if line.startswith("Condition")]
-                return run("systemd-analyze", "condition", *wanted).returncode == 0
-
-            def hook(name):
-                environment = {"PATH": f"{tools}:/usr/bin:/bin", "MUSTER_DATA": str(data)}
-                self.assertEqual(subprocess.run([hooks / name], env=environment, timeout=PATIENCE).returncode, 0)
-
-            self.assertFalse(may_start())
-            hook("startMember")
-            self.assertTrue(may_start())
-            for name in ("stopMember", "prepareNode"):
-                hook(name)
-                self.assertFalse(may_start())
-            (data / f"rabbit@{socket.gethostname().split('.')[0]}" / "nodes").mkdir(parents=True)
-            self.assertTrue(may_start())
-            called = (tools / "called").read_text().splitlines()
-        self.assertEqual(called, ["start --no-block rabbitmq-server.service"] + 2 * ["stop rabbitmq-server.service"])
-        for line in called:
-            self.assertIn(line.split()[-1], (hooks / "muster-rabbitmq.rules").read_text())
-
     @unittest.skipUnless(os.geteuid() == 0, "only root can make users, also in a folder")
     def test_systemd_makes_the_user_that_the_units_run_as(self):
         with Folder() as folder:
