@@ -65,6 +65,15 @@ enum ErlangProgram {
             _ -> Unreached(Node, erlang:monotonic_time(millisecond) - Begin)
           end
         end,
+        %% Before Erlang 26, a client trusts every server unless its options say `verify`.
+        Named = [Options || ets:info(ssl_dist_opts) =/= undefined,
+          {_, Options} <- ets:lookup(ssl_dist_opts, client), not lists:keymember(verify, 1, Options),
+          lists:keymember(cacertfile, 1, Options) orelse lists:keymember(cacerts, 1, Options)],
+        %% Only the owner of the table may change it.
+        [sys:replace_state(ets:info(ssl_dist_opts, owner), fun(State) ->
+          ets:insert(ssl_dist_opts, {client, [{verify, verify_peer} | Options]}),
+          State
+        end) || Options <- Named],
         Serve = fun() ->
           Pipe = open_port({fd, 0, 1}, [binary, {packet, 4}, eof]),
           Me = self(),
