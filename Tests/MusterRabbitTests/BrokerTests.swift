@@ -44,20 +44,22 @@ struct BrokerTests {
     ) async throws -> (outcome: CommandOutcome, ran: String) {
         let files = FileManager.default
         let (data, ran) = (broker.folder + "/data", broker.folder + "/ran")
-        try files.createDirectory(atPath: data + "/mnesia", withIntermediateDirectories: true)
+        let own = data + "/" + FakeBroker.node
+        try files.createDirectory(atPath: own + "/quorum", withIntermediateDirectories: true)
         for name in ["stopMember", "prepareNode"] {
             let hook = broker.folder + "/" + name
             // The data must be there until the broker has stopped.
-            try Data("#!/bin/sh\necho \(name) $(ls \(data) | grep -v muster) >>\(ran)\n".utf8)
+            try Data("#!/bin/sh\necho \(name) $(ls \(own)) >>\(ran)\n".utf8)
                 .write(to: URL(filePath: hook))
             try files.setAttributes([.posixPermissions: 0o755], ofItemAtPath: hook)
         }
         try Data().write(to: URL(filePath: ran))
         let (cluster, node) = (ClusterID(unchecked: "mq"), NodeID(unchecked: FakeBroker.node))
-        let folder = try NodeFolder(data, cluster: cluster, node: node)
+        let disk = try RabbitDisk(data: data, of: node, settings: RabbitSettings(environment: [:]))
+        let folder = try NodeFolder(data, cluster: cluster, node: node, disk: disk.engine)
         // A thread that has just ended can keep the folder open for a moment.
         defer { folder.release() }
-        var options = RabbitOptions(node: node, cookie: broker.cookie) { SortedMap() }
+        var options = RabbitOptions(node: node, cookie: broker.cookie, disk: disk) { SortedMap() }
         options.port = broker.port
         let identity = folder.mark.identity
         var command = Command(
@@ -89,7 +91,7 @@ struct BrokerTests {
             #expect(stop.ran.isEmpty && clearing.ran.isEmpty)
             // The request allows the loss.
             let wiping = try await carryOut(.prepareNode, broker, wipes: true)
-            #expect(wiping.ran == "stopMember mnesia\nprepareNode\n", "\(wiping)")
+            #expect(wiping.ran == "stopMember quorum\nprepareNode\n", "\(wiping)")
         }
     }
 
@@ -97,7 +99,7 @@ struct BrokerTests {
     func `a broker that is being started is stopped before its data is cleared`() async throws {
         try await FakeBroker.with(isStarted: false) { broker in
             let clearing = try await carryOut(.prepareNode, broker, wipes: true)
-            #expect(clearing.ran == "stopMember mnesia\nprepareNode\n", "\(clearing)")
+            #expect(clearing.ran == "stopMember quorum\nprepareNode\n", "\(clearing)")
         }
     }
 

@@ -22,6 +22,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+from neighbours import Neighbours
 from patience import PATIENCE, free_ports, wait_for
 
 # Debian's programs in /usr/sbin change the user and the log files. Those in this directory do not.
@@ -42,9 +43,14 @@ def name_in_url(text):
 class Broker:
     """One broker, running or stopped."""
 
-    def __init__(self, cluster, number):
-        self.cluster, self.name = cluster, f"r{number}@localhost"
+    def __init__(self, cluster, number, host):
+        self.cluster, self.name = cluster, f"r{number}@{host}"
         self.folder = cluster.folder / f"r{number}"
+        # RabbitMQ's base directory, which has files of others too. The broker's own folder is in it.
+        self.data = self.folder / "data"
+        cluster.neighbours.plant(self.data)
+        # Additional variables, and arguments of Erlang.
+        self.variables, self.arguments = {}, ""
         self.output = cluster.folder / f"r{number}.txt"
         self.amqp, self.management, self.distribution = free_ports(3)
         self.url = f"http://127.0.0.1:{self.management}"
@@ -54,21 +60,22 @@ class Broker:
 
     def start(self, founders=()):
         """Starts the broker. On an empty disk it forms a cluster with the founders, or it is alone if there are none."""
-        self.folder.mkdir(exist_ok=True)
         self.configure(founders)
         (self.folder / "plugins").write_text("[rabbitmq_management].\n")
-        environment = {
+        with open(self.output, "wb") as output:
+            self.process = subprocess.Popen([program("rabbitmq-server", self.programs)], stdin=subprocess.DEVNULL, stdout=output,
+                                            stderr=output, env=self.environment())
+
+    def environment(self):
+        return {
             **self.cluster.environment, "RABBITMQ_NODENAME": self.name, "RABBITMQ_DIST_PORT": str(self.distribution),
-            "RABBITMQ_MNESIA_BASE": f"{self.folder}/data", "RABBITMQ_LOG_BASE": f"{self.folder}/log",
+            "RABBITMQ_MNESIA_BASE": str(self.data), "RABBITMQ_LOG_BASE": f"{self.folder}/log",
             "RABBITMQ_PID_FILE": f"{self.folder}/pid", "RABBITMQ_CONFIG_FILE": f"{self.folder}/rabbitmq.conf",
             "RABBITMQ_ADVANCED_CONFIG_FILE": f"{self.folder}/advanced.config", "RABBITMQ_ENABLED_PLUGINS_FILE": f"{self.folder}/plugins",
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "-kernel inet_dist_use_interface {127,0,0,1} +S 2:2 "
-                                                   "+sbwt none +sbwtdcpu none +sbwtdio none",
+                                                   f"+sbwt none +sbwtdcpu none +sbwtdio none {self.arguments}",
             # The shell script becomes the broker, so there is one process to signal.
-            "RUNNING_UNDER_SYSTEMD": "true"}
-        with open(self.output, "wb") as output:
-            self.process = subprocess.Popen([program("rabbitmq-server", self.programs)], stdin=subprocess.DEVNULL, stdout=output,
-                                            stderr=output, env=environment)
+            "RUNNING_UNDER_SYSTEMD": "true", **self.variables}
 
     def configure(self, founders=()):
         """Writes the file that the broker reads at its next start."""
@@ -87,6 +94,11 @@ class Broker:
 
     def until_started(self):
         wait_for(f"{self.name} has started", self.is_started)
+        # Another broker in the same base directory, and a copy of this one's data.
+        for folder, name in (("other@localhost", "other@localhost"), (f"{self.name}.old", self.name), ("copy", self.name)):
+            for part in ("coordination", "quorum"):
+                self.cluster.neighbours.write(self.data / folder / part / name / "names.dets")
+        self.cluster.neighbours.write(self.data / "other@localhost-feature_flags")
 
     def join(self, other):
         """Lets a running broker without queues join the cluster of the other one."""
@@ -104,7 +116,7 @@ class Broker:
             self.process = None
 
     def lose_disk(self):
-        shutil.rmtree(self.folder / "data")
+        self.cluster.neighbours.lose(self.data)
 
     def reset(self, is_alone=False):
         """Deletes the data while the broker runs. It joins its cluster again by itself, unless it is to be alone."""
@@ -163,11 +175,13 @@ class Broker:
 
 
 class RabbitCluster:
-    """Brokers named r1@localhost, r2@localhost and so on. The end of the context kills them and deletes their data."""
+    """Brokers named r1@localhost, r2@localhost and so on. The end of the context kills them, checks that the files
+    of others are untouched, and deletes the data."""
 
     def __init__(self, count=3, **settings):
         """`settings` are additional lines for the rabbitmq.conf of every broker, with _ instead of a point."""
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-rabbitmq-"))
+        self.neighbours = Neighbours(self.folder)
         self.settings = {name.replace("_", "."): value for name, value in settings.items()}
         self.cookie = self.folder / ".erlang.cookie"
         self.cookie.write_text(secrets.token_hex(16))
@@ -182,9 +196,9 @@ class RabbitCluster:
         for _ in range(count):
             self.new_broker()
 
-    def new_broker(self):
+    def new_broker(self, host="localhost"):
         """An additional broker that is not started and not in the cluster."""
-        self.brokers.append(Broker(self, len(self.brokers) + 1))
+        self.brokers.append(Broker(self, len(self.brokers) + 1, host))
         return self.brokers[-1]
 
     def __enter__(self):
@@ -206,7 +220,10 @@ class RabbitCluster:
             broker.kill()
         self.names.kill()
         self.names.wait()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        try:
+            self.neighbours.check()
+        finally:
+            shutil.rmtree(self.folder, ignore_errors=True)
 
 
 def main():

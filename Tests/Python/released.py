@@ -10,7 +10,11 @@ RELEASES = {1: "c09fb0f", 2: "29c9f78"}
 
 def program(number: int) -> pathlib.Path:
     """The path of the program of a release. The first call builds it, which takes minutes."""
-    commit = RELEASES[number]
+    return program_of(RELEASES[number])
+
+
+def program_of(commit: str) -> pathlib.Path:
+    """The same for the release with this commit."""
     folder = ROOT / ".build/released" / commit
     built = folder / ".build/debug/muster"
     if built.exists():

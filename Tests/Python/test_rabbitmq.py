@@ -14,6 +14,7 @@ import unittest
 import test_etcd
 from patience import wait_for
 from rabbit_cluster import RabbitCluster
+from test_rabbit_unit import EXAMPLE, may_start
 
 # Nobody is removed because the machine is busy, and what has failed for that reason is soon tried again.
 POLICY = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "1s", "--observation-age-max", "10s",
@@ -27,12 +28,8 @@ QUEUES = {
 }
 # Queues that ask for another number of members than the policy.
 SIZES = {"wide": 4, "lone": 1}
-EXAMPLE = test_etcd.ROOT / "examples/rabbitmq-hooks"
-# In place of systemd, this program checks the unit's conditions and tells the test to start or stop the broker.
-SYSTEMCTL = f"""#!/bin/sh
-if [ "$1" = start ]; then
-    sed -n "s|/var/lib/rabbitmq/mnesia|$MUSTER_DATA|; /^Condition/p" {EXAMPLE}/muster.conf | xargs -d '\\n' systemd-analyze condition || exit 0
-fi
+# In place of systemd, this program tells the test to start or stop the broker.
+SYSTEMCTL = """#!/bin/sh
 touch "$MUSTER_DATA/../$1"
 """
 
@@ -53,16 +50,28 @@ class Muster(test_etcd.Muster):
             (self.hooks / name).write_text((EXAMPLE / name).read_text().replace("exec systemctl", f"exec {control}"))
             (self.hooks / name).chmod(0o755)
 
-    def beside(self, broker, cluster="mq", cookie=None):
+    def beside(self, broker, cluster="mq", cookie=None, data=None, program=None, more=()):
         """Starts the agent of a broker, and returns the file with what it writes."""
-        data = broker.folder / ("data" if cluster == "mq" else cluster)
-        data.mkdir(parents=True, exist_ok=True)
+        data = data or (broker.data if cluster == "mq" else broker.folder / cluster)
         self.environment.update(ERL_EPMD_PORT=str(broker.cluster.names_port), ERL_EPMD_ADDRESS="127.0.0.1")
         self.start(f"{cluster}-{broker.name}", [
-            test_etcd.MUSTER, "agent", "--cluster", cluster, "--data", data, "--rabbitmq", broker.name, "--rabbitmq-cookie",
-            cookie or broker.cluster.cookie, "--hooks", self.hooks, "--log-level", "info", *self.intervals])
+            program or test_etcd.MUSTER, "agent", "--cluster", cluster, "--data", data, "--rabbitmq", broker.name, "--rabbitmq-cookie",
+            cookie or broker.cluster.cookie, "--hooks", self.hooks, "--log-level", "info", *self.intervals, *more])
         self.agents[broker.name] = self.processes[-1]
         return self.folder / f"{cluster}-{broker.name}.txt"
+
+    def ends(self, broker):
+        """Kills the agent of a broker."""
+        self.agents[broker.name].kill()
+        self.agents[broker.name].wait()
+
+    def starts(self, broker):
+        """Does what systemd does when the hook asks for the start of the broker."""
+        wait_for("the hook starts the unit", (broker.folder / "start").exists)
+        (broker.folder / "start").unlink()
+        if not may_start(broker.environment()):
+            raise AssertionError(f"systemd would not start {broker.name}")
+        broker.start()
 
     def groups(self):
         return {each["group"]: each for each in self.ask("groups", "--cluster", "mq")["groups"]}
@@ -253,9 +262,9 @@ class BrokerTests(unittest.TestCase):
         muster.beside(broker)
         muster.wait("mq", f"node/{broker.name}=up")
         self.assertFalse((broker.folder / "start").exists())
+        self.assertFalse(may_start(broker.environment()))
         self.requests(muster, "add", broker)
-        wait_for("systemd may start the broker", (broker.folder / "start").exists)
-        broker.start()
+        muster.starts(broker)
         until("the new queues are known", lambda: {*muster.voters()} >= {*SIZES})
         self.has_its_share(muster, cluster, broker)
         # New members do not vote at first, if RabbitMQ has such members.
@@ -291,12 +300,11 @@ class BrokerTests(unittest.TestCase):
         count = len(muster.events("commandIssued"))
         self.requests(muster, "drain", broker)
         wait_for("a command", lambda: len(muster.events("commandIssued")) > count)
-        killed = muster.agents[cluster.brokers[0].name]
-        killed.kill()
-        killed.wait()
+        muster.ends(cluster.brokers[0])
         muster.beside(cluster.brokers[0])
         until("its replicas are elsewhere", lambda: muster.is_placed(on=[each for each in cluster.brokers if each != broker]))
         self.requests(muster, "release", broker)
+        self.assertTrue(may_start(broker.environment()))
         broker.start(cluster.brokers)
         self.has_its_share(muster, cluster, broker)
 
@@ -347,7 +355,7 @@ class BrokerTests(unittest.TestCase):
         said = muster.folder / f"mq-{broker.name}.txt"
         before = said.stat().st_size
         broker.reset(is_alone)
-        for sentence in ["the data of the broker was reset"] + ["is in no cluster with"] * is_alone:
+        for sentence in ["the data of the broker was reset"] + ["is in no cluster with", "this resets the broker"] * is_alone:
             wait_for(sentence, lambda sentence=sentence: sentence.encode() in said.read_bytes()[before:])
 
     def requests(self, muster, what, broker):

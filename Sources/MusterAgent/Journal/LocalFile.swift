@@ -46,7 +46,7 @@ package final class LocalFile: Sendable {
     deinit { close(descriptor) }
 
     /// The absolute path without symbolic links.
-    static func resolve(_ path: String) throws(LocalProblem) -> String {
+    package static func resolve(_ path: String) throws(LocalProblem) -> String {
         guard let real = realpath(path, nil) else {
             let isMissing = errno == ENOENT || errno == ENOTDIR
             let problem = LocalProblem.last(path)

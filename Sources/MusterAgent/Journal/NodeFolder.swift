@@ -177,7 +177,7 @@ package final class NodeFolder: Sendable {
     }
 
     /// Durably replaces what is known of the engine, unless somebody else has done so.
-    func correct(_ known: Mark, to new: Mark) throws(LocalProblem) {
+    package func correct(_ known: Mark, to new: Mark) throws(LocalProblem) {
         if mark == known { try write(new) }
     }
 

@@ -97,7 +97,9 @@ extension BrokerSight.Queue {
     fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
         let fields = try term.fields(9)
         name = try QueueName(fields[0], fields[1])
-        if !fields[8].isUndefined { incarnation = GroupIncarnation(unchecked: try fields[8].string()) }
+        if !fields[8].isUndefined {
+            incarnation = GroupIncarnation(unchecked: try fields[8].string())
+        }
         let role = MemberRole(fields[3])
         self.term = Term(try fields[4].count())
         applied = LogIndex(try fields[5].count())

@@ -28,6 +28,41 @@ extension RabbitExecutor {
         throw .replaced("the data of the broker was reset")
     }
 
+    /// Remembers that the data of the node is in the broker's folder, so that its loss is noticed.
+    func noteData() async throws(ExecutorProblem) {
+        let mark = folder.mark
+        guard mark.engine != nil, !mark.hasData else { return }
+        do throws(LocalProblem) {
+            try await EngineThread.run { [folder] () throws(LocalProblem) in
+                if try folder.serverData().proved.isEmpty { return }
+                var new = mark
+                new.hasData = true
+                try folder.correct(mark, to: new)
+            }
+        } catch {
+            throw .unavailable(error.description)
+        }
+    }
+
+    /// Notices that the folder of a stopped broker was emptied, while the agent's files stayed.
+    func checkData() async throws(ExecutorProblem) {
+        guard folder.mark.hasData, await holdsNoData else { return }
+        throw .replaced("the folder of the broker does not contain its data any more")
+    }
+
+    func problemsOfFolder() async -> [NodeProblem] {
+        guard await EngineThread.run({ [options] in options.disk.isShared }) else { return [] }
+        return [
+            NodeProblem(
+                .other,
+                "the agent has its files in the broker's folder \(folder.path), which RabbitMQ "
+                    + "empties when it is reset or joins a cluster",
+                advice:
+                    "stop the agent, move muster-node and muster-journal into the folder above, "
+                    + "let the agent write there, and start it")
+        ]
+    }
+
     /// Records this disk in RabbitMQ. Members that were on another disk are not on this one, whatever
     /// the broker has made of them, so they have to leave their queues first.
     ///

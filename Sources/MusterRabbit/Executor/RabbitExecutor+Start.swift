@@ -1,5 +1,6 @@
 internal import MusterAgent
 internal import MusterModel
+internal import MusterRuntime
 internal import MusterWire
 internal import Synchronization
 
@@ -32,6 +33,7 @@ extension RabbitExecutor {
                 return .succeeded(detail: "the broker runs")
             }
             let other = try await otherBroker()
+            if other != nil, sight == nil, await holdsNoData { try await checkStrangers() }
             if let other, await isOnNewDisk(try await recordedDisk(other.sight)) {
                 try await leave(other.node, isRunning: sight != nil)
             }
@@ -46,13 +48,30 @@ extension RabbitExecutor {
                         ? "nobody has started the broker, and the agent has no --hooks to do it"
                         : "the broker was started and does not answer")
             }
-            if let other, sight.nodes == [options.node] { try await client.join(other.node) }
+            if let other, sight.nodes == [options.node] {
+                try await checkStrangers()
+                try await client.join(other.node)
+            }
             // The broker has the records of the cluster now.
             try await client.record(edits(try await client.look(), try await members()))
             return .succeeded(detail: "the broker runs")
         } catch {
             return .failed(.failed, "the broker cannot be started: \(error)")
         }
+    }
+
+    /// Fails if the broker would delete files of others when it joins the cluster.
+    private func checkStrangers() async throws(ErlangProblem) {
+        let found: [String]
+        do throws(LocalProblem) {
+            found = try await EngineThread.run(options.disk.strangers)
+        } catch {
+            throw .failed("its folder cannot be read: \(error)")
+        }
+        if found.isEmpty { return }
+        throw .failed(
+            "RabbitMQ empties its folder when it joins the cluster; move these files to another "
+                + "place: \(found.prefix(4).joined(separator: ", "))")
     }
 
     /// The disk on which this broker has its members, as a broker knows it.

@@ -22,7 +22,7 @@ package final class RabbitExecutor: Executor {
     let renewed = Mutex<NodeIdentity?>(nil)
 
     /// - Parameters:
-    ///   - folder: the broker's data directory.
+    ///   - folder: the agent's folder, above the broker's.
     ///   - hooks: starts, stops and clears the broker; nil if the agent cannot do this.
     package init(options: RabbitOptions, folder: NodeFolder, hooks: HookExecutor?) {
         self.options = options
@@ -49,12 +49,14 @@ package final class RabbitExecutor: Executor {
             return try await unseen(error)
         }
         try checkDisk(sight)
+        try await noteData()
         let roster = try await roster()
         var problems = memory.withLock {
             sight.problems(of: options.node, among: roster, after: $0)
         }
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
+        problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
         let now = Self.now
@@ -146,6 +148,8 @@ package final class RabbitExecutor: Executor {
         let isKnown = folder.mark.engine != nil
         switch failure {
         case .absent(let why), .starting(let why):
+            // A broker that is being reset is noticed when it answers again.
+            if case .absent = failure { try await checkData() }
             let problem = NodeProblem(
                 .serverDown, "the broker \(name) does not run: \(why)",
                 advice: isKnown
@@ -155,7 +159,8 @@ package final class RabbitExecutor: Executor {
             throw .blocked(
                 NodeProblem(
                     .accessRefused, "the broker \(name) cannot be asked: \(why)",
-                    advice: "correct --rabbitmq-cookie, now \(options.cookie.path)"))
+                    advice: "correct --rabbitmq-cookie, now \(options.cookie.path)"
+                        + (options.security.map { ", or --rabbitmq-tls, now \($0)" } ?? "")))
         case .unusable(let why): throw .blocked(NodeProblem(.unobserved, why))
         case .silent(let why):
             throw .blocked(

@@ -6,6 +6,7 @@ package struct RabbitOptions: Sendable {
     /// The Erlang name of the broker, which is also the name of its node.
     package var node: NodeID
     package var cookie: ErlangCookie
+    package var disk: RabbitDisk
     /// The port at which the broker listens for other brokers; nil: `epmd` knows it.
     package var port: UInt16?
     /// The file with the TLS options of connections between brokers; nil without TLS.
@@ -16,11 +17,12 @@ package struct RabbitOptions: Sendable {
     package var startLimit: Duration = .seconds(120)
 
     package init(
-        node: NodeID, cookie: ErlangCookie,
+        node: NodeID, cookie: ErlangCookie, disk: RabbitDisk,
         roster: @escaping @Sendable () async throws -> SortedMap<NodeID, MemberRecord>
     ) {
         self.node = node
         self.cookie = cookie
+        self.disk = disk
         self.roster = roster
     }
 

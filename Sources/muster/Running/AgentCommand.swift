@@ -114,12 +114,13 @@ enum AgentCommand {
         _ call: Invocation, _ cluster: ClusterID
     ) async throws -> ExitCode {
         let named: NodeID? = try call.name(option: "node")
-        guard let data = call.text("data") else {
+        guard let given = call.text("data") else {
             throw named == nil
                 ? missingNode
                 : CommandError.usage("--data is missing", advice: "name the node's data directory")
         }
-        let engine = try EngineChoice.make(call, data: data)
+        let engine = try EngineChoice.make(call, data: given)
+        let data = engine?.folder ?? given
         guard let node = try engine?.name(named) ?? named else { throw missingNode }
         let settings = try settings(call, cluster, engine)
         let makeExecutor = try executor(call, data, of: node, in: cluster, engine)

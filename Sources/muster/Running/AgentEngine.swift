@@ -20,6 +20,8 @@ protocol AgentEngine {
     var address: String? { get }
     /// What the engine keeps in the data directory.
     var disk: EngineDisk { get }
+    /// The folder for the agent's own files; nil: that of `--data`.
+    var folder: String? { get }
 
     /// The node's name, if it follows from the engine.
     ///
@@ -36,6 +38,8 @@ protocol AgentEngine {
 }
 
 extension AgentEngine {
+    var folder: String? { nil }
+
     /// The name of the option that selects the engine.
     static var selector: String { options[0].name }
 }

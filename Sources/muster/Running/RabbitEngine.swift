@@ -11,7 +11,7 @@ struct RabbitEngine: AgentEngine {
         CommandOption(
             "rabbitmq", value: "NAME@HOST", .text,
             "the Erlang name of the node's RabbitMQ broker, which is also the name of the node; "
-                + "--data is the broker's data directory"),
+                + "--data is its RABBITMQ_MNESIA_BASE or RABBITMQ_MNESIA_DIR"),
         CommandOption(
             "rabbitmq-cookie", value: "FILE", .file,
             "the file with the Erlang cookie of the brokers; default: that of the user who owns "
@@ -34,8 +34,10 @@ struct RabbitEngine: AgentEngine {
     private let cookie: ErlangCookie
     private let port: UInt16?
     private let security: String?
+    private let files: RabbitDisk
 
-    let disk = RabbitDisk.engine
+    var disk: EngineDisk { files.engine }
+    var folder: String? { files.folder }
     let address: String? = nil
 
     init(_ call: Invocation, data: String) throws {
@@ -48,26 +50,21 @@ struct RabbitEngine: AgentEngine {
                 "--rabbitmq needs NAME@HOST, not \(text)",
                 advice: "`rabbitmqctl status` prints the name of the broker")
         }
-        try Self.checkName(node, of: data)
+        do throws(LocalProblem) {
+            let settings = RabbitSettings(environment: call.context.environment)
+            files = try RabbitDisk(data: data, of: node, settings: settings)
+        } catch {
+            throw CommandError.usage(
+                "\(error.description)",
+                advice: "correct --rabbitmq or --data; `rabbitmqctl status` prints both. For a new "
+                    + "broker beside another one, --data is the folder that it will have")
+        }
         self.node = node
         cookie =
             call.text("rabbitmq-cookie").map { ErlangCookie(path: $0) }
-            ?? ErlangCookie(ofOwner: data)
+            ?? ErlangCookie(ofOwner: LocalFile.exists(data) ? data : files.folder)
         port = call.text("rabbitmq-port").flatMap { UInt16($0) }
         security = call.text("rabbitmq-tls")
-    }
-
-    /// RabbitMQ names the directory of a broker after it. A mistyped name would become a node that
-    /// waits for its broker for ever.
-    private static func checkName(_ node: NodeID, of data: String) throws {
-        // A directory that cannot be read is named when the agent opens it.
-        guard NodeFolder.mark(in: data) == nil, let names = try? LocalFile.names(in: data),
-            !names.contains(node.text),
-            let other = names.filter({ $0.contains("@") }).min(by: { $0.count < $1.count })
-        else { return }
-        throw CommandError.usage(
-            "\(data) has the data of the broker \(other), not of \(node)",
-            advice: "correct --rabbitmq or --data; `rabbitmqctl status` prints both")
     }
 
     /// The name is that of the broker, because brokers know each other only by name.
@@ -83,10 +80,12 @@ struct RabbitEngine: AgentEngine {
     func executor(
         _ hooks: HookExecutor?, of node: NodeID, in cluster: ClusterID
     ) -> @Sendable (NodeFolder, any EventLog) -> any Executor {
-        let (cookie, port, security) = (cookie, port, security)
+        let (cookie, port, security, files) = (cookie, port, security, files)
         return { folder, log in
             let roster = RosterReader(log, of: cluster)
-            var options = RabbitOptions(node: node, cookie: cookie) { try await roster.members() }
+            var options = RabbitOptions(node: node, cookie: cookie, disk: files) {
+                try await roster.members()
+            }
             options.port = port
             options.security = security
             return RabbitExecutor(options: options, folder: folder, hooks: hooks)

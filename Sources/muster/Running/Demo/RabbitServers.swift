@@ -211,7 +211,7 @@ private enum RabbitHooks {
         RABBITMQ_CONF_ENV_FILE="$disk-settings.sh" RABBITMQ_CONFIG_FILE="$disk-settings.conf"
         RABBITMQ_ADVANCED_CONFIG_FILE="$disk-advanced.config"
         RABBITMQ_ENABLED_PLUGINS_FILE="$disk-plugins"
-        RABBITMQ_MNESIA_BASE="$disk/rabbitmq" RABBITMQ_LOG_BASE="$disk-log"
+        RABBITMQ_MNESIA_BASE="$disk" RABBITMQ_LOG_BASE="$disk-log"
         RABBITMQ_PID_FILE="$disk-pid" ERL_CRASH_DUMP="$disk-crash.dump"
         waiting="+sbwt none +sbwtdcpu none +sbwtdio none"
         RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$only_here +S 2:2 $waiting"

@@ -1,0 +1,107 @@
+package import MusterAgent
+internal import MusterModel
+
+/// The files of a broker, as seen from the agent's folder.
+///
+/// The broker's folder (`RABBITMQ_MNESIA_DIR`) is proved to be its own by RabbitMQ's name for it, or by
+/// the folder `coordination/NAME@HOST` in it. There, only the names that RabbitMQ uses count.
+package struct RabbitDisk: Sendable {
+    /// The agent's folder.
+    package let folder: String
+    let node: NodeID
+    /// Where the broker's folder may be, relative to the agent's. Empty is the agent's folder itself.
+    let places: [String]
+
+    private static let dataNames: Set = [
+        "quorum", "coordination", "stream", "msg_stores", "schema.DAT",
+    ]
+    private static let otherNames: Set = [
+        "cluster_nodes.config", "nodes_running_at_shutdown", "node-type.txt", "rabbit_serial",
+        "schema_version", "schema_upgrade_lock", "policies_are_invalid", "force_load",
+        "muster-disk",
+        "rabbitmq_metadata", "DECISION_TAB.LOG", "LATEST.LOG", "PREVIOUS.LOG",
+    ]
+
+    /// What the file system and the agent can do without.
+    private static let spare: Set = [
+        "lost+found", "muster-aside", "muster-start", "muster-node", "muster-journal",
+        "muster-lock",
+    ]
+
+    /// How the agent recognizes the data of the broker.
+    package var engine: EngineDisk {
+        EngineDisk { path, mark throws(LocalProblem) in try data(in: path, mark) }
+    }
+
+    /// Whether a folder has the data of this broker.
+    static func isUsed(_ path: String, by node: NodeID) -> Bool {
+        LocalFile.exists("\(path)/coordination/\(node)")
+    }
+
+    /// Whether the agent's files are in the broker's folder, where RabbitMQ may delete them.
+    var isShared: Bool { Self.isUsed(folder, by: node) }
+
+    /// The files of others in the broker's folder. RabbitMQ deletes them when it joins a cluster.
+    package func strangers() throws(LocalProblem) -> [String] {
+        let own = folder + "/" + place(in: folder)
+        return try Self.names(in: own).filter { !Self.isRabbits($0) && !Self.spare.contains($0) }
+            .map { own.hasSuffix("/") ? own + $0 : own + "/" + $0 }
+    }
+
+    private func place(in path: String) -> String {
+        places.first { Self.isUsed(path + "/" + $0, by: node) } ?? places[0]
+    }
+
+    private func data(in path: String, _ mark: NodeFolder.Mark) throws(LocalProblem) -> ServerData {
+        let place = place(in: path)
+        let own = path + "/" + place
+        let names = try Self.names(in: own).filter(Self.isRabbits)
+        var data = ServerData()
+        guard Self.name(of: place) == node.text || Self.isUsed(own, by: node) else {
+            if names.contains(where: Self.dataNames.contains) {
+                data.doubts = [
+                    "\(own) has data of RabbitMQ that may be of another broker than \(node)"
+                ]
+            }
+            return data
+        }
+        for name in names {
+            let file = place.isEmpty ? name : place + "/" + name
+            if Self.dataNames.contains(name) {
+                try data.add(file, in: path)
+            } else {
+                try data.addCompanion(file, in: path)
+            }
+        }
+        let beside = place.dropLast(Self.name(of: place).count)
+        try data.addCompanion("\(beside)\(node)-feature_flags", in: path)
+        // The broker has run, and its data has never been seen in its place.
+        if data.isBlank, mark.member != nil, !mark.hasData, let other = search(path, levels: 2) {
+            data.doubts = [
+                "\(other) may be the folder of the broker; if it is, name it with --data"
+            ]
+        }
+        return data
+    }
+
+    /// A folder below this one with data of the broker, which may be a copy.
+    private func search(_ path: String, levels: Int) -> String? {
+        guard levels > 0 else { return nil }
+        // Folders of other users cannot be read, and are not the broker's.
+        let names = ((try? LocalFile.names(in: path)) ?? []).filter { $0 != "muster-aside" }
+        return names.lazy.map { path + "/" + $0 }.compactMap { inner in
+            Self.isUsed(inner, by: node) ? inner : search(inner, levels: levels - 1)
+        }.first
+    }
+
+    private static func names(in path: String) throws(LocalProblem) -> [String] {
+        try LocalFile.status(of: path + "/.") == nil ? [] : try LocalFile.names(in: path)
+    }
+
+    /// Mnesia and the plugin for MQTT name their files after tables and virtual hosts.
+    private static func isRabbits(_ name: String) -> Bool {
+        dataNames.contains(name) || otherNames.contains(name) || name.hasSuffix(".DCD")
+            || name.hasSuffix(".DCL") || name.hasPrefix("rabbit_") && name.hasSuffix(".TMP")
+            || name.hasPrefix("mqtt_retained_")
+    }
+}
