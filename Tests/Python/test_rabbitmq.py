@@ -120,7 +120,7 @@ def children(process):
 
 def is_old(broker):
     """Whether its release has neither members without a vote nor the policy target-group-size."""
-    return broker.ask("overview")["rabbitmq_version"].startswith("3.10.")
+    return broker.ask("overview")["rabbitmq_version"].startswith(("3.10.", "3.11.", "3.12."))
 
 
 def until(what, fact):

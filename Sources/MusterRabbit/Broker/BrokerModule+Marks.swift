@@ -87,7 +87,7 @@ extension BrokerModule {
           end,
           Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Mark) end,
           confirm([{server(Q), node()}]) =:= [true] andalso
-            case erlang:function_exported(rabbit_misc, execute_mnesia_transaction, 1) of
+            case has(rabbit_misc, execute_mnesia_transaction, 1) of
               true -> rabbit_misc:execute_mnesia_transaction(Update);
               false -> Update()
             end.

@@ -1,8 +1,8 @@
 /// The functions that a broker runs for its agent, as a module of Erlang.
 ///
-/// They use the functions that RabbitMQ's own tools call. Those of Ra exist since RabbitMQ 3.12. In
-/// 3.10, the same state is read within the process of each queue, because a copy of it would contain
-/// all messages.
+/// They use the functions that RabbitMQ's own tools call. Releases have different ones, so the module
+/// asks for each function that some lack. Without `ra:member_overview`, the same state is read within
+/// the process of each queue, because a copy of it would contain all messages.
 ///
 /// The broker compiles the module and keeps it in its memory. Expressions that it had to interpret
 /// would take twenty times the processor time.
@@ -69,11 +69,11 @@ package enum BrokerModule {
             false -> rabbit_mnesia:cluster_nodes(all)
           end.
 
-        %% RabbitMQ 3.12 and later.
+        %% RabbitMQ 3.13 and later.
         is_new() -> code:ensure_loaded(rabbit_db_cluster) =:= {module, rabbit_db_cluster}.
 
         has_learners() ->
-          is_modern() andalso
+          has(rabbit_quorum_queue, add_member, 5) andalso
             (catch rabbit_feature_flags:is_enabled(quorum_queue_non_voters)) =:= true.
 
         %% The brokers that have another copy of the metadata since a partition of the network.
@@ -97,7 +97,7 @@ package enum BrokerModule {
 
         queue(Q, {Name, State, Role}, View) ->
           {VHost, Queue} = name(Q),
-          {Term, Applied} = case is_modern() of
+          {Term, Applied} = case has(ra, key_metrics, 2) of
             true ->
               Seen = ra:key_metrics({Name, node()}, 1000),
               {maps:get(term, Seen, 0), maps:get(last_applied, Seen, 0)};
@@ -193,7 +193,7 @@ package enum BrokerModule {
         can_lead({Name, _}, Node, {_, Commit, _, _, _, _, _}) -> last_of({Name, Node}) >= Commit.
 
         last_of(Id) ->
-          case is_modern() of
+          case has_overview() of
             true -> case look([Id]) of [#{last := Last}] -> Last; [none] -> -1 end;
             false ->
               case catch ra:local_query(Id, fun erlang:is_list/1, 1000) of
@@ -209,7 +209,7 @@ package enum BrokerModule {
 
         act(voter, Q, _, Node) ->
           {VHost, Queue} = name(Q),
-          case is_modern() of
+          case has(rabbit_quorum_queue, add_member, 5) of
             true -> rabbit_quorum_queue:add_member(VHost, Queue, Node, voter, 5000);
             false -> rabbit_quorum_queue:add_member(VHost, Queue, Node, 5000)
           end;
@@ -242,7 +242,11 @@ package enum BrokerModule {
         """#
 
     private static let common = #"""
-        is_modern() -> erlang:function_exported(ra, member_overview, 2).
+        has(Module, Function, Arity) ->
+          (erlang:module_loaded(Module) orelse code:ensure_loaded(Module) =:= {module, Module}) andalso
+            erlang:function_exported(Module, Function, Arity).
+
+        has_overview() -> has(ra, member_overview, 2).
 
         %% The results in order. An item that fails has an error as its result.
         each(Do, List) ->
@@ -256,7 +260,8 @@ package enum BrokerModule {
 
         %% Whether these members are the leaders that a majority follows.
         confirm(Ids) ->
-          Query = case is_modern() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end,
+          %% RabbitMQ 4.3 refuses a function, and the earliest releases know nothing else.
+          Query = case is_new() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end,
           each(fun(Id) ->
             case catch ra:consistent_query(Id, Query, 1500) of {ok, _, Id} -> true; _ -> false end
           end, Ids).
@@ -265,7 +270,7 @@ package enum BrokerModule {
 
         %% The state of members, on any node; none if there is no answer.
         look(Ids) ->
-          Read = case is_modern() of true -> fun overview/1; false -> fun inner_state/1 end,
+          Read = case has_overview() of true -> fun overview/1; false -> fun inner_state/1 end,
           each(Read, Ids).
 
         overview(Id) ->
