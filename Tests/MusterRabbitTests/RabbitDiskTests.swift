@@ -8,7 +8,8 @@ import Testing
 final class RabbitDiskTests {
     private let root = FileManager.default.temporaryDirectory.resolvingSymlinksInPath()
         .appending(path: "muster-rabbit-\(UUID().uuidString)").path()
-    private let (cluster, node) = (ClusterID(unchecked: "mq"), NodeID(unchecked: "r@h"))
+    private let cluster = ClusterID(unchecked: "mq")
+    private let node = NodeID(unchecked: "r@h")
 
     init() throws { try make("base") }
 

@@ -155,8 +155,8 @@ class Broker:
             return json.loads(answer.read() or "null")
 
     def declare(self, names, host="/", size=3):
-        """Declares quorum queues."""
-        arguments = {"x-queue-type": "quorum", "x-quorum-initial-group-size": size}
+        """Declares quorum queues. Without a size, they ask for none."""
+        arguments = {"x-queue-type": "quorum", **({"x-quorum-initial-group-size": size} if size else {})}
         queues = [{"name": name, "vhost": host, "durable": True, "auto_delete": False, "arguments": arguments} for name in names]
         self.ask("definitions", {"queues": queues}, "POST")
 

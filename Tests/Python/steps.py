@@ -102,6 +102,7 @@ def steps() -> list[Step]:
         quick("swift-format", "swift format lint --strict {swift_files}", after=()),
         quick("rules", PYTHON + "test_rules.py", after=()),
         quick("setup", PYTHON + "test_setup.py", after=()),
+        quick("rabbitmq-unit", PYTHON + "test_rabbit_unit.py", after=()),
         quick("runner", PYTHON + "test_runner.py", after=()),
         # Tests with real servers. The longest comes first.
         early("rabbitmq", PYTHON + "test_rabbitmq.py {muster}"),
@@ -151,6 +152,7 @@ def steps() -> list[Step]:
         Step("etcd-stories-3.5", on_etcd_3_5(etcd_stories), 600),
         # Debian 13 has RabbitMQ 4.0, whose queues can have members without a vote.
         Step("rabbitmq-4", PYTHON + "on_debian_rabbitmq.py trixie {python} Tests/Python/test_rabbitmq.py {muster}", 1800),
+        Step("rabbitmq-identity", PYTHON + "test_rabbit_identity.py {muster}", 2400),
         Step("rabbitmq-2000-queues", PYTHON + "on_debian_rabbitmq.py trixie {python} Tests/Python/rabbit_figures.py {muster} repair 2000 200", 1800),
         Step("rabbitmq-upgrade", PYTHON + "on_conda_rabbitmq.py 4.1.3 4.2.5 {python} Tests/Python/test_rabbit_upgrade.py {muster}", 1800),
         Step("large-clusters", PYTHON + "test_large_clusters.py {muster}", 1200),

@@ -5,6 +5,7 @@
 """
 import os
 import pathlib
+import re
 import secrets
 import shutil
 import subprocess
@@ -31,9 +32,14 @@ def members(broker):
     return broker.evaluate(f"try {found} catch _:_ -> [] end")
 
 
-def exported(broker):
-    """The parameters of Muster in the definitions of RabbitMQ."""
-    return [each for each in broker.ask("definitions")["global_parameters"] if "muster" in each["name"]]
+def records(broker):
+    """Muster's parameters in the definitions that the HTTP API exports, which has more than `rabbitmqctl`."""
+    return {each["name"]: each["value"] for each in broker.ask("definitions")["global_parameters"] if "muster" in each["name"]}
+
+
+def has_only_current_records(muster, brokers):
+    stores = {each["node"]: each["store"] for each in muster.ask("nodes", "--cluster", "mq")["nodes"]}
+    return records(brokers[0]).keys() <= {f"internal-muster-disk {store} {name}" for name, store in stores.items()}
 
 
 def node(muster, broker):
@@ -88,8 +94,11 @@ class QueueTests(unittest.TestCase):
         """The queue gets a term that a new one does not reach soon."""
         def is_old():
             group = muster.groups()["orders"]
+            if int(group.get("term", 0)) > 5:
+                return True
             other = next(each for each in group["voters"] if each != group.get("leader"))
-            return group.get("term", 0) > 5 or not muster.run("transfer", "orders", other, "--cluster", "mq", check=False)
+            muster.run("transfer", "orders", other, "--cluster", "mq", check=False)
+            return False
 
         until("the queue is well", lambda: is_well(muster, brokers))
         until("it has had several leaders", is_old)
@@ -126,7 +135,8 @@ class BackupTests(unittest.TestCase):
                 muster.beside(broker)
             keeps(muster, brokers)
             until("the queue is well", lambda: is_well(muster, brokers))
-            until("no record is exported", lambda: not exported(first))
+            until("the records of others are gone", lambda: has_only_current_records(muster, brokers))
+            self.assertNotIn("muster-disk", first.control("export_definitions", "-"))
             backup = first.ask("definitions")
             is_repaired_after_reset(muster, brokers[2], brokers)
             for definitions in (backup, earlier):
@@ -135,7 +145,7 @@ class BackupTests(unittest.TestCase):
     def restores(self, muster, brokers, definitions):
         version = muster.groups()["orders"]["version"]
         brokers[0].ask("definitions", definitions, "POST")
-        until("no record is exported", lambda: not exported(brokers[0]))
+        until("the old records are gone", lambda: has_only_current_records(muster, brokers))
         # What is known of this queue was observed after the import.
         later = f"later-{secrets.token_hex(4)}"
         brokers[0].declare([later])
@@ -151,7 +161,7 @@ class BackupTests(unittest.TestCase):
             for broker in brokers:
                 muster.beside(broker, program=old)
             keeps(muster, brokers)
-            until("each disk is recorded", lambda: len(exported(first)) == 3 and is_well(muster, brokers))
+            until("each disk is recorded", lambda: len(records(first)) == 3 and is_well(muster, brokers))
             backup = first.ask("definitions")
             for broker in (first, second):
                 self.upgrades(muster, broker)
@@ -159,14 +169,14 @@ class BackupTests(unittest.TestCase):
             for broker in (second, last):
                 is_repaired_after_reset(muster, broker, brokers)
             stores = {f"muster-disk {each.name}": node(muster, each)["store"] for each in brokers}
-            until("the old agent can read all disks", lambda: {each["name"]: each["value"] for each in exported(first)} == stores)
+            until("the old agent can read all disks", lambda: records(first).items() >= stores.items())
             # The old agent believes this backup until it is upgraded.
             version = muster.groups()["orders"]["version"]
             muster.run("configure", "--cluster", "mq", "--placement", "observe")
             muster.ends(last)
             first.ask("definitions", backup, "POST")
             self.upgrades(muster, last)
-            until("the queue is well", lambda: is_well(muster, brokers) and not exported(first))
+            until("the queue is well", lambda: is_well(muster, brokers) and has_only_current_records(muster, brokers))
             self.restores(muster, brokers, backup)
             self.assertEqual(muster.groups()["orders"]["version"], version)
             self.assertEqual(last.messages("orders"), ["kept"])
@@ -191,7 +201,7 @@ class FolderTests(unittest.TestCase):
             for broker in brokers:
                 broker.until_started()
                 muster.beside(broker, data=folders[broker])
-            first.declare(["orders"])
+            first.declare(["orders"], size=None)
             self.assertTrue(first.publish("orders", "kept"))
             keeps(muster, brokers)
             until("the queue is well", lambda: is_well(muster, brokers))
@@ -224,7 +234,9 @@ class FolderTests(unittest.TestCase):
         stranger.write_text("mine")
         muster.run("configure", "--cluster", "mq", "--replicas", "3")
         muster.request("add", broker.name, *(["--wipe", node(muster, broker)["store"]] if wipes else []), cluster="mq")
-        until("the file is named", lambda: str(stranger) in muster.run("log", "--cluster", "mq").stdout)
+        said = muster.folder / f"mq-{broker.name}.txt"
+        wait_for("the start is refused", lambda: re.search(f"startMember failed.*{stranger}", said.read_text()))
+        until("the file is named", lambda: str(stranger) in muster.run("status", check=False).stdout)
         self.assertEqual(list(folder.iterdir()), [stranger])
         self.assertEqual(bool(list(broker.data.glob("muster-aside/*/quorum"))), not wipes)
         stranger.unlink()

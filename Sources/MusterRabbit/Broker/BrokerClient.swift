@@ -56,11 +56,17 @@ final class BrokerClient: Sendable {
 
     /// Changes the records of disks, in order.
     func record(_ edits: [DiskRecords.Edit]) async throws(ErlangProblem) {
-        let terms = edits.map { edit in
-            ErlangTerm.tuple([
-                .atom(edit.kind.rawValue), .text(edit.node.text),
-                edit.store.map { .text("\($0)") } ?? .atom("none"),
+        func term(_ action: String, _ record: DiskRecords.Record) -> ErlangTerm {
+            .tuple([
+                .atom(action), .atom(record.form.rawValue), .text(record.node.text),
+                .text("\(record.store)"),
             ])
+        }
+        let terms = edits.map { edit in
+            switch edit {
+            case .write(let record): term("write", record)
+            case .delete(let record): term("delete", record)
+            }
         }
         _ = try await call("record", .list(terms))
     }

@@ -2,31 +2,28 @@ extension BrokerModule {
     /// What tells two disks of a broker apart, and two queues of one name. RabbitMQ does neither: all
     /// ids of a queue belong to one member.
     static let marks = #"""
-        %% RabbitMQ exports no parameter whose name begins with "internal".
-        prefix(hidden) -> <<"internal-muster-disk ">>;
-        prefix(exported) -> <<"muster-disk ">>.
-
         globals() ->
           [{proplists:get_value(name, P), proplists:get_value(value, P)}
             || P <- rabbit_runtime_parameters:list_global()].
 
-        %% The parameters of a kind, each with the name of its broker.
-        parameters(Kind, Globals) ->
-          [{Node, Value} || {Key, Value} <- Globals,
-            Node <- [string:prefix(atom_to_binary(Key, utf8), prefix(Kind))], is_binary(Node)].
-
-        set(Kind, Node, Value) ->
-          Key = binary_to_atom(<<(prefix(Kind))/binary, Node/binary>>, utf8),
-          case Value of
-            none -> rabbit_runtime_parameters:clear_global(Key, <<"muster">>);
-            _ -> ok = rabbit_runtime_parameters:set_global(Key, Value, <<"muster">>)
-          end.
-
+        %% The records of disks: see DiskRecords.
         records(Globals) ->
-          [{Kind, Node, Disk} || Kind <- [hidden, exported],
-            {Node, Disk} <- parameters(Kind, Globals), is_binary(Disk)].
+          Named = [{atom_to_binary(Key, utf8), Disk} || {Key, Disk} <- Globals, is_binary(Disk)],
+          [{disk, Node, Disk}
+            || {<<"internal-muster-disk ", Disk:32/binary, " ", Node/binary>>, _} <- Named] ++
+          [{broker, Node, Disk} || {<<"muster-disk ", Node/binary>>, Disk} <- Named].
 
-        record(Edits) -> [set(Kind, Node, Disk) || {Kind, Node, Disk} <- Edits], ok.
+        record(Edits) -> lists:foreach(fun record_one/1, Edits).
+
+        record_one({Action, Form, Node, Disk}) ->
+          Key = binary_to_atom(case Form of
+            disk -> <<"internal-muster-disk ", Disk/binary, " ", Node/binary>>;
+            broker -> <<"muster-disk ", Node/binary>>
+          end, utf8),
+          case Action of
+            write -> ok = rabbit_runtime_parameters:set_global(Key, Disk, <<"muster">>);
+            delete -> rabbit_runtime_parameters:clear_global(Key, <<"muster">>)
+          end.
 
         disk() ->
           case catch rabbit_feature_flags:is_enabled(khepri_db) of

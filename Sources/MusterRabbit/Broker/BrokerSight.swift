@@ -79,16 +79,14 @@ extension BrokerSight {
 
 extension DiskRecords {
     fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        self.init()
+        self.init([])
         for entry in try term.elements() {
             let fields = try entry.fields(3)
             // Somebody else may have written a parameter with such a name.
-            let (node, store) = (try fields[1].node(), StoreID(hex: try fields[2].string()))
-            if fields[0] == .atom(Kind.hidden.rawValue) {
-                hidden[node] = store
-            } else {
-                exported[node] = store
-            }
+            guard let form = Form(rawValue: try fields[0].string()),
+                let store = StoreID(hex: try fields[2].string())
+            else { continue }
+            all.append(Record(form, try fields[1].node(), store))
         }
     }
 }

@@ -50,6 +50,20 @@ extension RabbitExecutor {
         throw .replaced("the folder of the broker does not contain its data any more")
     }
 
+    /// Why the broker must not join a cluster; nil if its folder has no files of others.
+    func problemOfStrangers() async -> NodeProblem? {
+        let found: [String]
+        do throws(LocalProblem) {
+            found = try await EngineThread.run(options.disk.strangers)
+        } catch {
+            return NodeProblem(.other, "the folder of the broker cannot be read: \(error)")
+        }
+        if found.isEmpty { return nil }
+        return NodeProblem(
+            .other, "RabbitMQ empties the broker's folder when it joins the cluster",
+            advice: "move these files to another place: \(found.prefix(4).joined(separator: ", "))")
+    }
+
     func problemsOfFolder() async -> [NodeProblem] {
         guard await EngineThread.run({ [options] in options.disk.isShared }) else { return [] }
         return [
@@ -101,7 +115,7 @@ extension RabbitExecutor {
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) -> Bool {
         let (own, mark) = (options.node, folder.mark)
-        return sight.records.hidden[own] == nil && mark.member != nil && mark.member == sight.disk
+        return !sight.records.isUpgraded(own) && mark.member != nil && mark.member == sight.disk
             && roster[own]?.store == mark.identity.store && roster[own]?.refusal == nil
     }
 

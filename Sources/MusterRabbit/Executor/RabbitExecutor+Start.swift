@@ -1,6 +1,5 @@
 internal import MusterAgent
 internal import MusterModel
-internal import MusterRuntime
 internal import MusterWire
 internal import Synchronization
 
@@ -62,16 +61,7 @@ extension RabbitExecutor {
 
     /// Fails if the broker would delete files of others when it joins the cluster.
     private func checkStrangers() async throws(ErlangProblem) {
-        let found: [String]
-        do throws(LocalProblem) {
-            found = try await EngineThread.run(options.disk.strangers)
-        } catch {
-            throw .failed("its folder cannot be read: \(error)")
-        }
-        if found.isEmpty { return }
-        throw .failed(
-            "RabbitMQ empties its folder when it joins the cluster; move these files to another "
-                + "place: \(found.prefix(4).joined(separator: ", "))")
+        if let problem = await problemOfStrangers() { throw .failed(problem.sentence) }
     }
 
     /// The disk on which this broker has its members, as a broker knows it.

@@ -120,7 +120,10 @@ package final class RabbitExecutor: Executor {
     private func lastKnown(
         _ problem: NodeProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
-        if await isBlank { return NodeObservation(blank: true, problems: [problem]) }
+        if await isBlank {
+            let problems = [await problemOfStrangers(), problem].compactMap(\.self)
+            return NodeObservation(blank: true, problems: problems)
+        }
         var groups = memory.withLock { $0.groups }
         if groups.isEmpty {
             let record = try await roster()[options.node]
