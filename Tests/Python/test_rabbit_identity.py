@@ -226,9 +226,11 @@ class FolderTests(unittest.TestCase):
     def returns(self, muster, broker, folder, brokers, wipes):
         """A removed broker is added again. Its data leaves, and RabbitMQ gets no chance to delete a file beside it."""
         other = brokers[0]
-        broker.kill()
         muster.run("configure", "--cluster", "mq", "--replicas", "2", "--voters-min", "2")
+        until("the queue has two members", lambda: len(muster.voters()["orders"]) == 2)
         muster.request("remove", broker.name, cluster="mq")
+        until("it is removed", lambda: node(muster, broker)["membership"] == "removed")
+        broker.kill()
         until("RabbitMQ's cluster is without it", lambda: len(other.ask("nodes")) == 2)
         stranger = folder / "notes.txt"
         stranger.write_text("mine")
