@@ -123,13 +123,14 @@ extension Decider {
         if let node = returning?.node { return .init(old: node, new: node, why: .lost) }
         let failed = state.setback.flatMap { now < $0.until && !$0.isOfLeader ? $0 : nil }
         let replicas = cluster.replicas(of: state)
+        let mute = (state.configuration?.members ?? []).filter { !placement.votes($0) }.map(\.node)
         let change = placement.repair(
-            state.voters, to: replicas, with: learner, without: failed?.node)
+            state.voters, to: replicas, with: learner, without: failed?.node, mute: mute)
         // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
         guard change == nil, let failed, now >= failed.again(policy ?? Policy()) else {
             return change
         }
-        return placement.repair(state.voters, to: replicas, with: learner)
+        return placement.repair(state.voters, to: replicas, with: learner, mute: mute)
     }
 
     /// Whether nothing has to be repaired in the whole cluster. Balance waits for that.

@@ -135,13 +135,14 @@ package struct Placement: Sendable {
     ///   - replicas: how many it should have.
     ///   - learner: a node that has a part of the data already, and gets the next replica.
     ///   - failed: a node that could not get the group's replica recently.
+    ///   - mute: the members that cannot vote.
     package func repair(
         _ group: [NodeID], to replicas: Int, with learner: NodeID? = nil,
-        without failed: NodeID? = nil
+        without failed: NodeID? = nil, mute: [NodeID] = []
     ) -> Change? {
         // Members that cannot vote leave first.
         let lost =
-            group.first { node in hosts.look(node) { !$0.keeps && !$0.isUp } ?? false }
+            group.first { !keeps($0) && (hosts[$0]?.isUp == false || mute.contains($0)) }
             ?? group.first { !keeps($0) }
         let kept = group.count { keeps($0) }
         if kept < replicas {
