@@ -15,6 +15,9 @@ public struct GroupReport: Hashable, Sendable {
     /// The leader's view; nil from other nodes. Without a leader's view Muster changes nothing in
     /// the group.
     public var view: View?
+    /// Tells the group from earlier and later ones with its name. It is the same on all members, as
+    /// long as the group exists. Nil if unknown.
+    public var incarnation: String?
 
     /// The state of a server.
     public enum ServerState: String, CaseIterable, Hashable, Sendable {
@@ -102,7 +105,10 @@ extension GroupReport {
         if let name = self.leader { leader = try ClientError.name(name, "leader") }
         return MusterModel.GroupReport(
             group: try ClientError.name(group, "group"), state: state.core, term: Term(term),
-            leader: leader, applied: applied.map { LogIndex($0) }, view: try view?.core())
+            leader: leader, applied: applied.map { LogIndex($0) }, view: try view?.core(),
+            incarnation: try incarnation.map { text throws(ClientError) in
+                try ClientError.name(text, "incarnation")
+            })
     }
 }
 

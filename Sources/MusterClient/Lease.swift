@@ -59,4 +59,12 @@ public struct Lease: Sendable {
     public func groupDeleted(_ group: String) throws(ClientError) {
         executor.say(.groupDeleted(identity, group: try ClientError.name(group, "group")))
     }
+
+    /// Reports that this incarnation of a group was deleted everywhere. A later one is not affected.
+    public func groupDeleted(_ group: String, incarnation: String) throws(ClientError) {
+        executor.say(
+            .groupDeleted(
+                identity, group: try ClientError.name(group, "group"),
+                incarnation: try ClientError.name(incarnation, "incarnation")))
+    }
 }
