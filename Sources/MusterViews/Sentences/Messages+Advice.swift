@@ -19,8 +19,13 @@ extension Messages {
         guard refusal.code == .storeChanged, let node = refusal.nodes.first,
             let known = state.nodes[node], !known.blank
         else { return nil }
-        return "stop the server of \(node.text) and move its data away; Muster then replaces the "
-            + "old disk by the empty one"
+        return "\(emptying(node)); Muster then replaces the old disk by the empty one"
+    }
+
+    /// How a person gives a node an empty disk, without touching other data.
+    static func emptying(_ node: NodeID) -> String {
+        "stop the server of \(node.text) and move its data away (only what the group replicates, "
+            + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)"
     }
 
     /// What happens to the data that a removed node still has, if the request adds it again.

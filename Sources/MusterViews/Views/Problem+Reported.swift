@@ -12,8 +12,9 @@ extension Problem {
     ) -> [Problem] {
         var found: [(problem: NodeProblem, nodes: [NodeID])] = []
         for code in NodeProblem.Code.allCases {
-            for (node, known) in state.nodes where matters(node, state) {
-                for problem in known.problems where problem.code == code {
+            for (node, known) in state.nodes {
+                for problem in known.problems
+                where problem.code == code && matters(code, node, state) {
                     if let place = found.firstIndex(where: { $0.problem.isSame(as: problem) }) {
                         found[place].nodes.append(node)
                         let since = [found[place].problem.since, problem.since].compactMap { $0 }
@@ -31,9 +32,13 @@ extension Problem {
         }
     }
 
-    /// A node that was removed may be in any condition.
-    private static func matters(_ node: NodeID, _ state: ClusterState) -> Bool {
+    /// A node that was removed may be in any condition. But its agent may have something to say that
+    /// is not about its server, for example where it keeps files.
+    private static func matters(_ code: NodeProblem.Code, _ node: NodeID, _ state: ClusterState)
+        -> Bool
+    {
         state.membership(of: node) != .removed
+            || code == .other && state.nodes[node]?.liveness == .up
     }
 
     private static func sentence(

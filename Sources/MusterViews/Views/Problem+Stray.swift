@@ -13,15 +13,15 @@ extension Problem {
         state.nodes.flatMap { node, known in
             known.strays.map { stray in
                 let repair =
-                    "; it does not count: stop that server, move its data of \(stray.group.text) "
-                    + "aside, and restart its agent without founding a new cluster"
+                    "; if that group is a mistake, \(Messages.emptying(node)), and found no new "
+                    + "cluster there: Muster adds the empty node"
                 let takeover =
                     state.mayContinue(with: stray, of: node)
                     ? "; after a forced recovery, Muster accepts it as soon as the earlier voters "
                         + "have no leader" : Messages.help(advice(node), in: cluster)
                 return Problem(
                     cluster: state.id,
-                    sentence: Messages.sentence(stray.refusal(of: node)) + repair + takeover)
+                    sentence: Messages.sentence(stray.refusal(of: node)) + takeover + repair)
             }
         }
     }
