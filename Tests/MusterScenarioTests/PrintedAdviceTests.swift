@@ -65,7 +65,10 @@ import Testing
     private static func situation(_ world: ScriptWorld) -> [String] {
         let state = world.state
         let ofNodes = state.nodes.flatMap { _, known -> [String] in
-            let codes = [known.refused?.code, known.removal?.blocked?.code, known.conflict?.code]
+            let codes = [
+                known.refused?.code, known.removal?.blocked?.code, known.conflict?.code,
+                known.strays.isEmpty ? nil : .stray,
+            ]
             return codes.compactMap { $0.map { "\($0)" } } + known.problems.map { "\($0.code)" }
                 + [known.hold.map { _ in "held" }, known.drained.map { _ in "drained" }]
                 .compactMap { $0 } + ["\(known.liveness)"]

@@ -11,6 +11,7 @@ struct ScriptGroup {
     var firstIndex: UInt64 = 1
     /// The number of replicas that the engine's settings ask for.
     var replicas: UInt32?
+    var incarnation: GroupIncarnation?
     /// Whether a report about the group is due on the events topic.
     var isNews = true
 

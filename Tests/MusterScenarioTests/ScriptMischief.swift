@@ -45,7 +45,8 @@ extension ScriptWorld {
         guard let group = groups[name], group.leader == command.executor.node else {
             return .notLeader
         }
-        guard require.term == Term(group.term), require.version == group.version,
+        guard command.incarnation ?? group.incarnation == group.incarnation,
+            require.term == Term(group.term), require.version == group.version,
             activeAfter(command, group) >= Int(require.activeAfterMin)
         else { return .preconditionFailed }
         if let seat = group.members[command.node], seat.store != command.store {

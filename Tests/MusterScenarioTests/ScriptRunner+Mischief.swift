@@ -110,19 +110,26 @@ extension ScriptRunner {
             // `claim n2 g1` uses the leader's own term, and `claim n2 g1 9` uses term 9.
             let term = words.count > 2 ? UInt64(words[2]).map(Term.init) : nil
             claim(NodeID(unchecked: words[0]), GroupID(unchecked: words[1]), term)
-        default: return false
+        default: return performHistory(command, words)
         }
         return true
     }
 
-    /// `deny n3 g1`: the agent says that the group was deleted. `trouble n3`: it says that its server
-    /// does not run; `trouble n3 over`: that it runs again.
+    /// `deny n3 g1`: the agent says that the group was deleted; `deny n3 g1 A`: that
+    /// incarnation. `trouble n3`: it says that its server does not run; `trouble n3 CODE [g1]`: it has
+    /// that problem; `trouble n3 over`: it has none.
     private mutating func complain(_ words: [String], isOfGroup: Bool) {
         guard let own = world.nodes[NodeID(unchecked: words[0])]?.identity else { return }
+        let third = words.dropFirst(2).first
         if isOfGroup {
-            return world.take(.fact(.groupDeleted(own, group: GroupID(unchecked: words[1]))))
+            let stated = third.map { GroupIncarnation(unchecked: $0) }
+            let group = GroupID(unchecked: words[1])
+            return world.take(.fact(.groupDeleted(own, group: group, incarnation: stated)))
         }
-        let problems = words.last == "over" ? [] : [NodeProblem(.serverDown, "it does not run")]
+        let code = words.dropFirst().first.flatMap(NodeProblem.Code.init) ?? .serverDown
+        let text = code == .serverDown ? "it does not run" : "something is wrong"
+        let problem = NodeProblem(code, group: third.map { GroupID(unchecked: $0) }, text)
+        let problems = words.last == "over" ? [] : [problem]
         world.take(
             .fact(.groupObserved(GroupsReport(observer: own, groups: [], problems: problems))))
     }
@@ -330,7 +337,7 @@ extension ScriptRunner {
             world.running.update(name, default: []) { $0.append(group) }
         }
         world.groups[group] = ScriptGroup(members: seats, leader: voters[0])
-        for name in world.nodes.keys { list(name) { $0.append(group) } }
+        for name in world.nodes.keys { list(name) { if !$0.contains(group) { $0.append(group) } } }
     }
 
     private mutating func delete(_ group: GroupID) {

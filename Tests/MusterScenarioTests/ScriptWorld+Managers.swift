@@ -24,7 +24,9 @@ extension ScriptWorld {
             let isCurrent = state.nodes.isCurrent(heartbeat.identity)
             evidence.hear(heartbeat, moment, lease: policy.lease, isCurrent: isCurrent)
         case .report(let report):
-            guard let credible = state.credible(report) else { return }
+            // What is said just now follows the last decision, even within the same second.
+            let said = moment.appended < now ? moment.appended : nil
+            guard let credible = state.credible(report, said: said) else { return }
             evidence.hear(credible, moment, lease: policy.lease)
         case .up(let up):
             let isCurrent = state.nodes.isCurrent(up.identity)

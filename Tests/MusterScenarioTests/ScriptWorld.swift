@@ -127,8 +127,9 @@ struct ScriptWorld {
         let hash =
             journal?.write(&decision, answering: input, extending: state.head, at: at)
             ?? Hash(words: (chain, 0, 0, 0))
-        let engineSince = state.engineSince
+        let (engineSince, breaks) = (state.engineSince, state.breaks)
         state.evolve(decision, hash: hash)
+        if state.breaks != breaks { evidence.apply(state.breaks) }
         if state.engineSince != engineSince {
             // Managers also discard this evidence, and agents report their groups again.
             evidence.groups = SortedMap()
@@ -250,7 +251,8 @@ struct ScriptWorld {
             return GroupReport(
                 group: name, state: role == .voter ? .follower : .learner,
                 term: Term(group.term), leader: group.leader,
-                applied: group.members[node].map { LogIndex($0.match) }, view: nil)
+                applied: group.members[node].map { LogIndex($0.match) }, view: nil,
+                incarnation: group.incarnation)
         }
         if entries.isEmpty { return }
         say(.report(GroupsReport(observer: up.identity, groups: entries)))
@@ -316,7 +318,8 @@ struct ScriptWorld {
             groups: [
                 GroupReport(
                     group: name, state: .leader, term: Term(group.term), leader: group.leader,
-                    applied: LogIndex(group.commit), view: view, replicas: group.replicas)
+                    applied: LogIndex(group.commit), view: view, replicas: group.replicas,
+                    incarnation: group.incarnation)
             ])
     }
 }

@@ -43,6 +43,8 @@ enum GoldenMessages {
         let opinion = NodeOpinion(node: Sample.n3, observer: Sample.alice, reason: "no route")
         let least = CommandReport(command: Sample.commandID, executor: identity, detail: "")
         let unsupported = CommandFailure(code: .unsupported, retryable: false, leaderHint: nil)
+        var stated = Sample.sized
+        stated.incarnation = Sample.incarnation
         let facts: [(String, Fact)] = [
             ("nodeUp", .nodeUp(Sample.up)), ("nodeUp.least", .nodeUp(Sample.upLeast)),
             ("nodeUp.later", .nodeUp(Sample.upLater)),
@@ -61,6 +63,14 @@ enum GoldenMessages {
                         problems: [Sample.problem, Sample.problemLeast]))
             ),
             ("groupDeleted", .groupDeleted(identity, group: Sample.g2)),
+            (
+                "groupObserved.incarnation",
+                .groupObserved(GroupsReport(observer: identity, groups: [stated]))
+            ),
+            (
+                "groupDeleted.incarnation",
+                .groupDeleted(identity, group: Sample.g2, incarnation: Sample.incarnation)
+            ),
             ("syncStarted", .syncStarted(identity, group: Sample.g1, source: Sample.n1)),
             ("synced", .synced(identity, group: Sample.g1, index: LogIndex(.max))),
             (
@@ -174,6 +184,7 @@ enum GoldenMessages {
         let seats = Sample.decision(.timer(.seats(Sample.g1)), Sample.seatEvents, full: false)
         return [("decision", full)] + others + [
             ("decision.later", later), ("decision.seats", seats),
+            ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
         ]
     }()
 
@@ -210,6 +221,12 @@ enum GoldenMessages {
             "snapshot.later",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.laterState)
+        ),
+        (
+            "snapshot.histories",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.historyState)
         ),
     ]
 
@@ -249,6 +266,14 @@ enum GoldenMessages {
         ),
     ]
 
+    private static let laterMembers: [GoldenMessage] =
+        [("member.later", Sample.laterState), ("member.histories", Sample.historyState)]
+        .compactMap { name, state in
+            MemberRecord(state, Sample.n1).map {
+                GoldenMessage(name: name, type: .member, record: $0.outgoing(correlation: "c-1"))
+            }
+        }
+
     private static let views: [GoldenMessage] =
         commands.map {
             GoldenMessage(name: $0.type.shortName, type: $0.type, record: $0.outgoing())
@@ -260,10 +285,7 @@ enum GoldenMessages {
                     record: $0.outgoing(correlation: "c-1"))
             }
         }
-        + [MemberRecord(Sample.laterState, Sample.n1)].compactMap(\.self).map {
-            GoldenMessage(
-                name: "member.later", type: .member, record: $0.outgoing(correlation: "c-1"))
-        }
+        + laterMembers
         + snapshots.compactMap { name, snapshot in
             snapshot.outgoing().map { GoldenMessage(name: name, type: .snapshot, record: $0) }
         }

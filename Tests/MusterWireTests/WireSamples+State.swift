@@ -90,7 +90,7 @@ extension Sample {
     }()
 
     /// At least one event of each type.
-    static let events = firstEvents + laterEvents + seatEvents
+    static let events = firstEvents + laterEvents + seatEvents + historyEvents
 
     /// The events of the first release. Their golden file never changes.
     static let firstEvents: [Event] =
@@ -104,6 +104,42 @@ extension Sample {
         ]
         let moved = Seat(who, in: g1, .voter, instead: n3, owner: .move(g1), step: step)
         return [.seats(.derived(seats)), .seats(.wanted([moved], of: n3))]
+    }()
+
+    static let incarnation = GroupIncarnation(unchecked: "1767225600000")
+    private static let stray = Stray(
+        group: g1, term: Term(9),
+        configuration: GroupState.Configuration(
+            version: version, members: [Member(node: n3, store: store(4), role: .voter)],
+            pending: false),
+        since: time(4))
+
+    static let historyEvents: [Event] = {
+        var remove = command(.removeMember)
+        remove.incarnation = incarnation
+        return [
+            .group(.recreated(g1)), .group(.incarnationObserved(g1, incarnation)),
+            .node(.strayObserved(n3, stray)), .node(.strayEnded(n3, g1)),
+            .node(.strayAccepted(n3, g1)), .command(.issued(remove, proofs: [])),
+        ]
+    }()
+
+    /// A group with an incarnation, whose member n1 is on a disk that its node does not have any more.
+    static let historyState: ClusterState = {
+        var state = ClusterState(id: cluster, genesis: hash(1))
+        state.nodes[n1] = NodeState(upLeast, at: time(1)).named(n1)
+        state.nodes.update(n1) { $0.strays = [stray] }
+        state.groups.update(g1, default: GroupState()) {
+            $0.incarnation = incarnation
+            $0.configuration = GroupState.Configuration(
+                version: version, members: [Member(node: n1, store: store(9), role: .voter)],
+                pending: false)
+        }
+        state.breaks = [
+            GroupBreak(group: g2, at: time(2), ended: nil),
+            GroupBreak(group: g1, at: time(3), ended: GroupIncarnation(unchecked: "first")),
+        ]
+        return state
     }()
 
     static let laterEvents: [Event] = [

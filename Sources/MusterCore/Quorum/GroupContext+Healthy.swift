@@ -14,7 +14,9 @@ extension GroupContext {
     /// The same, without regard to its entries.
     func isReliable(_ view: MemberView) -> Bool {
         let node = view.member.node
-        guard let known = nodes[node], !known.stopAnnounced else { return false }
+        guard let known = nodes[node] else { return false }
+        // Its server may still run, but no change may count on that.
+        if known.stopAnnounced && mover != nil { return false }
         if node != subject {
             if known.isHeld(at: now) { return false }
             if !reliesOnDamped && known.flaps.isDamped(at: now) { return false }

@@ -98,14 +98,16 @@ extension GroupContext {
 }
 
 extension ClusterState {
-    /// Whether the group may have come to that view: one of its members votes in it, and its term is
-    /// not earlier. Other views are accepted only on request.
+    /// Whether the group may have come to that view: one of its voters votes in it, and neither its term
+    /// nor its log is behind. A learner proves nothing, because it may never have had the log. Other
+    /// views are accepted only on request.
     package func mayContinue(with stray: Stray, of node: NodeID) -> Bool {
         guard let identity = nodes[node]?.identity, let known = groups[stray.group],
-            stray.term >= known.term
+            var old = known.configuration, stray.term >= known.term,
+            stray.configuration.version.index >= old.version.index
         else { return false }
-        let members = stray.configuration.members.map { $0.named(by: identity) }
-        return known.configuration?.hasVoter(among: members) ?? false
+        old.members.removeAll { $0.role != .voter }
+        return old.hasVoter(among: stray.configuration.members.map { $0.named(by: identity) })
     }
 }
 
