@@ -277,6 +277,9 @@ class ReturnTests(ControllerCase):
         before = self.called(controller).count("startMember")
         self.request("add", controller.name, *(["--wipe", store] if wipes else []))
         self.until("it is to start", lambda: self.called(controller).count("startMember") > before)
+        if controller.is_broker:
+            # A broker ends if its directory has a folder that is no partition.
+            self.assertLessEqual({each.name for each in controller.data.iterdir() if each.is_dir()}, {LOG, "orders-0"})
         controller.start()
         self.until_it_votes(controller, instead_of=store)
 

@@ -26,11 +26,11 @@ extension NodeFolder {
         }
     }
 
-    /// Moves one file of the server's data aside, unless a link leads to it.
+    /// Gives one file of the server's data another name in its folder, unless a link leads to it.
+    /// This creates no folder in the data directory, with which a Kafka broker would not start.
     package func setAside(only name: String) throws(LocalProblem) {
-        var data = ServerData()
-        try data.add(name, in: path)
-        _ = try setAside(data)
+        guard try LocalFile.firstLink(in: path, towards: name) == nil else { return }
+        try LocalFile.move("\(path)/\(name)", to: "\(path)/\(name).muster-aside")
     }
 
     /// Deletes the data that was moved aside if the node votes again, or if its space is needed, and

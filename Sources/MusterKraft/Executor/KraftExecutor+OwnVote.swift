@@ -20,7 +20,7 @@ extension KraftExecutor {
                 + "directory")
     }
 
-    /// Moves the file aside if it would prevent the start. The controller must not run.
+    /// Renames the file if it would prevent the start. The controller must not run.
     func setOwnVoteAside(_ disk: KraftDisk) async throws(LocalProblem) {
         guard await hasLeftWithOwnVote(disk) else { return }
         try await EngineThread.run { [folder] () throws(LocalProblem) in
