@@ -136,6 +136,16 @@ class OperationsTests(unittest.TestCase):
             muster.wait("kv", "group/etcd=healthy")
 
     def test_all_members_restored_from_a_snapshot_are_taken_over_by_one_request(self):
+        self.restore(seen_empty=[])
+
+    def test_a_restore_is_taken_over_although_one_agent_saw_its_empty_directory(self):
+        self.restore(seen_empty=["e2"])
+
+    def test_a_restore_is_taken_over_although_all_agents_saw_their_empty_directories(self):
+        self.restore(seen_empty=["e1", "e2", "e3"])
+
+    def restore(self, seen_empty):
+        """Restores all members while their agents run. The agents of the named nodes look while there is no data."""
         with Members(3) as etcd, Muster() as muster:
             self.begin(etcd, muster)
             file = etcd.folder / "snapshot"
@@ -148,7 +158,10 @@ class OperationsTests(unittest.TestCase):
                 server.kill()
             restore = ["etcdutl"] if shutil.which("etcdutl") else ["etcdctl"]
             for server in etcd.servers:
+                before = muster.ask("node", server.name, "--cluster", "kv")["store"]
                 etcd.neighbours.remove(server.folder)
+                if server.name in seen_empty:
+                    wait_for("it has a new store", lambda: muster.ask("node", server.name, "--cluster", "kv")["store"] != before)
                 subprocess.run([*restore, "snapshot", "restore", file, "--name", server.name, "--data-dir", server.folder,
                                 "--initial-cluster", ",".join(f"{each.name}={each.peer}" for each in etcd.servers),
                                 "--initial-advertise-peer-urls", server.peer], check=True, timeout=PATIENCE, capture_output=True,
@@ -162,6 +175,7 @@ class OperationsTests(unittest.TestCase):
             asked = ["remove", "e3", "--cluster", "kv", "--dry-run"]
             wait_for("the refusal names it too", lambda: words in muster.run(*asked, check=False).stdout)
             muster.run("adopt", "--identity-of", "e1", "--cluster", "kv", "--reason", "restored from a backup")
+            muster.wait("kv", "group/etcd=healthy", *(f"node/{server.name}=member" for server in etcd.servers))
             wait_for("the group can be changed", lambda: muster.run(*asked, check=False).returncode == 0)
             self.assertTrue(all(muster.agents[server.name].poll() is None for server in etcd.servers), "an agent has ended")
             # The dry run allows the removal. Check that it also works.

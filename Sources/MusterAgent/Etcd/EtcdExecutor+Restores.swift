@@ -24,6 +24,10 @@ extension EtcdExecutor {
             }
             if past.isAhead(of: own, restores: counted) {
                 past = EtcdPast(own, restores: past.restores + 1)
+                // The backup names the disks from before the restore. Each agent binds its own again.
+                for id in view.bindings.keys {
+                    try await client.unbind(options.endpoint, options.prefix, id)
+                }
                 try await client.put(
                     options.endpoint, key: options.prefix + EtcdBindings.restored,
                     value: past.counter)

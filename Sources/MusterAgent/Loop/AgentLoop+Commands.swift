@@ -140,6 +140,7 @@ extension AgentLoop {
         }
         var work = Work(cluster: settings.cluster, id: id, command: command, address: address)
         work.members = addresses(of: command.group)
+        if case .startMember = command.action { expectsNoData = false }
         effects.append(.carryOut(work))
     }
 

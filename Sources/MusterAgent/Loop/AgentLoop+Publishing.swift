@@ -154,8 +154,11 @@ extension AgentLoop {
         let before = seen
         sayOfViews(observation, after: before)
         if let new = observation.engine {
+            // The announced identity is wrong now. A new start must announce the current one.
+            if phase != .looking, expectsNoData {
+                return halt(.begunAnew("the disk has got data of the cluster \(new.cluster)"))
+            }
             if phase != .looking, let engine, engine != new {
-                // The announced identity is wrong now. A new start must announce the current one.
                 return halt(
                     .begunAnew(
                         "the servers of the node have data of another cluster, \(new.cluster)"))
@@ -165,6 +168,7 @@ extension AgentLoop {
         seen = observation
         if phase == .looking {
             phase = .announcing
+            expectsNoData = observation.isOfDisk && observation.engine == nil
             announce()
         } else if isUnknown {
             // The announcement contains what was just observed.

@@ -25,6 +25,9 @@ package struct AgentLoop: Sendable {
     var seen: NodeObservation?
     /// The last observed identity of the engine. A server may be without data in between.
     var engine: EngineIdentity?
+    /// Whether this start was announced by its disk alone, without the identity of any data, and no
+    /// command has started a server since. Data that appears then was put there by somebody else.
+    var expectsNoData = false
     /// The last acknowledged fact about each group.
     var told = SortedMap<GroupID, Told>()
     /// When to report all groups as facts again; nil if there is no reason. An earlier report may
