@@ -116,7 +116,9 @@ class DemoTests(DemoCase):
 
     def check_join(self, part, journal):
         one = ["addMember", "startMember", "promoteMember"]
-        self.assertEqual(part["commands"], [f"{action} {node}" for node in ("e4", "e5") for action in one])
+        # The commands of the two nodes may alternate.
+        by_node = sorted(part["commands"], key=lambda command: command.split()[1])
+        self.assertEqual(by_node, [f"{action} {node}" for node in ("e4", "e5") for action in one])
         for node in ("e4", "e5"):
             steps = [text for _, event in journal.of("join") if event["node"] == node and event["event"] == "stepDone"
                      for text in [event["sentence"]]]

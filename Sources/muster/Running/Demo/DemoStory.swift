@@ -144,12 +144,18 @@ extension DemoStory {
 
     // MARK: What was expected
 
-    /// - Parameter wanted: the expected commands of each node.
+    /// Checks what was commanded for each node. The commands of different nodes may alternate.
+    ///
+    /// - Parameter wanted: the commands of each node. Their order is the safe one.
     /// - Throws: `StoryFailure` if the issued commands differ.
-    func expectCommands(_ wanted: KeyValuePairs<NodeID, [String]>) throws {
+    func expectCommands(_ wanted: [NodeID: [String]]) throws {
         let commands = events.commands
-        let wanted = wanted.flatMap { node, names in names.map { "\($0) \(node.text)" } }
-        guard commands == wanted else {
+        var found: [NodeID: [String]] = [:]
+        for words in commands.map({ $0.split(separator: " ", maxSplits: 1) }) {
+            found[NodeID(unchecked: String(words[1])), default: []].append(String(words[0]))
+        }
+        guard found == wanted else {
+            let wanted = wanted.flatMap { node, names in names.map { "\($0) \(node.text)" } }
             throw StoryFailure(
                 "commanded were [\(commands.joined(separator: ", "))], and not "
                     + "[\(wanted.joined(separator: ", "))]")

@@ -25,9 +25,8 @@ extension EtcdStory {
         let nodes = try await newcomers(2)
         for node in nodes { try await ask(.add(node: node, role: .voter, groups: .all, wipe: nil)) }
         for node in nodes { try await untilItVotes(node) }
-        // etcd allows one learner at a time.
         try expectCommands([nodes[0]: Self.joining, nodes[1]: Self.joining])
-        return DemoEnd(sentence: "both vote, one behind the other", look: nodes[1])
+        return DemoEnd(sentence: "both vote", look: nodes[1])
     }
 
     /// Adds machines until there are so many voters.

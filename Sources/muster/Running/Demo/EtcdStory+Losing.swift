@@ -39,10 +39,7 @@ extension EtcdStory {
         let nodes = [try leader(), try followers()[0]]
         for node in nodes { servers.lose(node.text) }
         try await untilRemoved(nodes)
-        let commands = events.commands
-        guard Set(commands) == Set(nodes.map { "removeMember \($0.text)" }) else {
-            throw StoryFailure("commanded were \(commands.joined(separator: ", "))")
-        }
+        try expectCommands([nodes[0]: ["removeMember"], nodes[1]: ["removeMember"]])
         let delays = try nodes.map { "\($0) was down for \(try delay(of: $0))" }
         return DemoEnd(
             sentence: "both are removed, and \(voters.count) voters are left ("
