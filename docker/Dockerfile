@@ -11,6 +11,7 @@ COPY Tests Tests
 COPY Benchmarks Benchmarks
 COPY examples examples
 COPY packaging packaging
+COPY docs docs
 RUN packaging/deb --output /package
 
 FROM debian:bookworm-slim AS muster

@@ -6,9 +6,11 @@
 import json
 import pathlib
 import re
+import shutil
 import socket
 import subprocess
 import sys
+import tempfile
 import unittest
 
 import yaml
@@ -45,6 +47,17 @@ class DockerTests(unittest.TestCase):
         package = (ROOT / "Package.swift").read_text()
         tops = {path.split("/")[0] for path in re.findall(r'path: "([^"]+)"', package)} | {"Sources", "Tests"}
         self.assertEqual(set(), tops - copied)
+
+    def test_the_copied_files_are_enough_to_install_the_package(self):
+        with tempfile.TemporaryDirectory() as name:
+            source = pathlib.Path(name) / "src"
+            for *paths, _ in self.words("COPY"):
+                for path in paths:
+                    (source / path).parent.mkdir(parents=True, exist_ok=True)
+                    (shutil.copytree if (ROOT / path).is_dir() else shutil.copy)(ROOT / path, source / path)
+            subprocess.run([source / "packaging/install", MUSTER, f"{name}/root"], check=True, timeout=PATIENCE)
+            for path in re.findall(r'\$\(SOURCE\)/([^"]+)', (source / "packaging/debian/rules").read_text()):
+                self.assertTrue((source / path).exists(), path)
 
     def test_the_image_is_small_and_not_roots(self):
         stages = self.words("FROM")
