@@ -3,34 +3,80 @@ internal import Foundation
 /// Runs all benchmarks, one after another, with their baselines.
 package struct BenchmarkRun {
     private let settings: BenchmarkSettings
+    private let program: String
+    private let directory = FileManager.default.temporaryDirectory
+        .appendingPathComponent("muster-benchmark-\(UUID().uuidString)").path
 
-    package init(_ settings: BenchmarkSettings) { self.settings = settings }
+    /// The program `muster` has to be in the same directory as the running one.
+    package init(_ settings: BenchmarkSettings) {
+        self.settings = settings
+        program =
+            URL(filePath: "/proc/self/exe").resolvingSymlinksInPath()
+            .deletingLastPathComponent().appending(path: "muster").path
+    }
 
     /// Measures the figures that the settings select.
     package func run() async throws -> [Figure] {
-        if let brokers = settings.brokers {
-            return try await KafkaBenchmark(
-                brokers: brokers, program: Self.program, settings: settings
-            ).run()
-        }
-        var figures: [Figure] = []
-        if settings.wants("evolve") { figures += fold() }
-        if settings.wants("observation") { figures += try observation() }
-        if settings.wants("memory") { figures += memory() }
-        figures += try loop()
-        let directory = FileManager.default.temporaryDirectory
-            .appendingPathComponent("muster-benchmark-\(UUID().uuidString)").path
         try FileManager.default.createDirectory(
             atPath: directory, withIntermediateDirectories: true)
         // If the directory cannot be removed, it stays with the temporary files.
         defer { try? FileManager.default.removeItem(atPath: directory) }
-        let journal = JournalBenchmark(directory: directory)
-        if settings.wants("append") { figures += try await append(journal) }
-        if settings.wants("rebuild") { figures += try await rebuild(journal) }
-        if settings.wants("nodes") || settings.wants("why") {
-            figures += try await nodes(directory)
-        }
+        var figures: [Figure] = []
+        for benchmark in try selected() { figures += try await benchmark.run() }
         return figures
+    }
+
+    /// The names of the figures that `run` would measure.
+    ///
+    /// - Throws: an error with all names if the settings select none.
+    package func names() throws -> [String] { try selected().flatMap(\.names) }
+
+    private func selected() throws -> [Benchmark] {
+        let all =
+            settings.brokers.map {
+                KafkaBenchmark(brokers: $0, program: program, settings: settings).benchmarks
+            } ?? inMemory + onSQLite
+        guard let only = settings.only else { return all }
+        let found = all.filter { $0.isSelected(by: only) }
+        if found.isEmpty {
+            let names = all.flatMap(\.names).joined(separator: "\n  ")
+            throw BenchmarkFailure("no figure has \"\(only)\" in its name; there are:\n  \(names)")
+        }
+        return found
+    }
+
+    private var inMemory: [Benchmark] {
+        [
+            Benchmark("evolve", "decide and evolve", measure: fold),
+            Benchmark(
+                "observation with news, 15 nodes with 100 groups",
+                "observation without news, 15 nodes with 100 groups", measure: observation),
+            Benchmark(
+                "observation with news beside # other clusters, or one",
+                "observation through the loop beside # other clusters, or none",
+                measure: observationBeside),
+            Benchmark("memory per node", "memory per further group", measure: memory),
+            Benchmark("loop: decisions", measure: decisions),
+            Benchmark("loop: heartbeats", measure: heartbeats),
+            Benchmark(Self.placed, measure: placement),
+            Benchmark(
+                "loop: a fleet of 1000 clusters, 9 nodes, 16 groups",
+                "loop: a fleet of # clusters, memory of the process", measure: fleet),
+        ]
+    }
+
+    private var onSQLite: [Benchmark] {
+        let journal = JournalBenchmark(directory: directory)
+        return [
+            Benchmark("append and read back, 256 in flight", "append and read back, one at a time")
+            {
+                try await append(journal)
+            },
+            Benchmark("rebuild of # decisions") { try await rebuild(journal) },
+            Benchmark(
+                "nodes: 100 of them, cold", "nodes: after # decisions, with a snapshot",
+                "why: after # decisions, with a snapshot", measure: queries),
+        ]
     }
 
     private func fold() -> [Figure] {
@@ -49,7 +95,7 @@ package struct BenchmarkRun {
         ]
     }
 
-    private func observation() throws -> [Figure] {
+    private func observation() -> [Figure] {
         let benchmark = ObservationBenchmark()
         let count = 400_000 / settings.divisor
         _ = benchmark.facts(count / 10)
@@ -62,7 +108,7 @@ package struct BenchmarkRun {
             Figure(
                 "observation without news, 15 nodes with 100 groups",
                 looks / Double(count) * 1e6, "µs", baseline: 20, wanted: .atMost(1)),
-        ] + (try observationBeside())
+        ]
     }
 
     /// The same beside many other clusters. The baseline is the time beside one other cluster, or
@@ -94,46 +140,48 @@ package struct BenchmarkRun {
         ]
     }
 
-    private func loop() throws -> [Figure] {
-        let loop = LoopBenchmark()
-        var figures: [Figure] = []
-        if settings.wants("loop: decisions") {
-            let (seconds, decisions) = try loop.sustained(20_000 / settings.divisor)
-            figures.append(
-                Figure(
-                    "loop: decisions", Double(decisions) / seconds, "decisions/s",
-                    baseline: 68_000, wanted: .atLeast(1)))
-        }
-        if settings.wants("loop: heartbeats") {
-            let count = 1_000_000 / settings.divisor
-            let seconds = try loop.heartbeats(count)
-            figures.append(
-                Figure(
-                    "loop: heartbeats", Double(count) / seconds, "heartbeats/s",
-                    baseline: 1_000_000, wanted: .atLeast(1)))
-        }
-        let placed = "placement: new nodes for a dead node's replicas, 100 nodes, 5000 groups"
-        if settings.wants(placed) {
-            var placement = PlacementBenchmark(groupCount: 5000 / settings.divisor)
-            let (seconds, moves) = placement.loseNode()
-            precondition(moves > 0, "no replica moves")
-            figures.append(
-                Figure(placed, seconds * 1000, "ms", baseline: 1000, wanted: .atMost(1)))
-        }
-        if settings.wants("loop: a fleet") {
-            let count = max(1, 1000 / settings.divisor)
-            let share = try loop.fleet(count) * 1000 / Double(count)
-            figures += [
-                Figure(
-                    "loop: a fleet of 1000 clusters, 9 nodes, 16 groups", share * 100,
-                    "% of a core", baseline: 20, wanted: .atMost(1)),
-                Figure(
-                    "loop: a fleet of \(count) clusters, memory of the process",
-                    ManagerProcess.residentBytes(of: "self") / 1e6, "MB", baseline: 350,
-                    wanted: .atMost(1)),
-            ]
-        }
-        return figures
+    private func decisions() throws -> [Figure] {
+        let (seconds, decisions) = try LoopBenchmark().sustained(20_000 / settings.divisor)
+        return [
+            Figure(
+                "loop: decisions", Double(decisions) / seconds, "decisions/s", baseline: 68_000,
+                wanted: .atLeast(1))
+        ]
+    }
+
+    private func heartbeats() throws -> [Figure] {
+        let count = 1_000_000 / settings.divisor
+        let seconds = try LoopBenchmark().heartbeats(count)
+        return [
+            Figure(
+                "loop: heartbeats", Double(count) / seconds, "heartbeats/s", baseline: 1_000_000,
+                wanted: .atLeast(1))
+        ]
+    }
+
+    private static let placed =
+        "placement: new nodes for a dead node's replicas, 100 nodes, 5000 groups"
+
+    private func placement() throws -> [Figure] {
+        // With fewer groups, the lost node may have no replica.
+        var placement = PlacementBenchmark(groupCount: max(100, 5000 / settings.divisor))
+        let (seconds, moves) = placement.loseNode()
+        if moves == 0 { throw BenchmarkFailure("no replica moves") }
+        return [Figure(Self.placed, seconds * 1000, "ms", baseline: 1000, wanted: .atMost(1))]
+    }
+
+    private func fleet() throws -> [Figure] {
+        let count = max(1, 1000 / settings.divisor)
+        let share = try LoopBenchmark().fleet(count) * 1000 / Double(count)
+        return [
+            Figure(
+                "loop: a fleet of 1000 clusters, 9 nodes, 16 groups", share * 100, "% of a core",
+                baseline: 20, wanted: .atMost(1)),
+            Figure(
+                "loop: a fleet of \(count) clusters, memory of the process",
+                ManagerProcess.residentBytes(of: "self") / 1e6, "MB", baseline: 350,
+                wanted: .atMost(1)),
+        ]
     }
 
     private func append(_ journal: JournalBenchmark) async throws -> [Figure] {
@@ -170,14 +218,8 @@ package struct BenchmarkRun {
         ]
     }
 
-    /// The program `muster`, which is in the same directory as this one.
-    private static var program: String {
-        URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent()
-            .appendingPathComponent("muster").path
-    }
-
-    private func nodes(_ directory: String) async throws -> [Figure] {
-        let query = QueryBenchmark(directory: directory, program: Self.program)
+    private func queries() async throws -> [Figure] {
+        let query = QueryBenchmark(directory: directory, program: program)
         let small = try await query.fill("small", nodes: 100, further: 0)
         let large = try await query.fill(
             "large", nodes: 100, further: 1_000_000 / settings.divisor)

@@ -2,7 +2,7 @@
 package struct BenchmarkSettings: Sendable {
     /// Whether to print one JSON object per figure instead of a table.
     package var isJSON = false
-    /// Measure only figures whose name contains this; nil: all.
+    /// Run only the benchmarks with a figure whose name contains this; nil: all.
     package var only: String?
     /// The amount of work is divided by this number.
     package var divisor = 1
@@ -41,7 +41,4 @@ package struct BenchmarkSettings: Sendable {
             }
         }
     }
-
-    /// Whether the figure is selected.
-    package func wants(_ name: String) -> Bool { only.map { name.contains($0) } ?? true }
 }

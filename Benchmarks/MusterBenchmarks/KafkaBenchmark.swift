@@ -7,7 +7,7 @@ internal import MusterWire
 
 /// Benchmarks of Muster on Kafka. The baselines are plain C programs on the same brokers, or
 /// targets.
-package struct KafkaBenchmark {
+struct KafkaBenchmark {
     private let brokers: String
     private let program: String
     private let settings: BenchmarkSettings
@@ -15,7 +15,7 @@ package struct KafkaBenchmark {
     /// - Parameters:
     ///   - brokers: `host:port`.
     ///   - program: the path of `muster`.
-    package init(brokers: String, program: String, settings: BenchmarkSettings) {
+    init(brokers: String, program: String, settings: BenchmarkSettings) {
         self.brokers = brokers
         self.program = program
         self.settings = settings
@@ -23,26 +23,26 @@ package struct KafkaBenchmark {
 
     private var bare: BareKafka { BareKafka(brokers: brokers) }
 
-    /// Measures the figures that the settings select.
-    package func run() async throws -> [Figure] {
-        var figures: [Figure] = []
-        let wantsTakeover = settings.wants("takeover")
-        if settings.wants("rebuild") || wantsTakeover {
-            let field = try await KafkaField(brokers: brokers, "rebuild")
-            let count = 1_000_000 / settings.divisor
-            let mixed = try await fill(field, count, withEvents: wantsTakeover)
-            if settings.wants("rebuild") {
-                figures.append(try await rebuild(field, count, mixed))
-            }
-            if wantsTakeover { figures += try await takeover(field, count) }
-            await field.log.close()
+    /// The benchmarks, in the order in which they run.
+    var benchmarks: [Benchmark] {
+        let takeover = "Kafka: takeover after kill -9, # decisions"
+        let all = [
+            Benchmark("Kafka: rebuild of # decisions") { [try await rebuild()] },
+            Benchmark("\(takeover), median of #", "\(takeover), longest", measure: self.takeover),
+            Benchmark(
+                "Kafka: event to command, p50", "Kafka: event to command, p99", measure: latency),
+            Benchmark(
+                "Kafka: sustained decisions, a command for every third",
+                "Kafka: sustained decisions, beside 68,000", measure: sustained),
+            Benchmark("Kafka: two managers with two partitions, beside one", alias: "sharing") {
+                [try await sharing()]
+            },
+            Benchmark("Kafka: heartbeats considered") { [try await heartbeats()] },
+        ]
+        let long = Benchmark("Kafka: memory after # inputs, beside three tenths of them") {
+            [try await memory()]
         }
-        if settings.wants("command") { figures += try await latency() }
-        if settings.wants("sustained") { figures += try await sustained() }
-        if settings.wants("sharing") { figures.append(try await sharing()) }
-        if settings.wants("heartbeats") { figures.append(try await heartbeats()) }
-        if settings.isLong, settings.wants("memory") { figures.append(try await memory()) }
-        return figures
+        return settings.isLong || settings.only != nil ? all + [long] : all
     }
 
     // MARK: Rebuild
@@ -65,9 +65,10 @@ package struct KafkaBenchmark {
         return mixed
     }
 
-    private func rebuild(
-        _ field: KafkaField, _ count: Int, _ mixed: UInt64
-    ) async throws -> Figure {
+    private func rebuild() async throws -> Figure {
+        let field = try await KafkaField(brokers: brokers, "rebuild")
+        let count = 1_000_000 / settings.divisor
+        let mixed = try await fill(field, count, withEvents: false)
         let before = try bare.read(field.name(.journal))
         var loader = ProjectionLoader()
         loader.usesSnapshots = false
@@ -75,6 +76,7 @@ package struct KafkaBenchmark {
         let projection = try await loader.load(field.log)
         let seconds = Self.seconds(since: began)
         let after = try bare.read(field.name(.journal))
+        await field.log.close()
         guard projection.reader.acceptedCount == UInt64(count), before.count == count + 1 else {
             throw BenchmarkFailure(
                 "the rebuild accepted \(projection.reader.acceptedCount) of \(count)")
@@ -91,7 +93,30 @@ package struct KafkaBenchmark {
     // MARK: Takeover
 
     /// Kills the active one of two managers and measures how long nothing is decided.
-    private func takeover(_ field: KafkaField, _ count: Int) async throws -> [Figure] {
+    private func takeover() async throws -> [Figure] {
+        let field = try await KafkaField(brokers: brokers, "takeover")
+        let count = 1_000_000 / settings.divisor
+        _ = try await fill(field, count, withEvents: true)
+        let gaps = try await gaps(field).sorted()
+        await field.log.close()
+        // A standby cannot know of the kill much earlier than Kafka does.
+        let session = ManagerProcess.sessionMilliseconds
+        if gaps[0] < session / 10 {
+            throw BenchmarkFailure("a takeover took \(gaps[0]) ms, so a standby was killed")
+        }
+        let name = "Kafka: takeover after kill -9, \(count) decisions"
+        return [
+            Figure(
+                "\(name), median of \(gaps.count)", gaps[gaps.count / 2], "ms",
+                baseline: session + 300, wanted: .atMost(1)),
+            Figure(
+                "\(name), longest", gaps[gaps.count - 1], "ms", baseline: session + 300,
+                wanted: .atMost(1)),
+        ]
+    }
+
+    /// The milliseconds of each takeover.
+    private func gaps(_ field: KafkaField) async throws -> [Double] {
         let service = SampleService(0)
         let key = Array(service.cluster.text.utf8)
         let worker = try ManagerProcess(program, log: field.url)
@@ -108,16 +133,16 @@ package struct KafkaBenchmark {
             let standby = try ManagerProcess(program, log: field.url)
             managers.append(standby)
             try await standby.until("the journal is read")
-            // The new manager joins the group and may get the partition. Its owner writes a
-            // checkpoint.
+            // The new manager joins the group and may get the partition.
             try await Task.sleep(for: .seconds(2))
+            // The owner writes a checkpoint only after a new input.
             var snapshots = try await field.follow(
                 .snapshots, from: try await field.end(.snapshots))
-            _ = try await snapshots.find(Array("p/0".utf8), within: .seconds(120))
-            await snapshots.close()
             start += 1
             _ = try await field.log.append(service.restarted(start))
             _ = try await journal.find(key)
+            _ = try await snapshots.find(Array("p/0".utf8), within: .seconds(120))
+            await snapshots.close()
             guard let owner = managers.firstIndex(where: \.works) else {
                 throw BenchmarkFailure("nobody works on the partition")
             }
@@ -129,16 +154,7 @@ package struct KafkaBenchmark {
             gaps.append(Double(try await journal.find(key).milliseconds - killed))
         }
         await journal.close()
-        gaps.sort()
-        let name = "Kafka: takeover after kill -9, \(count) decisions"
-        return [
-            Figure(
-                "\(name), median of \(gaps.count)", gaps[gaps.count / 2], "ms",
-                baseline: 1500 + 300, wanted: .atMost(1)),
-            Figure(
-                "\(name), longest", gaps[gaps.count - 1], "ms", baseline: 1500 + 300,
-                wanted: .atMost(1)),
-        ]
+        return gaps
     }
 
     private static var milliseconds: Int64 { Int64(Date().timeIntervalSince1970 * 1000) }

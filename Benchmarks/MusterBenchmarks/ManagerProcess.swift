@@ -9,6 +9,9 @@ final class ManagerProcess {
     private let words = FileManager.default.temporaryDirectory
         .appendingPathComponent("muster-benchmark-\(UUID().uuidString).txt")
 
+    /// How long Kafka waits for a manager that was killed.
+    static let sessionMilliseconds = 1500.0
+
     /// - Parameters:
     ///   - program: the path of `muster`.
     ///   - url: the log, `kafka://…`.
@@ -18,7 +21,7 @@ final class ManagerProcess {
             "manager", "--log", url, "--partitions", "\(partitions)", "--log-level", "info",
         ]
         process.environment = ProcessInfo.processInfo.environment.merging(
-            ["MUSTER_KAFKA_SESSION_TIMEOUT_MS": "1500"]
+            ["MUSTER_KAFKA_SESSION_TIMEOUT_MS": "\(Int(Self.sessionMilliseconds))"]
         ) { $1 }
         try Data().write(to: words)
         process.standardError = try FileHandle(forWritingTo: words)
@@ -50,7 +53,7 @@ final class ManagerProcess {
     /// Whether it works on the only partition, according to its output.
     var works: Bool {
         let lines = said.split(separator: "\n")
-        let last = lines.last { $0.contains("works on partition") || $0.contains("to another") }
+        let last = lines.last { $0.contains("works on partition") || $0.contains("takes over") }
         return last?.contains("works on partition") ?? false
     }
 

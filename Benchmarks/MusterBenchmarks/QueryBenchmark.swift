@@ -52,9 +52,7 @@ struct QueryBenchmark {
     /// best of `rounds` runs.
     func why(_ path: String, rounds: Int) throws -> Double {
         let node = try story(of: "n5", path, rounds) { $0.contains("\"nodeStarted\"") }
-        let group = try story(of: "g0", path, rounds) {
-            $0.contains("\"leaderObserved\"") && $0.contains("use --all")
-        }
+        let group = try story(of: "g0", path, rounds) { $0.contains("\"leaderObserved\"") }
         return max(node, group)
     }
 

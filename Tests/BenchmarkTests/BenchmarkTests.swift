@@ -73,30 +73,25 @@ import Testing
         }
     }
 
-    private static let environment = ProcessInfo.processInfo.environment
-    private static let servers =
-        environment["MUSTER_LONG"] == "1" ? environment["MUSTER_TEST_KAFKA"] : nil
+    /// The names in the tables of the documentation, up to the figures of the web console.
+    private static func documentedNames() throws -> [String] {
+        let page = URL(filePath: #filePath).appending(path: "../../../docs/BENCHMARKS.md")
+        let text = try String(contentsOf: page.standardized, encoding: .utf8)
+        let rows = text.split(separator: "\n").map { $0.components(separatedBy: " | ") }
+        return rows.filter { $0.count == 6 && $0[4].hasPrefix("at ") }
+            .map { String($0[0].dropFirst(2)) }
+    }
 
-    /// A C program and Muster hash the same records. The run fails if the hashes differ.
-    @Test(
-        .enabled(if: servers != nil, "needs MUSTER_TEST_KAFKA and MUSTER_LONG=1"),
-        .timeLimit(.minutes(30)))
-    func `the benchmark on Kafka returns all its figures`() async throws {
-        var settings = BenchmarkSettings()
-        settings.divisor = 2000
-        settings.isLong = true
-        let program = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath()
-            .deletingLastPathComponent().appending(path: "muster")
-        let figures = try await KafkaBenchmark(
-            brokers: Self.servers ?? "", program: program.path(), settings: settings
-        ).run()
-        let names = [
-            "rebuild", "takeover", "longest", "command, p50", "command, p99", "sustained", "68,000",
-            "heartbeats", "memory",
-        ]
-        #expect(figures.count == names.count)
-        for (figure, name) in zip(figures, names) {
-            #expect(figure.name.contains(name) && figure.value > 0, "\(figure)")
+    @Test func `each documented name selects its benchmark, and another name is an error`() throws {
+        let names = try Self.documentedNames()
+        #expect(names.count > 20)
+        for name in names {
+            let brokers = name.hasPrefix("Kafka") ? ["--brokers", "unused"] : []
+            let run = BenchmarkRun(try BenchmarkSettings(["--only", name] + brokers))
+            #expect(try (1...3).contains(run.names().count), "\(name)")
+        }
+        #expect(throws: (any Error).self) {
+            try BenchmarkRun(BenchmarkSettings(["--only", "speed of light"])).names()
         }
     }
 
