@@ -344,6 +344,35 @@ class AgentTests(unittest.TestCase):
             wait_for("it beats on", lambda: muster.offset() > before + 5)
             self.assertEqual(muster.views("e1", before + 2), [])
 
+    def test_a_certificate_with_a_common_name_is_refused_with_the_reason_of_etcd(self):
+        with Muster() as muster:
+            folder = muster.folder
+            self.certificates(folder)
+            for words in (["req", "-new", "-key", "server.key", "-out", "plain.csr", "-subj", "/O=agents"],
+                          ["x509", "-req", "-in", "plain.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-out", "plain.pem", "-days", "1"]):
+                subprocess.run(["openssl", *words], check=True, capture_output=True, cwd=folder, timeout=PATIENCE)
+            server = Server(folder, "e1")
+            server.client = server.client.replace("http:", "https:")
+            self.addCleanup(server.kill)
+            server.start([server], "new", "--cert-file", folder / "server.pem", "--key-file", folder / "server.key",
+                         "--client-cert-auth", "--trusted-ca-file", folder / "ca.pem")
+            control = ["etcdctl", "--endpoints", server.client, "--cacert", folder / "ca.pem", "--cert", folder / "server.pem",
+                       "--key", folder / "server.key", ETCDCTL_LIMIT]
+            for words in (("user", "add", "root:secret"), ("user", "grant-role", "root", "root"), ("auth", "enable")):
+                wait_for(" ".join(words), lambda: subprocess.run([*control, *words], env={**os.environ, "ETCDCTL_API": "3"},
+                                                                 capture_output=True, timeout=PATIENCE).returncode == 0)
+            (folder / "password").write_text("secret\n")
+            options = ["--etcd", server.client, "--etcd-peer", server.peer, "--tls-authority", folder / "ca.pem", "--tls-key",
+                       folder / "server.key", "--etcd-user", "root", "--etcd-password-file", folder / "password"]
+            refused = muster.alone("e1", *options, "--tls-certificate", folder / "server.pem")
+            wait_for("the reason is passed on", lambda: "CommonName of client" in muster.text_of("e1"))
+            refused.terminate()
+            refused.wait(timeout=PATIENCE)
+            # The way around it that the guide names.
+            muster.alone("e1", *options, "--tls-certificate", folder / "plain.pem")
+            muster.wait("kv", "node/e1=member", "group/etcd=leader")
+            server.kill()
+
     def certificates(self, folder):
         """Creates an authority and two server certificates: one for the loopback address and one for another address.
         """

@@ -141,7 +141,7 @@ package final class EtcdClient: Sendable {
     func text(_ url: String, _ path: String) async throws(Problem) -> String {
         let answer = try await send(url + path)
         guard answer.status == 200 else {
-            throw .garbled("\(url)\(path) answers \(answer.status)")
+            throw .garbled("\(url)\(path) \(Self.sentence(answer))")
         }
         let text = String(decoding: answer.body, as: UTF8.self)
         if path == "/metrics" { try check(metrics: text, at: url) }
@@ -155,7 +155,7 @@ package final class EtcdClient: Sendable {
         if let token { headers.append("Authorization: " + token) }
         let answer = try await send(url, headers, String(decoding: body, as: UTF8.self))
         if answer.status == 200 { return answer.body }
-        // An error has a code and a message. Any other answer did not come from etcd.
+        // An error of the API has a code and a message. etcd's gateway and proxies write plain text.
         let problem = try? JSONReader().read(answer.body, .input) {
             root throws(JSONReadError) -> (Int, String) in
             var object = try root.object()
@@ -167,9 +167,17 @@ package final class EtcdClient: Sendable {
                 answer.status == 404
                     ? "\(url) answers 404, so etcd's HTTP interface is off: set "
                         + "`enable-grpc-gateway: true` in etcd's configuration file"
-                    : "\(url) answers \(answer.status) without a reason")
+                    : "\(url) \(Self.sentence(answer))")
         }
         throw .refused(code: problem.0, problem.1)
+    }
+
+    /// The status of an answer with the reason that the server gives.
+    private static func sentence(_ answer: HTTPExchange.Answer) -> String {
+        let words = String(decoding: answer.body.prefix(1000), as: UTF8.self)
+            .split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        if words.isEmpty { return "answers \(answer.status) without a reason" }
+        return "answers \(answer.status): \(JSONExcerpt.quoted(words, charactersMax: 200))"
     }
 
     private func send(
