@@ -30,6 +30,9 @@ PASSED = ROOT / ".build/passed.json"
 MARK = "MUSTER_TEST_RUN"
 # The number of failures of a step that are explained.
 TOLD_MAX = 10
+HOW_TO_GET = {"kafka": "for Kafka, unpack a binary release from https://kafka.apache.org/downloads, install Java 17, and set KAFKA_HOME "
+                       "to that folder",
+              "TLA_HOME": "for the specification, set TLA_HOME to a folder with `tlc`"}
 
 
 def fail(message: str, code: int = 1) -> NoReturn:
@@ -258,7 +261,8 @@ class Run:
         count = collections.Counter(self.outcomes.values())
         skipped = [name for name, outcome in self.outcomes.items() if outcome == "skipped"]
         if skipped:
-            print(f"skipped: {', '.join(skipped)} (KAFKA_HOME names an unpacked Apache Kafka, TLA_HOME a folder with `tlc`)")
+            needs = {name for step in steps.steps() if step.name in skipped for name in step.needs}
+            print(f"skipped: {', '.join(skipped)}; " + "; ".join(text for name, text in HOW_TO_GET.items() if name in needs))
         used = os.times()
         print(f"{(time.monotonic() - self.begun) / 60:.1f} minutes, {(used.children_user + used.children_system) / 60:.1f} minutes of "
               f"processor time, load {os.getloadavg()[1]:.1f} in the last five minutes")

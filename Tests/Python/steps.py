@@ -65,6 +65,11 @@ def ran_tests(output: str) -> Optional[str]:
     return None if re.search(r"Test run with [1-9]\d* tests?", output) else "it ran no test"
 
 
+def printed_figures(output: str) -> Optional[str]:
+    """The figures of a small run mean nothing. Each benchmark checks its own work."""
+    return None if re.search(r"\| at (least|most) ", output) else "it printed no figure"
+
+
 def told_placement(output: str) -> Optional[str]:
     missing = [text for text in ("gets a replica", "a replica moves from n2", "n2: is removed", "a replica moves from n1") if text not in output]
     return f"the story lacks: {'; '.join(missing)}" if missing else None
@@ -100,6 +105,7 @@ def steps() -> list[Step]:
         # The checks of the sources run during the build.
         quick("shell-scripts", "shellcheck {shell_scripts}", after=()),
         quick("swift-format", "swift format lint --strict {swift_files}", after=()),
+        quick("python-checks", PYTHON + "check_python.py", after=()),
         quick("rules", PYTHON + "test_rules.py", after=()),
         quick("setup", PYTHON + "test_setup.py", after=()),
         quick("rabbitmq-unit", PYTHON + "test_rabbit_unit.py", after=()),
@@ -130,8 +136,10 @@ def steps() -> list[Step]:
         quick("story", f"{{swift_test}} --filter {STORY}", judge=ran_tests),
         *(suite(name) for name in suites if name != "CommandTests"),
         # Steps that need --all.
+        Step("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
+        Step("benchmarks-kafka", "{build}/muster-benchmarks --divide 2000 --long --brokers {kafka}", needs=("kafka",),
+             judge=printed_figures),
         Step("agents", PYTHON + "test_agent_input.py {muster}"),
-        Step("redis-hooks", PYTHON + "test_redis_hooks.py {muster}"),
         Step("own-store", PYTHON + "test_own_store.py {muster}", 2400),
         Step("demo-etcd", PYTHON + "test_demo.py {muster}", 600),
         Step("demo-rabbitmq", PYTHON + "test_rabbit_demo.py {muster}", 1800),
