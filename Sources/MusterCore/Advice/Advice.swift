@@ -95,6 +95,10 @@ extension Decider {
         case .standalone:
             found.append(Advice(.configure(PolicyPatch()), to: "manage it with the default policy"))
         case .paused: found.append(Advice(.resume, to: "end the pause"))
+        case .quorumLost:
+            // The new disks may have been restored from a backup.
+            let foreign = nodes.values.lazy.compactMap(foreignness).first
+            found += foreign.map { candidates(for: $0, nil) } ?? []
         case .floor where !cluster.isPlaced:
             // The minimum may follow from the target size of the group.
             found.append(

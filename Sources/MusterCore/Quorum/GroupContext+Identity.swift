@@ -12,6 +12,8 @@ extension GroupContext {
             $0.member.role == .voter && !isLost($0.member.node, on: $0.member.store)
         }
         if voters.isEmpty || rest.count >= needed { return nil }
+        // The known disks are those from before a restore.
+        if decider.cluster.isUnseenSinceAcceptance { return nil }
         return .quorumLost(in: group, rest.map(\.member.node), rest.count, voters.count, needed)
     }
 
