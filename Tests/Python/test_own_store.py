@@ -37,7 +37,7 @@ MISTAKES = {
         "    if command[\"node\"] not in [names[address][\"node\"] for address in ask(OWN, \"GET\", \"/status\")[\"members\"]]:\n"
         "        raise End(FINAL, \"there is no such member\")\n"
         "    for address in [address for address, name in names.items() if name[\"node\"] == command[\"node\"]]:\n"),
-    "data is left behind": ("prepareNode", "left data behind", "shutil.rmtree(FOLDER, ignore_errors=True)", '(FOLDER / "journal").unlink(missing_ok=True)'),
+    "data is left behind": ("prepareNode", "left data behind", "shutil.rmtree(FOLDER, ignore_errors=True)", '(FOLDER / "journal.meta").unlink(missing_ok=True)'),
     "the agent's files are deleted": (
         "prepareNode", "deleted files of the agent", "shutil.rmtree(FOLDER, ignore_errors=True)", "[shutil.rmtree(each) if each.is_dir() else each.unlink() for each in DATA.iterdir()]"),
     "the server dies with its hook": ("startMember", "ended with its hook", ", start_new_session=True", ""),
