@@ -63,10 +63,10 @@ struct ClearingTests {
             return outcome
         }
 
-        /// Lets the agent tidy up after an observation of a voter, and returns the problems.
-        func tidyAsVoter() -> [NodeProblem] {
+        /// Lets the agent tidy up after an observation of its server, and returns the problems.
+        func tidy(as state: ServerState = .follower) -> [NodeProblem] {
             let report = GroupReport(
-                group: GroupID(unchecked: "etcd"), state: .follower, term: Term(1), leader: nil,
+                group: GroupID(unchecked: "etcd"), state: state, term: Term(1), leader: nil,
                 applied: nil, view: nil)
             var seen = NodeObservation(blank: false, groups: [report])
             folder.tidy(&seen, of: folder.mark)
@@ -92,7 +92,7 @@ struct ClearingTests {
             let disk = try Disk(files)
             try disk.folder.bind(member: "9", engine: "7")
             try disk.writeMember(in: place)
-            try disk.writeMember(in: "data/copy")
+            try disk.writeMember(in: "data/copy", id: 8)
             #expect(try !disk.folder.holdsNoData())
             let outcome = try await disk.clear(wipes: wipes)
             #expect(outcome.detail.contains(wipes ? "was deleted" : "was moved"), "\(outcome)")
@@ -114,6 +114,29 @@ struct ClearingTests {
             #expect(outcome.detail.contains(files.file(data.place) + "/member"), "\(outcome)")
             #expect(disk.has(data.place + "/member/wal"))
             #expect(try !disk.folder.holdsNoData())
+        }
+    }
+
+    @Test func `of two folders with the ids of the member, none is moved`() async throws {
+        try await TemporaryFolder.with { files in
+            let disk = try Disk(files)
+            try disk.folder.bind(member: "9", engine: "7")
+            for place in ["data/etcd", "data/restored"] { try disk.writeMember(in: place) }
+            _ = try await disk.clear(wipes: true)
+            #expect(disk.has("data/etcd/member") && disk.has("data/restored/member"))
+        }
+    }
+
+    @Test func `the data of another cluster stays in the directory of a former member`()
+        async throws
+    {
+        try await TemporaryFolder.with { files in
+            let disk = try Disk(files)
+            try disk.folder.bind(member: "5", engine: "6")
+            try disk.writeMember(in: "data")
+            let outcome = try await disk.clear(wipes: false)
+            #expect(outcome.detail.contains("another cluster"), "\(outcome)")
+            #expect(disk.has("data/member"))
         }
     }
 
@@ -150,11 +173,15 @@ struct ClearingTests {
             _ = try await disk.clear(wipes: false)
             try disk.write("data/muster-aside/2/notes")
             // This observation is of the server whose data was just moved.
-            _ = disk.tidyAsVoter()
+            _ = disk.tidy()
             #expect(disk.has("data/muster-aside/2/member"))
 
             _ = try disk.folder.renew()
-            let text = disk.tidyAsVoter().map(\.text).joined()
+            // This server is alone in a group of its own.
+            _ = disk.tidy(as: .leader)
+            #expect(disk.has("data/muster-aside/2/member"))
+
+            let text = disk.tidy().map(\.text).joined()
             #expect(!disk.has("data/muster-aside/2/member"))
             for name in ["data/muster-aside/1/kubelet", "data/muster-aside/2/notes"] {
                 #expect(disk.has(name) && text.contains(files.file(name)), "\(text)")

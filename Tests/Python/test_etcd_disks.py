@@ -151,8 +151,8 @@ class DiskTests(unittest.TestCase):
         self.addCleanup(shutil.rmtree, etcd.folder, ignore_errors=True)
         for each in etcd.servers:
             etcd.neighbours.remove(each.folder)
-            each.folder.mkdir()
-            subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=700", "disk", each.folder], check=True)
+            each.folder.mkdir(mode=0o700)
+            subprocess.run(["mount", "--bind", each.folder, each.folder], check=True)
             self.addCleanup(subprocess.run, ["umount", "--lazy", each.folder], check=True)
             etcd.neighbours.plant(each.folder)
         with self.managed(etcd) as (muster, server):

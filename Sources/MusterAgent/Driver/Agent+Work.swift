@@ -215,6 +215,13 @@ extension Agent {
 
     private func look() async throws(ExecutorProblem) -> NodeObservation {
         if await EngineThread.run({ [folder] in folder.isDisplaced }) {
+            // It is not created again, because a restore may be about to do that.
+            guard LocalFile.exists(folder.path) else {
+                throw .blocked(
+                    NodeProblem(
+                        .unobserved, "the data directory \(folder.path) does not exist",
+                        advice: "put it back; if its data is lost, create it empty"))
+            }
             throw .replaced("the files of the agent in \(folder.path) are gone")
         }
         do throws(ExecutorProblem) {

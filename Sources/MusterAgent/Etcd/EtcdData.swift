@@ -42,8 +42,8 @@ struct EtcdData: Hashable, Sendable {
         return bare.count == 1 ? EtcdPlace(folder: bare[0].folder, log: log) : nil
     }
 
-    /// The places with a log of this member, used or not.
-    func places(of owner: Owner) -> [EtcdPlace] {
-        folders.map { EtcdPlace(folder: $0) }.filter { logs[$0.logFolder]?.owner == owner }
+    /// The folders with a log of this member, used or not.
+    func logFolders(of owner: Owner) -> [String] {
+        logs.filter { $0.value.owner == owner }.keys.sorted()
     }
 }

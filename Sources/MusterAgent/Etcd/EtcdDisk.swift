@@ -9,11 +9,14 @@ internal import MusterModel
 /// 2. it is directly in `--data`, which the user has thereby named as the server's directory, or
 /// 3. it is in a folder with one of the usual names, and has the ids of the node's member or no data.
 ///
-/// If 2 and 3 find several, none is proved. Nor is data that a running server uses.
+/// If 2 and 3 find several, none is proved. Nor is data that a running server uses, or data of
+/// another cluster than the store is bound to.
 package struct EtcdDisk: Sendable {
     /// Where the server has or had its data; nil if that is not known.
     private(set) var place: EtcdPlace?
     private(set) var data = ServerData()
+    /// Whose data is at that place; nil if there is none, or if it cannot be read.
+    private(set) var owner: EtcdLog.Owner?
     /// Whether there is only what a server leaves that was started on an empty disk and never received
     /// any data. Its member needs a new start like one with an empty disk.
     private(set) var isUnused = false
@@ -26,46 +29,66 @@ package struct EtcdDisk: Sendable {
     /// - Throws: an error if the data directory itself cannot be read.
     init(in path: String, of mark: NodeFolder.Mark) throws(LocalProblem) {
         _ = try LocalFile.names(in: path)
-        if let noted = EtcdPlace(notedIn: path) {
-            take(noted, in: path)
-        } else {
-            search(path, mark)
+        let noted = EtcdPlace(notedIn: path)
+        if let noted, Self.hasMember(path, noted) {
+            take(noted, in: path, of: mark)
+            return
         }
+        let all = EtcdData(in: path)
+        // The server may have been moved to another folder since it was seen.
+        if let found = mark.owner.flatMap(all.place(inUseBy:)) ?? noted {
+            take(found, in: path, of: mark)
+        } else {
+            search(path, mark, own: mark.owner.map(all.logFolders(of:)) ?? [])
+        }
+    }
+
+    /// The directory in which the next server is to keep its data.
+    func directory(in path: String) -> String {
+        let prepared = ["etcd", "default"].first { LocalFile.exists("\(path)/\($0)/.") }
+        let folder = place?.folder ?? prepared ?? ""
+        return folder.isEmpty ? path : path + "/" + folder
     }
 
     /// Looks for the data of a server that was never seen running.
-    private mutating func search(_ path: String, _ mark: NodeFolder.Mark) {
+    ///
+    /// - Parameter own: the folders with a log of the node's member.
+    private mutating func search(_ path: String, _ mark: NodeFolder.Mark, own: [String]) {
         let node = mark.identity.node.text
         let names = ["", "etcd", "default", "default.etcd", node + ".etcd", node]
         let usual = names.map { EtcdPlace(folder: $0) }.filter { Self.hasMember(path, $0) }
-        let own = mark.owner.map { EtcdData(in: path).places(of: $0) } ?? []
-        let candidates = usual.contains(where: own.contains) ? usual.filter(own.contains) : usual
-        if let found = candidates.first, candidates.count == 1,
-            found.folder.isEmpty || own.contains(found) || own.isEmpty && Self.isUnused(path, found)
-        {
-            return take(found, in: path)
+        if let found = usual.first(where: { own == [$0.logFolder] }) {
+            return take(found, in: path, of: mark)
         }
-        data.doubts = (candidates + own).map { place in
-            "\(path)/\(place.member) is not proved to be the data of this node's etcd; name the data "
-                + "directory of this etcd with --data, and keep copies outside of it"
+        if own.isEmpty, usual.count == 1, usual[0].folder.isEmpty || Self.isUnused(path, usual[0]) {
+            return take(usual[0], in: path, of: mark)
+        }
+        data.doubts = (usual.map(\.member) + own).map { folder in
+            "\(path)/\(folder) is not proved to be the data of this node's etcd"
         }
     }
 
-    private mutating func take(_ found: EtcdPlace, in path: String) {
+    private mutating func take(_ found: EtcdPlace, in path: String, of mark: NodeFolder.Mark) {
         place = found
+        let member = "\(path)/\(found.member)"
         let log = EtcdLog(in: "\(path)/\(found.logFolder)")
         do throws(LocalProblem) {
-            if Self.hasMember(path, found) { try data.add(found.member, in: path) }
+            if Self.hasMember(path, found) {
+                _ = try LocalFile.names(in: member)
+                try data.add(found.member, in: path)
+            }
             if let folder = found.log {
                 for name in log?.segments ?? [] { try data.add(folder + "/" + name, in: path) }
             }
         } catch {
             data.doubts.append(error.description)
         }
-        if log?.isInUse == true {
-            data.doubts.append("a running etcd uses \(path)/\(found.member)")
-        }
+        owner = log?.owner
         isUnused = !data.isBlank && Self.isUnused(path, found)
+        if log?.isInUse == true { data.doubts.append("a running etcd uses \(member)") }
+        if let owner, let engine = mark.engine, engine != "\(owner.cluster)", !isUnused {
+            data.doubts.append("\(member) has data of another cluster, \(owner.cluster)")
+        }
     }
 
     /// Whether etcd's folder `member` is there. One that the agent may not read may be there.

@@ -41,8 +41,7 @@ extension EtcdExecutor {
     /// The hooks, with etcd's data directory in `MUSTER_ETCD_DATA_DIR`; nil if there are none.
     func localHooks() async -> HookExecutor? {
         // If the directory cannot be read, the hook fails with a better message.
-        let below = (try? await disk())?.place?.folder ?? ""
-        let path = below.isEmpty ? folder.path : folder.path + "/" + below
+        let path = (try? await disk())?.directory(in: folder.path) ?? folder.path
         return hooks?.with(["MUSTER_ETCD_DATA_DIR=" + path])
     }
 

@@ -46,8 +46,16 @@ extension EtcdExecutor {
         if let own {
             return .failed(.preconditionFailed, "this store is the member \(own.hex)")
         }
-        if case .prepareNode = command.action { return await clear(work, hooks) }
-        return await hooks.carryOut(work) { _ in }
+        guard case .prepareNode = command.action else { return await hooks.carryOut(work) { _ in } }
+        // The agent's files may be newer than the data. A directory that cannot be read is not cleared.
+        if let owner = try? await disk().owner,
+            let member = asked.members.first(where: { $0.id == owner.member })
+        {
+            return .failed(
+                .preconditionFailed,
+                "the data on this disk is of \(member.hex), which is still a member")
+        }
+        return await clear(work, hooks)
     }
 
     /// Starts the member of this disk.

@@ -32,7 +32,12 @@ extension HookExecutor {
         if let told { return .succeeded(detail: told) }
         // The driver reports a directory that cannot be read.
         let doubt = try? await EngineThread.run(folder.serverData).doubts.first
-        return doubt.map { .failed(.failed, "the data cannot be cleared: \($0)") } ?? outcome
+        return doubt.map { .failed(.failed, "the data cannot be cleared: \(Self.advised($0))") }
+            ?? outcome
+    }
+
+    private static func advised(_ doubt: String) -> String {
+        doubt + "; correct --data if it is wrong, or move the server's old data away by hand"
     }
 
     /// - Returns: what happened to the data; nil if nothing did.
@@ -44,9 +49,7 @@ extension HookExecutor {
         if let doubt = data.doubts.first {
             // The hook may know more, but it would not keep the data.
             if wipes { return nil }
-            throw LocalProblem(
-                "\(doubt); or add the node with --wipe \(folder.mark.identity.store), which leaves "
-                    + "the data to the hook prepareNode", .identity)
+            throw LocalProblem(advised(doubt), .identity)
         }
         // Also before a wipe, so that a crash leaves no half of the data in its place.
         let places = try folder.setAside(data)

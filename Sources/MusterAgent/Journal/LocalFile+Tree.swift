@@ -6,9 +6,8 @@ extension LocalFile {
     /// What the file system says of a name. A link is not followed.
     package struct Status: Hashable, Sendable {
         package let kind: Kind
-        /// The file system.
-        let device: UInt64
-        let number: UInt64
+        private let device: UInt64
+        private let number: UInt64
 
         /// The kinds of files that the agent treats differently.
         package enum Kind: Hashable, Sendable { case folder, link, other }
@@ -75,6 +74,13 @@ extension LocalFile {
         return false
     }
 
+    /// Whether files can be moved between two folders. A second mount of a file system counts as
+    /// another one.
+    static func areOnOneMount(_ one: String, _ other: String) -> Bool {
+        // This moves nothing. It always fails, and the kernel compares the mounts first.
+        rename(one + "/.", other + "/.") != 0 && errno != EXDEV
+    }
+
     /// Moves a file or folder within its file system.
     static func move(_ old: String, to new: String) throws(LocalProblem) {
         if rename(old, new) != 0 { throw .last(old) }
@@ -83,20 +89,15 @@ extension LocalFile {
     /// Deletes a file, or a folder with everything in it. It follows no link, and fails at a folder
     /// of another file system.
     static func remove(_ path: String) throws(LocalProblem) {
-        guard let above = try status(of: folder(of: path)) else { return }
-        try remove(path, on: above.device)
-    }
-
-    private static func remove(_ path: String, on device: UInt64) throws(LocalProblem) {
         guard let status = try status(of: path) else { return }
         guard status.kind == .folder else {
             if unlink(path) != 0 { throw .last(path) }
             return
         }
-        guard status.device == device else {
+        guard areOnOneMount(path, folder(of: path)) else {
             throw LocalProblem("\(path) is another file system, in which nothing is deleted")
         }
-        for name in try names(in: path) { try remove(path + "/" + name, on: device) }
+        for name in try names(in: path) { try remove(path + "/" + name) }
         if rmdir(path) != 0 { throw .last(path) }
     }
 

@@ -13,12 +13,11 @@ extension NodeFolder {
     ///
     /// - Returns: the new folders.
     func setAside(_ data: ServerData) throws(LocalProblem) -> [AsideFolder] {
-        let device = try LocalFile.status(of: path)?.device
         var moves: [String: [String]] = [:]
         for name in data.proved + data.companions {
             let old = path + "/" + name
             let first = path + "/" + name.prefix { $0 != "/" }
-            let isHere = try LocalFile.status(of: LocalFile.folder(of: old))?.device == device
+            let isHere = LocalFile.areOnOneMount(LocalFile.folder(of: old), path)
             moves[isHere ? path : first, default: []].append(old)
         }
         return try moves.sorted { $0.key < $1.key }.map { place, paths throws(LocalProblem) in
@@ -38,7 +37,10 @@ extension NodeFolder {
     ///
     /// - Parameter observed: the identity at the time of the observation.
     package func tidy(_ seen: inout NodeObservation, of observed: Mark) {
-        let isVoter = seen.groups.contains { $0.state == .leader || $0.state == .follower }
+        // A server that was started on the empty disk by mistake leads a group of its own.
+        let isVoter = seen.groups.contains { group in
+            group.state == .follower || group.state == .leader && group.view?.members.count ?? 0 > 1
+        }
         var strangers: [String] = []
         do throws(LocalProblem) {
             for aside in try asideFolders() {
@@ -61,11 +63,10 @@ extension NodeFolder {
 
     private func asideFolders() throws(LocalProblem) -> [AsideFolder] {
         var found = try AsideFolder.all(in: path)
-        let device = try LocalFile.status(of: path)?.device
         for name in try LocalFile.names(in: path) where disk != nil {
             // Folders of other users cannot be read, and have nothing of this agent.
             guard let status = try? LocalFile.status(of: path + "/" + name),
-                status.kind == .folder, status.device != device,
+                status.kind == .folder, !LocalFile.areOnOneMount(path + "/" + name, path),
                 Self.mark(in: path + "/" + name) == nil
             else { continue }
             // The same.

@@ -195,7 +195,7 @@ package final class NodeFolder: Sendable {
         let file = try Self.lock(path)
         lock.withLock { $0 = file }
         // Only the agent's files are gone, for example after a restore into a new directory.
-        if disk != nil, Self.mark(in: path) == nil, try !holdsNoData() {
+        if Self.mark(in: path) == nil, try !holdsNoData() {
             return try Self.next(old, path, disk)
         }
         var found = try Self.identify(
