@@ -20,7 +20,6 @@ import unittest
 import stoppable
 import test_agents
 import test_etcd
-from etcd_cluster import Server
 from file_group import PROGRAM, FileGroup
 from fleet import rows
 from patience import PATIENCE, free_ports, wait_for
@@ -497,8 +496,7 @@ class OutsideTests(unittest.TestCase):
 class CertificateTests(unittest.TestCase):
     def test_an_etcd_that_wants_certificates_of_its_clients_gets_the_agent_s_and_a_renewed_one_at_once(self):
         with Muster() as muster:
-            (muster.folder / "e1").mkdir()
-            server = Server(muster.folder / "e1", "e1")
+            server = muster.lone_server()
             test_agents.AgentTests.certificates(self, muster.folder)
             for name in ("agent", "stranger"):
                 self.certificate(muster.folder, name, by="ca" if name == "agent" else None)

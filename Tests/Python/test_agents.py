@@ -21,6 +21,7 @@ import test_etcd
 from agents import Members, Writer, post
 from etcd_cluster import ETCDCTL_LIMIT, Server
 from fleet import rows
+from neighbours import Neighbours
 from patience import PATIENCE, closed_port, wait_for
 from strange_etcd import StrangeEtcd
 
@@ -34,6 +35,19 @@ class Muster(test_etcd.Muster):
     def __init__(self):
         super().__init__()
         self.agents = {}
+        self.neighbours = Neighbours(self.folder)
+
+    def __exit__(self, *error):
+        try:
+            self.neighbours.check()
+        finally:
+            super().__exit__(*error)
+
+    def lone_server(self, name="e1"):
+        """An etcd that is not started, with its data in the folder that `alone` gives to its agent."""
+        server = Server(self.folder / name, name)
+        self.neighbours.plant(server.folder)
+        return server
 
     def beside(self, members, server, *more, client=None):
         self.start(f"agent-{server.name}", members.agent(test_etcd.MUSTER, "kv", server, *more, client=client))
@@ -241,8 +255,7 @@ class AgentTests(unittest.TestCase):
 
     def test_an_alarm_of_etcd_is_said_once(self):
         with Muster() as muster:
-            (muster.folder / "e1").mkdir()
-            server = Server(muster.folder / "e1", "e1")
+            server = muster.lone_server()
             with open(muster.folder / "etcd.txt", "ab") as log:
                 muster.processes.append(subprocess.Popen(
                     ["etcd", "--name", "e1", "--data-dir", server.folder, "--log-level", "error", "--listen-client-urls",
@@ -288,8 +301,7 @@ class AgentTests(unittest.TestCase):
 
     def test_tls_and_a_user_are_needed_where_etcd_wants_them(self):
         with Muster() as muster:
-            (muster.folder / "e1").mkdir()
-            server = Server(muster.folder / "e1", "e1")
+            server = muster.lone_server()
             self.certificates(muster.folder)
             client = server.client.replace("http:", "https:")
 
@@ -351,7 +363,7 @@ class AgentTests(unittest.TestCase):
             for words in (["req", "-new", "-key", "server.key", "-out", "plain.csr", "-subj", "/O=agents"],
                           ["x509", "-req", "-in", "plain.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-out", "plain.pem", "-days", "1"]):
                 subprocess.run(["openssl", *words], check=True, capture_output=True, cwd=folder, timeout=PATIENCE)
-            server = Server(folder, "e1")
+            server = muster.lone_server()
             server.client = server.client.replace("http:", "https:")
             self.addCleanup(server.kill)
             server.start([server], "new", "--cert-file", folder / "server.pem", "--key-file", folder / "server.key",

@@ -55,6 +55,8 @@ class Journal:
 
 
 class DemoTests(DemoCase):
+    DATA = "e{}/etcd"
+
     def setUp(self):
         super().setUp()
         self.words = [MUSTER, "demo", "etcd", *self.place]

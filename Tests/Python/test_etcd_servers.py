@@ -16,7 +16,6 @@ import urllib.error
 import stoppable
 import test_etcd
 from agents import Members, post
-from etcd_cluster import Server
 from etcd_story import TIMES
 from patience import PATIENCE, closed_port, wait_for
 from passage import Passages
@@ -319,8 +318,7 @@ class ServerTests(unittest.TestCase):
     def test_an_etcd_whose_http_interface_is_off_names_the_setting(self):
         """etcd 3.4 switches it off when it is started with a configuration file."""
         with Muster() as muster:
-            (muster.folder / "e1").mkdir()
-            server = Server(muster.folder / "e1", "e1")
+            server = muster.lone_server()
             settings = {"name": "e1", "data-dir": server.folder, "enable-grpc-gateway": "false",
                         "listen-client-urls": server.client, "advertise-client-urls": server.client,
                         "listen-peer-urls": server.peer, "initial-advertise-peer-urls": server.peer, "initial-cluster": f"e1={server.peer}"}

@@ -6,7 +6,6 @@
 import json
 import os
 import pathlib
-import shutil
 import signal
 import subprocess
 import sys
@@ -15,7 +14,6 @@ import unittest
 import test_etcd
 import test_kraft
 from demo_case import DemoCase
-from neighbours import Neighbours
 from patience import PATIENCE, wait_for
 
 HOME = pathlib.Path(os.environ.get("KAFKA_HOME", "/nonexistent"))
@@ -23,23 +21,11 @@ JOINING = ["startMember", "addMember", "promoteMember"]
 
 
 class DemoTests(DemoCase):
+    DATA = "controller-{}"
+
     def setUp(self):
         super().setUp()
         self.words = [test_etcd.MUSTER, "demo", "kafka", *self.place]
-        self.neighbours = Neighbours(self.folder)
-        for number in range(1, 9):
-            self.neighbours.plant(self.folder / f"controller-{number}")
-
-    def tearDown(self):
-        try:
-            # The demonstration replaces a disk by renaming its directory.
-            for old in self.folder.glob("*-old-disk"):
-                place = old.with_name(old.name.removesuffix("-old-disk"))
-                shutil.rmtree(place, ignore_errors=True)
-                old.rename(place)
-            self.neighbours.check()
-        finally:
-            super().tearDown()
 
     def test_controllers_join_die_and_return_and_no_acknowledged_write_is_lost(self):
         done = subprocess.run([*self.words, "-o", "json"], capture_output=True, text=True, timeout=2 * PATIENCE)

@@ -24,6 +24,8 @@ SHORT = ["--part", "form", "--queues", "30"]
 
 
 class DemoTests(DemoCase):
+    DATA = "r{}"
+
     def setUp(self):
         super().setUp()
         self.words = [MUSTER, "demo", "rabbitmq", *self.place]
