@@ -129,7 +129,7 @@ struct DecisionRules {
     private var isLowered: Bool {
         decision.events.contains { event in
             switch event {
-            case .group(.driftDetected), .request(.completed): return true
+            case .group(.driftDetected), .group(.recreated), .request(.completed): return true
             case .step(.done(let node, _, _, _)):
                 let reason = before.sagas[node]?.reason
                 return reason == .request || reason == .leave

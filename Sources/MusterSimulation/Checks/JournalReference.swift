@@ -94,6 +94,9 @@ struct JournalReference {
         }
     }
 
+    /// The decision in a record, accepted or not; nil if it cannot be read.
+    func decision(in value: [UInt8]) -> Decision? { try? reader.decision(of: value) }
+
     private mutating func accept(_ decision: Decision, _ hash: Hash, _ offset: Offset) {
         var next = state
         next.evolve(decision, hash: hash)

@@ -51,6 +51,8 @@ package enum Promise: String, CaseIterable, Sendable {
     /// Another disk, or one that is known to have lost entries, does not count as the same voter.
     /// No other disk is treated like this.
     case disksAreToldApart = "DisksAreToldApart"
+    /// Neither a stray cluster nor another incarnation is taken for the known group.
+    case historiesAreToldApart = "HistoriesAreToldApart"
     /// A change with an unknown result is observed, not repeated.
     case doubtIsResolved = "DoubtIsResolved"
     /// The reason that blocks a step is written when it changes, and only then.

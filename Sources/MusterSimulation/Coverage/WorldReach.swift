@@ -16,7 +16,6 @@ package enum WorldReach {
         "moveRollingBack": "only earlier versions write it",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
-        "groupDeleted": "the groups of a world are there to its end",
         "nodeGroupsAdded": "the groups of a node fit into its announcement",
         "sagaResumed": "only earlier versions write it",
         "sagaRollingBack": "only earlier versions write it",

@@ -42,6 +42,8 @@ package struct ScheduleOptions: Sendable {
     package var zones: [String] = []
     /// Whether a node is in the next zone after each start of its agent.
     package var zonesChange = false
+    /// Whether agents state the incarnations of groups.
+    package var statesIncarnations = false
     /// The settings of rough schedules; without effect in others.
     package var rough = Roughness()
 
@@ -88,6 +90,7 @@ package struct ScheduleOptions: Sendable {
         }
         plan(seed, perMille: 150, leaps: leaps)
         planMistakes(seed, perMille: 100)
+        planHistories(seed, perMille: 200, isRough: false)
         addTruncation(seed)
         if let outage { calmAfter = max(calmAfter, outage.after + outage.length + .seconds(5)) }
     }
@@ -106,6 +109,7 @@ package struct ScheduleOptions: Sendable {
             "faults \(faults.map(\.rawValue).joined(separator: " "))",
         ]
         if let interval = operatorInterval { parts.append("operators \(interval.milliseconds) ms") }
+        if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
         if replicas > 0 {
             parts += [
@@ -131,6 +135,7 @@ package struct ScheduleOptions: Sendable {
         calmAfter = max(calmAfter, rough.end)
         plan(seed, perMille: 300, leaps: rough.leaps)
         planMistakes(seed, perMille: 300)
+        planHistories(seed, perMille: 500, isRough: true)
         checkpointInterval = rough.checkpointInterval
     }
 
@@ -247,11 +252,13 @@ package struct WorldFault: Sendable {
         case logAway, massOutage, drift, hostileBytes, staleObservation, duplicatedInput
         case clockLeap, logShortened, clockBack
         case wrongServer, otherCluster, lateFollowers
+        case serverStop, strayCluster, groupRecreated
 
         /// Faults that occur repeatedly. The schedule sets the times of the others.
         static let drawn = allCases.filter { !planned.contains($0) }
         private static let planned: [Self] = [
             .clockLeap, .logShortened, .clockBack, .wrongServer, .otherCluster, .lateFollowers,
+            .serverStop, .strayCluster, .groupRecreated,
         ]
     }
 

@@ -44,7 +44,8 @@ extension WorldFault.Kind {
         case .hostileBytes: "11121448411"
         case .staleObservation: "11122428822"
         case .duplicatedInput: "11222484222"
-        case .clockLeap, .logShortened, .clockBack, .wrongServer, .otherCluster, .lateFollowers:
+        case .clockLeap, .logShortened, .clockBack, .wrongServer, .otherCluster, .lateFollowers,
+            .serverStop, .strayCluster, .groupRecreated:
             "00000000000"
         }
     }

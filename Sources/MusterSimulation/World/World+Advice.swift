@@ -12,6 +12,7 @@ extension World {
         let heard = managers.lazy.compactMap { $0.loop?.evidence(of: Self.cluster) }.first
         let open = state.openAdvice(evidence: heard ?? Evidence(), at: logNow)
         let next = open.first { each in
+            if case .stray(let node) = each.subject { return isRightToAccept(node) }
             // Only a person knows whether data was restored from a backup. Here it never is.
             if case .adopt(.some) = each.advice.action { return false }
             // Here every server returns.

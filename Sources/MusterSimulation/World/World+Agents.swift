@@ -28,6 +28,8 @@ struct NodeSeat {
     /// The last observation of each group that it led when it was cut off.
     var lastLed = SortedMap<GroupID, SimulatedGroup>()
     var mistakes = NodeMistakes()
+    /// The groups whose servers have crashed beside the agent.
+    var stopped: [GroupID] = []
     /// Until when its agent cannot reach the log.
     var agentCutUntil = World.dawn
     /// How many records for agents it has read.

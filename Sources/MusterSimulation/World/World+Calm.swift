@@ -36,6 +36,7 @@ extension World {
             // The address of the server is an option, so the corrected agent starts again.
             if strayed.contains(nodes[index].identity.node) { crashAgent(index) }
             endApart(index)
+            restartServers(index)
             nodes[index].turnAt = nil
             startNode(index)
             wakeAgent(index, in: .milliseconds(1))
@@ -316,7 +317,7 @@ extension World {
         for saga in state.allChanges where !saga.waitsForOthers && !waitsForNodes(saga) {
             return saga.told
         }
-        if let text = misplaced { return text }
+        if let text = misplaced ?? leftOfHistories { return text }
         for (node, known) in state.nodes where place(of: node) != nil {
             if known.liveness != .up { return "\(node) is \(known.liveness)" }
             if known.removal != nil { return "a removal of \(node) is pending" }

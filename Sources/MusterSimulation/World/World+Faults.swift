@@ -91,6 +91,9 @@ extension World {
         case .wrongServer: strayAgent(node, for: fault.length)
         case .otherCluster: beginApart(node)
         case .lateFollowers: leadersLateUntil = now + fault.length
+        case .serverStop: stopServers(node)
+        case .strayCluster: beginStray(node)
+        case .groupRecreated: deleteGroup(fault.victim)
         }
     }
 
@@ -108,7 +111,10 @@ extension World {
         case .nodeCrash, .diskLost, .logShortened: startNode(node)
         case .partition: for index in nodes.indices { nodes[index].sides = 1 }
         case .agentCrash: add(.beginAgent(node), in: .milliseconds(1))
-        case .otherCluster: endApart(node)
+        case .otherCluster, .strayCluster: endApart(node)
+        case .serverStop: restartServers(node)
+        case .groupRecreated:
+            if !createDeletedGroup(fault.victim) { add(.over(fault), in: .seconds(1)) }
         case .massOutage: for index in nodes.indices { startNode(index) }
         default: break
         }
@@ -145,15 +151,18 @@ extension World {
     /// from more losses.
     private mutating func loseDisk(_ index: Int) {
         let node = nodes[index].identity.node
-        for (_, model) in groups
-        where isNeeded(node, model.latest) || isNeeded(node, model.members) {
-            return
-        }
+        guard mayLoseData(index) else { return }
         crashNode(index)
         // The agent may run while the servers are down.
         crashAgent(index)
         tell("\(node) loses its disk")
         replaceDisk(index)
+    }
+
+    /// Whether all groups keep a majority without the node.
+    func mayLoseData(_ index: Int) -> Bool {
+        let node = nodes[index].identity.node
+        return !groups.values.contains { isNeeded(node, $0.latest) || isNeeded(node, $0.members) }
     }
 
     /// Puts an empty disk into a node that does not run.
@@ -164,6 +173,9 @@ extension World {
         nodes[index].journal = []
         nodes[index].durable = 0
         nodes[index].begun = [:]
+        if nodes[index].mistakes.strayTerm != nil {
+            (nodes[index].mistakes.apart, nodes[index].mistakes.strayTerm) = (nil, nil)
+        }
     }
 
     /// Whether the other voters with intact disks are not a majority.
@@ -285,10 +297,11 @@ extension World {
         case .managerCrash, .managerPause, .managerCut, .journalLag, .producerReplaced:
             " of M\(fault.victim % managers.count)"
         case .nodeCrash, .nodePause, .nodeCut, .diskLost, .agentCrash, .agentCut, .oldIncarnation,
-            .logShortened, .wrongServer, .otherCluster:
+            .logShortened, .wrongServer, .otherCluster, .serverStop, .strayCluster:
             " of \(nodes[fault.victim % nodes.count].identity.node)"
         case .ownershipOverlap, .partition, .logAway, .massOutage, .drift, .hostileBytes,
-            .staleObservation, .duplicatedInput, .clockLeap, .clockBack, .lateFollowers:
+            .staleObservation, .duplicatedInput, .clockLeap, .clockBack, .lateFollowers,
+            .groupRecreated:
             ""
         }
     }

@@ -7,7 +7,8 @@ internal import MusterWire
 /// Unfinished work of an executor.
 enum UnderWay {
     case change(Work, SimulatedGroup.Change, until: Timestamp)
-    case copy(SimulatedNode.Copy)
+    /// With the number of deletions of its group before it began.
+    case copy(SimulatedNode.Copy, deletions: Int?)
     case done(Work, CommandOutcome)
 }
 
@@ -121,11 +122,19 @@ extension World: SimulatedEngine {
         if let apart = apart(index) { return apart }
         var seen = observe(nodes[index].identity.node)
         if !seen.blank { seen.engine = Self.engine }
+        seen.deleted = deletedGroups(of: nodes[index].identity.node)
         return seen
     }
 
-    /// A leader that was cut off reports its last observation, which nobody confirms.
+    /// The report of the node's server, with the incarnation if agents state it.
     package func report(_ group: GroupID, of node: NodeID) -> GroupReport? {
+        var report = serverReport(group, of: node)
+        report?.incarnation = incarnation(of: group)
+        return report
+    }
+
+    /// A leader that was cut off reports its last observation, which nobody confirms.
+    private func serverReport(_ group: GroupID, of node: NodeID) -> GroupReport? {
         guard let seat = nodes.first(where: { $0.identity.node == node }), seat.isUp,
             let server = seat.servers[group], let model = groups[group]
         else { return nil }
@@ -162,9 +171,12 @@ extension World: SimulatedEngine {
             throw violation(.noCommandTwice, "\(work.id) is for another start")
         }
         coverage.commands[command.action.name, default: 0] += 1
+        if let outcome = outcomeOnStray(work, index) { return end(work, index, outcome) }
         switch try begin(work) {
         case .ended(let outcome): end(work, index, outcome)
-        case .copying(let copy): goOn(index, .copy(copy), in: dice.time(200, 600))
+        case .copying(let copy):
+            let deletions = histories.deletions[copy.group]
+            goOn(index, .copy(copy, deletions: deletions), in: dice.time(200, 600))
         case .proposed(let change):
             let group = command.group?.text ?? ""
             tell("\(command.action) of \(command.node) is written in \(group)")
@@ -195,32 +207,33 @@ extension World: SimulatedEngine {
             give(index, .finished(work.id, outcome), in: .milliseconds(1))
         case .change(let work, let change, let until):
             settle(index, work, change, until)
-        case .copy(let copy): goOnCopying(index, copy)
+        case .copy(let copy, let deletions): goOnCopying(index, copy, deletions)
         }
     }
 
     private mutating func settle(
         _ index: Int, _ work: Work, _ change: SimulatedGroup.Change, _ until: Timestamp
     ) {
-        guard let group = work.command.group, let model = groups[group] else { return }
-        if model.changed == change {
+        let model = work.command.group.flatMap { groups[$0] }
+        if model?.changed == change {
             give(index, .finished(work.id, .succeeded(detail: "")), in: .milliseconds(1))
-        } else if model.pending == change, now < until {
+        } else if model?.pending == change, now < until {
             goOn(index, .change(work, change, until: until), in: .milliseconds(300))
         } else {
             give(index, .finished(work.id, .unknown(detail: "not seen")), in: .milliseconds(1))
         }
     }
 
-    private mutating func goOnCopying(_ index: Int, _ copy: SimulatedNode.Copy) {
+    private mutating func goOnCopying(_ index: Int, _ copy: SimulatedNode.Copy, _ deletions: Int?) {
         var copy = copy
-        guard running(copy.group)[copy.source] != nil else {
+        guard running(copy.group)[copy.source] != nil, histories.deletions[copy.group] == deletions
+        else {
             return end(copy.work, index, .failed(.failed, "the source does not answer"))
         }
         copy.bytes += 8_000_000
         if copy.bytes < copy.bytesTotal {
             give(index, .progress(copy.work.id, copy.progress), in: .milliseconds(1))
-            return goOn(index, .copy(copy), in: dice.time(200, 600))
+            return goOn(index, .copy(copy, deletions: deletions), in: dice.time(200, 600))
         }
         let outcome = finish(copy)
         guard case .succeeded = outcome else { return end(copy.work, index, outcome) }

@@ -168,7 +168,10 @@ extension World {
         case .append(let token, let record):
             let sender = RecordSender.manager(index, epoch: epoch, token: token)
             let isDecision = record.partition.topic == .journal
-            if isDecision { noteWhatIsKnown(index, record) }
+            if isDecision {
+                noteWhatIsKnown(index, record)
+                try demand(countsStoppedServer(index, record), of: index)
+            }
             add(
                 .land(record, from: sender),
                 in: isDecision ? appendDelay(index) : dice.time(1, 6))

@@ -14,6 +14,8 @@ struct NodeMistakes {
     var stray: (node: NodeID, until: Timestamp)?
     /// The groups of its own cluster; nil if its servers belong to the others.
     var apart: SortedMap<GroupID, SimulatedGroup>?
+    /// The term of those groups, if their cluster has the id of the real one; nil otherwise.
+    var strayTerm: UInt64?
 }
 
 extension World {
@@ -28,14 +30,18 @@ extension World {
     /// Somebody empties the data of a node and starts its servers as new groups with one voter, under
     /// the same names. The agent keeps its identity. Sometimes somebody accepts the new identity.
     mutating func beginApart(_ index: Int) {
-        let identity = nodes[index].identity
-        for (_, model) in groups
-        where isNeeded(identity.node, model.latest) || isNeeded(identity.node, model.members) {
-            return
-        }
-        if reference.state.owner(of: identity.node) != nil { return }
+        let node = nodes[index].identity.node
+        guard mayLoseData(index), reference.state.owner(of: node) == nil else { return }
         crashNode(index)
         crashAgent(index)
+        foundApart(index)
+        startNode(index)
+        if dice.happens(perMille: 500) { request(.adopt(node: node), in: dice.time(1000, 8000)) }
+    }
+
+    /// Makes the servers of a stopped node groups of one.
+    mutating func foundApart(_ index: Int) {
+        let identity = nodes[index].identity
         nodes[index].servers = SortedMap()
         var own = SortedMap<GroupID, SimulatedGroup>()
         for group in groups.keys {
@@ -45,10 +51,6 @@ extension World {
         }
         nodes[index].mistakes.apart = own
         tell("the servers of \(identity.node) begin a cluster of their own")
-        startNode(index)
-        if dice.happens(perMille: 500) {
-            request(.adopt(node: identity.node), in: dice.time(1000, 8000))
-        }
     }
 
     /// The mistake is noticed: the node gets an empty disk.
@@ -124,13 +126,19 @@ extension World {
         let server = SimulatedNode.Server(isRunning: true, log: 5, term: 1)
         var running = SimulatedGroup.Disks()
         running[node] = SimulatedGroup.Disk(store: store, last: 5, term: 1)
+        let term = nodes[index].mistakes.strayTerm
+        let own = EngineIdentity(cluster: "apart \(node)", recoveryEpoch: 1)
+        let reports = apart.values.map { model in
+            term.map { strayReport(model.id, of: nodes[index].identity, Term($0)) }
+                ?? model.report(of: node, server, running, at: now)
+        }
         return NodeObservation(
-            blank: false, engine: EngineIdentity(cluster: "apart \(node)", recoveryEpoch: 1),
+            blank: false, engine: term == nil ? own : Self.engine,
             list: apart.map { group, model in
                 NodeGroup(
                     group: group, capabilities: model.capabilities, applied: LogIndex(5),
                     last: LogIndex(5))
             },
-            groups: apart.map { $0.value.report(of: node, server, running, at: now) })
+            groups: reports)
     }
 }

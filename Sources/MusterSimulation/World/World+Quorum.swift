@@ -22,6 +22,9 @@ extension World {
         _ work: Work, _ seat: SimulatedGroup.Seat?, in model: SimulatedGroup
     ) throws(Violation) {
         let command = work.command
+        if let stated = command.incarnation, stated != incarnation(of: model.id) {
+            throw violation(.historiesAreToldApart, "\(work.id) is for another incarnation")
+        }
         if command.require?.term.value != model.term || command.require?.version != model.version {
             throw violation(
                 .changesAreCheckedAgain,

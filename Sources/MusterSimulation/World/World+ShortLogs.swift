@@ -95,6 +95,8 @@ extension World {
             if let known, announcedLate.contains(known) { continue }
             // Its agent has said how long the log of another server is.
             if strayed.contains(node) { continue }
+            // It is compared with the log of a group that is deleted by now.
+            if let group = refusal.group, histories.deletions[group] != nil { continue }
             let start = known?.start ?? Incarnation(0)
             let isShort = shortLogs[store]?.contains { log in
                 log.group == refusal.group && log.left <= last && held <= log.held

@@ -56,6 +56,7 @@ package struct World {
     var strayed: Set<NodeID> = []
     /// The nodes whose announcement reached the log late, after it had seemed lost.
     var announcedLate: Set<NodeIdentity> = []
+    var histories = WorldHistories()
     var committed = SortedMap<GroupID, UInt64>()
     /// Whether a group lost acknowledged writes by the vote of a short log, or a disk that it needs.
     var hasLostWrites = false
@@ -261,6 +262,7 @@ package struct World {
         if reference.note(found, in: log), reference.decisions.count > sequence {
             coverage.note(reference.newest)
             judgeShortLogs()
+            judgeStrays()
             tell("decided \(reference.decisions.count): \(reference.newest)")
             for event in reference.newest {
                 narrate(EventNotation.line(event))
