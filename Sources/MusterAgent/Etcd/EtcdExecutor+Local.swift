@@ -47,15 +47,22 @@ extension EtcdExecutor {
             return .failed(.preconditionFailed, "this store is the member \(own.hex)")
         }
         guard case .prepareNode = command.action else { return await hooks.carryOut(work) { _ in } }
-        // The agent's files may be newer than the data. A directory that cannot be read is not cleared.
-        if let owner = try? await disk().owner,
-            let member = asked.members.first(where: { $0.id == owner.member })
-        {
-            return .failed(
-                .preconditionFailed,
-                "the data on this disk is of \(member.hex), which is still a member")
+        return await clear(work, hooks, unlessOf: asked.members)
+    }
+
+    /// Clears the disk unless a member has its data. The agent's files may be newer than the data.
+    private func clear(
+        _ work: Work, _ hooks: HookExecutor, unlessOf members: [EtcdMember]
+    ) async -> CommandOutcome {
+        // A directory that cannot be read is not cleared either.
+        let owner = try? await disk().owner
+        guard let member = members.first(where: { $0.id == owner?.member }) else {
+            return await clear(work, hooks)
         }
-        return await clear(work, hooks)
+        return .failed(
+            .preconditionFailed,
+            "the data on this disk is of \(member.hex), which is still a member"
+        )
     }
 
     /// Starts the member of this disk.
