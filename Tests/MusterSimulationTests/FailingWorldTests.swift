@@ -18,8 +18,14 @@ import Testing
     }
 
     @Test func `a failed schedule is reduced to the fault that causes its failure`() async throws {
-        let found = await Self.found.value
-        let failure = try #require(found.failures.first { $0.numbers.count > 1 })
+        // The kind of a fault depends on the situation, so some crashes need the faults before them.
+        var independent: Simulation.Outcome?
+        for each in await Self.found.value.failures
+        where independent == nil && each.numbers.count > 1 {
+            let alone = await Self.simulation().run(each.seed, only: Array(each.numbers.suffix(1)))
+            if alone.failure != nil { independent = each }
+        }
+        let failure = try #require(independent)
         let least = await Self.simulation().reduce(failure)
         #expect(least.numbers.count == 1 && least.story[0].contains("nodeCrash"))
         let again = await Self.simulation().run(least.seed, only: least.options.only)
