@@ -30,6 +30,14 @@ extension NodeUp: WireObject {
     }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try visitStart(&field)
+        try field(
+            "problems", &problems, since: 5, default: [],
+            "The problems that prevent the start of the node's server.")
+    }
+
+    /// The fields with which the state of a node begins. That has problems of its own.
+    mutating func visitStart<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try identity.visit(&field)
         try field("boot", &boot, "The process.")
         try field("role", &role, "The desired role of the node.")
@@ -46,9 +54,6 @@ extension NodeUp: WireObject {
         try field(
             "groups", &groups,
             "The node's groups, without those that nodeGroups messages state.")
-        try field(
-            "problems", &problems, since: 5, default: [],
-            "The problems that prevent the start of the node's server.")
     }
 }
 

@@ -5,7 +5,7 @@ extension NodeState: WireKeyed, WireMapValue {
     package var wireKey: NodeID { identity.node }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
-        try up.visit(&field)
+        try up.visitStart(&field)
         try field("liveness", &liveness, "Whether it is heard.")
         try field("livenessSince", &livenessSince, "When its liveness last changed.")
         try field("started", &started, "The append time of its newest start.")
