@@ -76,9 +76,9 @@ struct ClusterChoiceTests {
             try await watch.until("read just now")
             let follow = try scene.muster.start("log", "-f")
             try await scene.publish([
-                Scene.event("nodeStopping", "{\"cluster\":\"orders\",\(Scene.identity(2))}")
+                Scene.event("nodeStopping", "{\"cluster\":\"orders\",\(Scene.identity(3))}")
             ])
-            try await follow.until("n2 reports that it stops")
+            try await follow.until("n3 reports that it stops")
             follow.signal(SIGTERM)
             try await follow.end()
             try await scene.muster("remove", "n3", "--no-wait")

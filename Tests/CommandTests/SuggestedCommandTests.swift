@@ -61,17 +61,17 @@ struct SuggestedCommandTests {
             var seen: Set<String> = []
             for words in [
                 ["status"], ["nodes"], ["why", "n1"], ["why", "n2"], ["node", "n2"], ["removals"],
-                ["remove", "n3", "--dry-run"], ["demote", "n3", "--dry-run"],
-                ["remove", "n3", "--no-wait"], ["add", "n9", "--dry-run"], ["node", "n9"],
-                ["replace", "n3", "--dry-run"], ["log"], ["status", "-o", "wide"],
+                ["remove", "n2", "--dry-run"], ["demote", "n2", "--dry-run"],
+                ["remove", "n2", "--no-wait"], ["add", "n9", "--dry-run"], ["node", "n9"],
+                ["replace", "n2", "--dry-run"], ["log"], ["status", "-o", "wide"],
             ] {
                 let named = words[0] == "status" ? [] : ["--cluster", "orders"]
                 let run = try await scene.muster.run(words + named)
                 seen.formUnion(suggested(run.out + "\n" + run.err))
             }
             let stop = try await scene.muster.run(
-                ["publish", "node-stopping", "--cluster", "orders", "--node", "n3", "--store"]
-                    + [Scene.stores[2]])
+                ["publish", "node-stopping", "--cluster", "orders", "--node", "n2", "--store"]
+                    + [Scene.stores[1]])
             seen.formUnion(suggested(stop.err))
             #expect(seen.count > 5, "\(seen)")
             for line in seen.sorted() {
