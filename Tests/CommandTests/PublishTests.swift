@@ -65,6 +65,23 @@ struct PublishTests {
         }
     }
 
+    @Test(arguments: [["group-observed", "--term", "3"], ["group-deleted"]])
+    func `a publisher can state the incarnation of a group`(words: [String]) async throws {
+        try await Scene.withFacts { scene in
+            let node = ["--cluster", "orders", "--node", "n1", "--store", Scene.stores[0]]
+            let group = ["--group", "g1", "--incarnation", "second", "-o", "json"]
+            let run = try await scene.muster.run(["publish"] + words + node + group)
+            try #require(run.status == 0, "\(run.err)")
+            let stated: GroupIncarnation? =
+                switch try await scene.input(try run.json()).message.content {
+                case .fact(.groupObserved(let report)): report.groups.first?.incarnation
+                case .fact(.groupDeleted(_, _, let incarnation)): incarnation
+                default: nil
+                }
+            #expect(stated?.text == "second")
+        }
+    }
+
     @Test(arguments: SceneLog.all)
     func `publish lines --soft writes observations to the topic heartbeats`(log: SceneLog)
         async throws

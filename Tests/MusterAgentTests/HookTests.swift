@@ -286,6 +286,15 @@ struct HookTests {
         }
     }
 
+    @Test func `the program observe can state the incarnation of a group`() async throws {
+        try await TemporaryFolder.with { folder in
+            let group = #"{"group":"g1","state":"follower","term":"1","incarnation":"second"}"#
+            try folder.program("observe", #"echo '{"blank":false,"groups":[\#(group)]}'"#)
+            let executor = HookExecutor(folder: try HookFolder(folder.path), data: folder.path)
+            #expect(try await executor.observe().groups.first?.incarnation?.text == "second")
+        }
+    }
+
     @Test func `a command without a program is unsupported`() async throws {
         try await TemporaryFolder.with { folder in
             let outcome = try await run(folder, work())

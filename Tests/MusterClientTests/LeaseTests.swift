@@ -61,6 +61,25 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(30)))
+    func `a service can state the incarnation of a group`() async throws {
+        try await ClientWorld.with { world in
+            let orders = try await world.cluster()
+            try await orders.withLease(of: world.node("n1")) { lease in
+                var group = GroupReport("g1", .leader, term: 7, leader: "n1")
+                group.incarnation = "second"
+                try lease.report([group])
+                _ = try await orders.membership { $0.group("g1")?.leader == "n1" }
+                try lease.groupDeleted("g1", incarnation: "second")
+            }
+            for type in ["muster.groupObserved.v1", "muster.groupDeleted.v1"] {
+                let values = try await world.values(of: type)
+                #expect(values.contains { $0.contains(#""incarnation":"second""#) }, "\(values)")
+            }
+            await orders.close()
+        }
+    }
+
+    @Test(.timeLimit(.minutes(30)))
     func `a lease is lost if a newer process of the node comes up`() async throws {
         try await ClientWorld.with { world in
             let orders = try await world.cluster()
