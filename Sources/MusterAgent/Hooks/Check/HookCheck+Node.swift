@@ -228,6 +228,7 @@ extension HookCheck {
                 .broken, "prepareNode",
                 "it ended with 0, but it left data behind: observe does not report a blank node",
                 trial)
+            throw Halt(reason: "prepareNode does not clear the node")
         }
         let lost = HookBench.agentFiles.filter { !names.contains($0) }
         if !lost.isEmpty {
