@@ -4,6 +4,7 @@
   test_rabbitmq.py MUSTER       MUSTER is the built program
 """
 import contextlib
+import datetime
 import json
 import pathlib
 import signal
@@ -346,9 +347,20 @@ class BrokerTests(unittest.TestCase):
 
         before = muster.groups()
         self.resets(muster, broker, is_alone)
-        until("it has its queues again", has_new_members)
+        until("it has its queues again", lambda: has_new_members() or self.ends_disputes(muster, broker, all_brokers[0]))
         until("it is in RabbitMQ's cluster again", lambda: len(all_brokers[0].ask("nodes")) == len(all_brokers))
         until("all moves are done", lambda: muster.is_placed(on=all_brokers))
+
+    def ends_disputes(self, muster, broker, other):
+        """Does what the guide says if a queue stays disputed, because its leadership moved while the broker was reset."""
+        groups = muster.groups()
+        for event in muster.events("configurationDisputed"):
+            # Most disputes end with a removal that is under way.
+            is_old = time.time() - datetime.datetime.fromisoformat(event["time"]).timestamp() > 45
+            for names, group in QUEUES.items():
+                if is_old and group == event["group"] and f": version {groups[group].get('version')} " in event["sentence"]:
+                    host, queue = (f"list_to_binary({list(name.encode())})" for name in names)
+                    other.evaluate(f"rabbit_quorum_queue:delete_member({host}, {queue}, '{broker.name}') =:= ok")
 
     def resets(self, muster, broker, is_alone=False):
         """Resets a broker, and waits until its agent says so."""
