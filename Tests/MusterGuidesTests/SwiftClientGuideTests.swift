@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// The programs in the guides are equal to examples/client, which is built, and which
-/// Tests/Python/test_agent_input.py runs.
+/// Tests/Python/agent/test_agent_input.py runs.
 struct SwiftClientGuideTests {
     private static let root = URL(filePath: #filePath).deletingLastPathComponent()
         .deletingLastPathComponent().deletingLastPathComponent()

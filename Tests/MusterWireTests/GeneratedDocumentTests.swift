@@ -7,7 +7,7 @@ import Testing
 /// Documents that another program generated from the schemas. Valid documents are read. Invalid
 /// documents are refused with a location.
 ///
-/// Tests/Python/generate.py creates the file, and `MUSTER_GENERATED` is its path. Each line is an
+/// Tests/Python/project/generate.py creates the file, and `MUSTER_GENERATED` is its path. Each line is an
 /// object with the members `message` (the name of the schema without "muster." and ".v1"), `valid`,
 /// and `document` (the data). Invalid documents also have `how`, a description of the change.
 struct GeneratedDocumentTests {

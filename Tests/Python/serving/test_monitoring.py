@@ -1,0 +1,188 @@
+#!/usr/bin/env python3
+"""Tests the metrics, the alert rules and the dashboard with promtool and a real Prometheus.
+
+  test_monitoring.py MUSTER       MUSTER is the built program
+"""
+import contextlib
+import http.client
+import json
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+import urllib.parse
+from collections.abc import Iterator
+from typing import Any
+
+import yaml
+
+from patience import PATIENCE, free_ports, wait_for
+from served import World
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+RULES = ROOT / "packaging/prometheus/muster-alerts.yaml"
+DASHBOARD = ROOT / "packaging/grafana/muster-dashboard.json"
+MUSTER = "muster"
+
+# For each alert: a series, its values during the problem, and its values without it.
+CASES = {
+    "MusterDown": ('up{job="muster"}', "0x300", "1x300"),
+    "MusterLogUnreadable": ("muster_log_readable", "0x300", "1x300"),
+    "MusterNoManager": ("muster_managers", "0x300", "1x300"),
+    "MusterMajorityLost": ('muster_cluster_health{cluster="c"}', "4x300", "2x300"),
+    "MusterHealthUnknown": ('muster_cluster_health{cluster="c"}', "5x300", "2x300"),
+    "MusterTroubled": ('muster_cluster_health{cluster="c"}', "2x300", "1x300"),
+    "MusterWritesRefused": ('muster_cluster_node_problems{cluster="c",problem="noSpace"}', "1x300", "0x300"),
+    "MusterServerDown": ('muster_cluster_node_problems{cluster="c",problem="serverDown"}', "1x300", "0x300"),
+    "MusterNodeProblem": ('muster_cluster_node_problems{cluster="c",problem="certificateInvalid"}', "1x300", "0x300"),
+    "MusterRemovalsFrozen": ('muster_cluster_health{cluster="c"}', "3x300", "2x300"),
+    "MusterMemberDown": ('muster_cluster_members{cluster="c",status="down"}', "1x300", "0x300"),
+    "MusterGroupsDegraded": ('muster_cluster_degraded_groups{cluster="c"}', "2x300", "0x300"),
+    "MusterRemovalBlocked": ('muster_cluster_blocked_removals{cluster="c"}', "1x300", "0x300"),
+    "MusterChangeStalled": ('muster_cluster_stalled_changes{cluster="c"}', "1x300", "0x300"),
+    "MusterProposalWaiting": ('muster_cluster_proposals{cluster="c"}', "1x300", "0x300"),
+    "MusterInputsQuarantined": ("muster_quarantined_inputs_total", "0+1x300", "7x300"),
+}
+# Further causes of these alerts.
+MORE_CASES = [
+    ("MusterNoManager", ("muster_inputs_waiting_seconds", "31x300", "30x300")),
+    ("MusterWritesRefused", ('muster_cluster_node_problems{cluster="c",problem="corrupt"}', "1x300", "0x300")),
+    ("MusterServerDown", ('muster_cluster_node_problems{cluster="c",problem="serverSilent"}', "1x300", "0x300")),
+]
+
+
+def rules() -> list[dict[str, Any]]:
+    found: list[dict[str, Any]] = yaml.safe_load(RULES.read_text())["groups"][0]["rules"]
+    return found
+
+
+def promtool(*words: str | pathlib.Path, text: str | None = None) -> subprocess.CompletedProcess[str]:
+    return subprocess.run(["promtool", *words], input=text, capture_output=True, text=True, timeout=PATIENCE)
+
+
+class RuleTests(unittest.TestCase):
+    def test_each_alert_fires_when_it_should_and_only_then(self) -> None:
+        self.assertEqual({rule["alert"] for rule in rules()}, set(CASES))
+        tests = []
+        severities = {rule["alert"]: rule["labels"]["severity"] for rule in rules()}
+        for alert, (series, wrong, well) in (*CASES.items(), *MORE_CASES):
+            labels = "".join(f',{each}' for each in re.findall(r'\w+="[^"]*"', series))
+            firing = f'ALERTS{{alertname="{alert}",alertstate="firing",severity="{severities[alert]}"{labels}}}'
+            # During the problem, no other alert fires.
+            for values, names, samples in ((wrong, ".+", [{"labels": firing, "value": 1}]), (well, alert, [])):
+                tests.append({"interval": "1m", "input_series": [{"series": series, "values": values}], "promql_expr_test": [
+                    {"expr": f'ALERTS{{alertname=~"{names}",alertstate="firing"}}', "eval_time": "3h", "exp_samples": samples}]})
+        with tempfile.TemporaryDirectory() as folder:
+            file = pathlib.Path(folder, "tests.yaml")
+            file.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": tests}))
+            done = promtool("test", "rules", file)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_each_alert_has_a_runbook(self) -> None:
+        page = (ROOT / "docs/guides/alerts.md").read_text()
+        sections = {title.lower(): text for title, text in re.findall(r"(?ms)^## (\w+)\n(.*?)(?=^## |\Z)", page)}
+        for rule in rules():
+            with self.subTest(rule["alert"]):
+                name = rule["annotations"]["runbook_url"].partition("#")[2]
+                self.assertEqual(name, rule["alert"].lower())
+                self.assertRegex(sections[name], "`muster |`systemctl ")
+        self.assertEqual(len(sections), len(rules()))
+
+
+class MonitoringTests(unittest.TestCase):
+    world: World
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.world = World(MUSTER)
+
+    @classmethod
+    def tearDownClass(cls) -> None:
+        cls.world.close()
+
+    def test_metrics_have_the_form_and_the_names_that_are_usual(self) -> None:
+        agent = self.world.start("agent", "--cluster", "services", "--watch", f"s1=tcp://127.0.0.1:{self.world.manager.port}")
+        try:
+            for server in (self.world.server, self.world.manager, agent.wait()):
+                status, text, headers = server.get("/metrics")
+                self.assertEqual((status, headers["Content-Type"]), (200, "text/plain; version=0.0.4; charset=utf-8"))
+                # promtool accepts an empty page.
+                self.assertRegex(text, r"(?m)^muster_build_info\b")
+                checked = promtool("check", "metrics", text=text)
+                self.assertEqual((checked.returncode, checked.stderr), (0, ""), checked.stdout)
+                # Labels must not contain names of nodes, because their number is unlimited.
+                self.assertNotRegex(text, r'"(n[123]|s1)"')
+        finally:
+            agent.end()
+
+    def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
+        # Problems of nodes have a series only while they last.
+        wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {"muster_cluster_node_problems"}
+        self.assertGreater(len(wanted), 5)
+        wait_for(f"the console has {sorted(wanted)}",
+                 lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))
+
+    @contextlib.contextmanager
+    def prometheus(self) -> Iterator[int]:
+        """Runs a Prometheus that scrapes the console and the manager. Its alert rules are ours with shorter delays."""
+        folder, port = self.world.folder, free_ports(1)[0]
+        hasty = re.sub(r"(?m)^( +for:).*$", r"\1 1s", RULES.read_text())
+        (folder / "rules.yaml").write_text(hasty)
+        targets = [f"127.0.0.1:{server.port}" for server in (self.world.server, self.world.manager)]
+        (folder / "prometheus.yaml").write_text(json.dumps({
+            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": ["rules.yaml"],
+            "scrape_configs": [{"job_name": "muster", "static_configs": [{"targets": targets}]}]}))
+        with open(folder / "prometheus.txt", "w+") as output:
+            process = subprocess.Popen(
+                ["prometheus", f"--config.file={folder}/prometheus.yaml", f"--storage.tsdb.path={folder}/prometheus",
+                 f"--web.listen-address=127.0.0.1:{port}"], stdout=output, stderr=output)
+            try:
+                yield port
+            finally:
+                process.terminate()
+                process.wait(PATIENCE)
+
+    def query(self, port: int, expression: str) -> list[dict[str, Any]]:
+        """The result of a Prometheus query; empty while Prometheus starts."""
+        with contextlib.suppress(OSError, http.client.HTTPException):
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)) as connection:
+                connection.request("GET", "/api/v1/query?query=" + urllib.parse.quote(expression))
+                answer = connection.getresponse()
+                text = answer.read().decode()
+                self.assertNotEqual(answer.status, 400, f"{expression}: {text}")
+                if answer.status == 200:
+                    found: list[dict[str, Any]] = json.loads(text)["data"]["result"]
+                    return found
+        return []
+
+    def hold_and_release(self) -> None:
+        self.world.muster("hold", "n3", "--for", "1h", "--reason", "test")
+        self.world.muster("release", "n3", "--reason", "test")
+
+    def test_a_dead_node_fires_an_alert_and_every_panel_has_data(self) -> None:
+        world = self.world
+        with self.prometheus() as port:
+            # A query without an answer is empty, so the absence of the alert needs its own query.
+            alert = 'ALERTS{alertname="MusterMemberDown",alertstate="firing"}'
+            wait_for("Prometheus has scraped", lambda: len(self.query(port, 'up{job="muster"} == 1')) == 2)
+            wait_for("no alert at first", lambda: self.query(port, f"absent({alert})"))
+            world.lose("n3")
+            wait_for("an alert for the dead node", lambda: self.query(port, alert))
+            # A rate needs two values, and a counter exists only after the first event.
+            self.hold_and_release()
+            wait_for("the first events are counted", lambda: self.query(port, 'muster_decided_events_total{event="nodeHeld"}'))
+            self.hold_and_release()
+            for panel in json.loads(DASHBOARD.read_text())["panels"]:
+                for target in panel["targets"]:
+                    expression = target["expr"].replace("$cluster", ".*")
+                    wait_for(f"data for {panel['title']}: {expression}", lambda: self.query(port, expression))
+            world.nodes.running.add("n3")
+            world.nodes.start("n3")
+            wait_for("the alert is over", lambda: self.query(port, f"absent({alert})"))
+
+
+if __name__ == "__main__":
+    MUSTER = sys.argv.pop(1)
+    unittest.main(verbosity=2)
