@@ -87,7 +87,7 @@ class Run:
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-steps-"))
         self.file = self.folder / "muster.db"
         self.environment = {**os.environ, "MUSTER_LOG": f"sqlite:{self.file}", "MUSTER_CLUSTER": "c", "MUSTER_AS": "test"}
-        self.managers, self.next, self.events, self.nodes = 0, 0, [], None
+        self.managers, self.next, self.events, self.nodes, self.successor = 0, 0, [], None, None
 
     def run(self):
         manager = None
@@ -114,6 +114,9 @@ class Run:
             else:
                 self.saga.begin(self.nodes)
             self.wait(self.is_over, "the end")
+            # A change that has stalled is taken back afterwards.
+            wanted = {action for _, action in self.saga.steps if action} - set(self.saga.left_out if self.kill else ())
+            self.wait(lambda: wanted <= {action for action, _ in self.nodes.history}, "all commands")
             manager.terminate()
             if manager.wait(timeout=PATIENCE) != 0:
                 raise AssertionError(f"{self.name}: the manager ended with {manager.returncode}")
@@ -124,9 +127,9 @@ class Run:
             seen = "\n".join(json.dumps(event)[:300] for event in self.events[-8:])
             raise AssertionError(f"{self.name}, killed in {self.kill}: {error}\n{seen}\n{said}") from error
         finally:
-            if manager and manager.poll() is None:
-                manager.kill()
-                manager.wait()
+            for process in filter(None, (manager, self.successor)):
+                process.kill()
+                process.wait()
             if self.nodes:
                 self.nodes.close()
             shutil.rmtree(self.folder, ignore_errors=True)
@@ -151,8 +154,11 @@ class Run:
         manager.wait()
         if any(event["type"] == "stepDone" and event["step"] == step for event in self.read()):
             raise AssertionError(f"the step {step} was over before the manager was")
+        known = len(self.events)
         self.nodes.release()
-        return self.manager()
+        self.successor = self.manager()
+        self.wait(lambda: len(self.read()) > known, "a decision of the next manager")
+        return self.successor
 
     def manager(self):
         """Starts a manager that need not wait until the lease of the previous one expires."""
@@ -184,14 +190,15 @@ class Run:
 
     def is_in(self, step, action):
         """Whether the step has started: its command was issued or, for a step without a command, the previous step is
-        done or the change has started with it.
+        done or the change waits in it.
         """
         if step == "deadline":
             return self.has("removalScheduled")
         if action:
             return any(event["type"] == "commandIssued" and event["command"]["action"] == action for event in self.read())
         return any(event["type"] == "stepDone" and event.get("next") == step
-                   or event["type"] == "sagaStarted" and step in str(event["saga"].get("steps")) for event in self.read())
+                   or step == "catchUp" and event["type"] == "stepBlocked" and event["refusal"]["code"] == "notCaughtUp"
+                   for event in self.read())
 
     def is_over(self):
         """Whether the change has ended or has finally stalled, and its request was answered."""
