@@ -262,6 +262,9 @@ struct KafkaBenchmark {
             let manager = try ManagerProcess(program, log: field.url)
             try await manager.until("works on partition 0")
             let began = ContinuousClock.now
+            let beating = Task { [log = field.log] in try await Self.beat(services[round], on: log)
+            }
+            defer { beating.cancel() }
             // Outstanding commands of other services are published again first.
             let key = Array(services[round].cluster.text.utf8)
             _ = try await commands.find(key, within: .seconds(120))
@@ -273,6 +276,15 @@ struct KafkaBenchmark {
         return Figure(
             "Kafka: heartbeats considered", Double(count) / max(0.001, seconds[1] - seconds[0]),
             "heartbeats/s", baseline: 1_000_000, wanted: .atLeast(1))
+    }
+
+    /// Sends heartbeats until it is cancelled. After its start, a manager decides nothing by itself
+    /// until it has read a new one.
+    private static func beat(_ service: SampleService, on log: any EventLog) async throws {
+        for count in 0... {
+            _ = try await log.append(service.heartbeat(count))
+            try await Task.sleep(for: .milliseconds(5))
+        }
     }
 
     /// The memory of a manager after ten million inputs, compared with three million. The first
