@@ -59,6 +59,8 @@ struct EtcdVersionTests {
                 let view = try #require(seen.groups.first?.view)
                 #expect(view.members.count { $0.contactAge == nil } == 1)
                 #expect(seen.list.map(\.capabilities.addNeedsAllVoters) == [needsAll])
+                let unknown = seen.problems.filter { $0.text.contains("the functions of etcd 3.7") }
+                #expect(unknown.count == (version == "3.7.0" ? 1 : 0))
             }
         }
     }

@@ -1,7 +1,5 @@
 internal import MusterModel
-internal import MusterRuntime
 internal import MusterWire
-internal import Synchronization
 
 // What would prevent a node without data from joining the cluster.
 
@@ -9,45 +7,9 @@ extension EtcdExecutor {
     /// The hooks that commands need.
     static let programs = ["prepareNode", "startMember", "stopMember"]
 
-    /// The programs that commands need, and whether the installed etcd can join the others.
-    func joiningProblems() async -> [NodeProblem] {
-        let moment = now
-        let last = state.withLock { $0.slow }
-        if let last, moment - last.at < Self.slowInterval { return last.problems }
-        var problems = hooks?.missing(Self.programs) ?? []
-        if let problem = await versionProblem() { problems.append(problem) }
-        state.withLock { $0.slow = SlowChecks(at: moment, speed: nil, problems: problems) }
-        return problems
-    }
-
-    /// An etcd that is older than the version of its cluster ends at its start.
-    private func versionProblem() async -> NodeProblem? {
-        guard hooks != nil, let own = await installed(), let cluster = await clusterVersion(),
-            own.isOlder(than: cluster)
-        else { return nil }
-        return NodeProblem(
-            .versionRefused, group: options.group,
-            "the installed etcd has the version \(own), and the cluster has \(cluster): etcd does "
-                + "not join a cluster with a newer version",
-            advice: "install the version of the other members")
-    }
-
-    /// The version of the program `etcd` on the agent's PATH; nil if there is none. The programs
-    /// for commands may use another one.
-    private func installed() async -> EtcdVersion? {
-        let found = Mutex<EtcdVersion?>(nil)
-        let run = HookRun(
-            program: "/bin/sh", environment: [HookCall.path],
-            input: Array("exec etcd --version".utf8), timeMax: .seconds(10), copyMax: .zero,
-            onLine: { line in
-                if line.hasPrefix("etcd Version: ") {
-                    found.withLock { $0 = EtcdVersion(String(line.dropFirst(14))) }
-                }
-                return false
-            })
-        _ = await EngineThread.run(run.run)
-        return found.withLock { $0 }
-    }
+    /// The programs that commands need. Whether the installed etcd can join the others is a
+    /// question for the hook `checkStart`: only the hooks know which program they start.
+    func joiningProblems() -> [NodeProblem] { hooks?.missing(Self.programs) ?? [] }
 
     /// What the other members have agreed on; nil if none answers.
     func clusterVersion() async -> EtcdVersion? {
@@ -84,7 +46,16 @@ struct EtcdVersion: Hashable, Sendable, CustomStringConvertible {
 
     var description: String { "\(major).\(minor)" }
 
-    func isOlder(than other: EtcdVersion) -> Bool {
-        (major, minor) < (other.major, other.minor)
+    /// The lines whose functions this agent knows.
+    private static let known = 4...6
+
+    /// The warning about a server of another line; nil if this one is known.
+    var unknown: NodeProblem? {
+        if major == 3 && Self.known.contains(minor) { return nil }
+        return NodeProblem(
+            .other,
+            "this agent does not know the functions of etcd \(self), only those of "
+                + "3.\(Self.known.lowerBound) to 3.\(Self.known.upperBound)",
+            advice: "run one of these, or a Muster that knows this one")
     }
 }

@@ -31,7 +31,7 @@ package final class EtcdNode: Executor {
         }
         if !isRunning {
             var seen = try await etcd.observeStopped()
-            if seen.blank { seen.problems += await etcd.joiningProblems() }
+            if seen.blank { seen.problems += etcd.joiningProblems() }
             return seen
         }
         let seen: NodeObservation
@@ -46,7 +46,7 @@ package final class EtcdNode: Executor {
         return adapted(seen)
     }
 
-    /// The observation with the capabilities that follow from the version and the voters.
+    /// The observation with what follows from the version and the voters.
     private func adapted(_ seen: NodeObservation) -> NodeObservation {
         guard let own = state.withLock({ $0.proof })?.own else { return seen }
         let voters = seen.groups.first?.view?.members.filter { $0.member.role == .voter }
@@ -55,6 +55,7 @@ package final class EtcdNode: Executor {
         let count = voters?.count ?? 0
         let isEnough = count > 3 && count - away > (count + 1) / 2
         var seen = seen
+        if let problem = EtcdVersion(own.version)?.unknown { seen.problems.append(problem) }
         for index in seen.list.indices {
             seen.list[index].capabilities.addNeedsAllVoters =
                 !(isEnough && EtcdOptions.addsWhileVotersAreAway(own.version))

@@ -46,10 +46,13 @@ struct KafkaAbilities {
     /// - Throws: an error if the server does not understand the request.
     func require(_ request: KafkaRequest) throws(KafkaProblem) {
         if versions[request.key]?.contains(request.version) ?? false { return }
+        let isNewer = versions[request.key].map { $0.lowerBound > request.version } ?? false
         throw .refused(
             .versionRefused,
-            "it does not know the request \(request) in version \(request.version); \(Self.tooOld)")
+            "it does not know the request \(request) in version \(request.version); "
+                + (isNewer ? Self.tooNew : Self.tooOld))
     }
 
     private static let tooOld = "Muster needs the controllers of Kafka 3.9 or later"
+    private static let tooNew = "this release of Kafka is newer than the agent, so upgrade Muster"
 }
