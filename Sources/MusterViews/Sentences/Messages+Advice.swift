@@ -38,6 +38,26 @@ extension Messages {
             + "program prepareNode"
     }
 
+    /// What to know before a request removes a node: the warnings of its agent, and what stays.
+    package static func beforeRemoval(_ action: Request.Action, _ state: ClusterState) -> String? {
+        let node: NodeID
+        switch action {
+        case .remove(let leaving), .replace(let leaving, _): node = leaving
+        default: return nil
+        }
+        guard let known = state.nodes[node] else { return nil }
+        var said = known.problems.filter { $0.code == .other }.map {
+            "\(node.text) reports: \($0.sentence)"
+        }
+        if state.engine != nil, state.groups[kafkaControllers] != nil {
+            said.append("Kafka keeps a removed controller registered, without a vote")
+        }
+        return said.isEmpty ? nil : said.joined(separator: ". ")
+    }
+
+    /// The group that agents beside Kafka's controllers report.
+    private static let kafkaControllers = GroupID(unchecked: "controllers")
+
     /// Returns a refusal that lasts, with everything that helps. The simplest comes first.
     ///
     /// - Parameters:

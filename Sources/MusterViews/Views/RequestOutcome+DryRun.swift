@@ -21,7 +21,8 @@ extension RequestOutcome {
                     request, events, state, evidence, at: moment,
                     named: namesCluster ? state.id : nil))
         }
-        outcome.background = Messages.oldData(request.action, state)
+        outcome.background =
+            Messages.oldData(request.action, state) ?? Messages.beforeRemoval(request.action, state)
         outcome.explain(state, evidence, at: moment)
         return outcome
     }

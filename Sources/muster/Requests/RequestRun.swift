@@ -146,6 +146,9 @@ struct RequestRun {
         } catch {
             throw CommandError.usage("the request cannot be sent: \(error.sentence)")
         }
+        if let warning = Messages.beforeRemoval(request.action, state) {
+            call.output.note("\(warning)")
+        }
         let partition = query.projection.reader.partition(of: state.id) ?? 0
         sent.begin(request, of: query.namesCluster ? state.id : nil)
         let (position, appended) = try await query.log.append(record, to: partition)

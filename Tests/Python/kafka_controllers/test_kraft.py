@@ -78,6 +78,11 @@ class RefusalTests(unittest.TestCase):
             for sentence in ("the controller 1 is also a broker, so Muster never stops or clears it",
                              "a removed controller makes itself a voter again; set controller.quorum.auto.join.enable=false"):
                 wait_for(sentence, lambda: sentence in combined.read_text())
+            muster.wait("combined", "node/controller-1=member")
+            removal = ("remove", "controller-1", "--cluster", "combined")
+            warning = r"(?s)makes\s+itself\s+a\s+voter\s+again.*keeps\s+a\s+removed\s+controller\s+registered"
+            wait_for("the removal warns before it begins",
+                     lambda: re.search(warning, muster.run(*removal, "--no-wait", check=False).stderr))
 
     def test_the_options_are_checked_before_anything_starts(self):
         with Muster() as muster:
