@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-"""Tests that the Debian package and the tar archive install and work on Debian 12 and 13 without Swift, and keep the user's files.
+"""Tests that the Debian package and the tar archive install and work on Debian 12, 13 and sid without Swift, and keep the user's files.
 
   test_deb.py PROGRAM      PROGRAM is a built muster that contains the Swift runtime: swift build --static-swift-stdlib
 
 The test installs a minimal Debian in a temporary directory. This needs root permissions, debootstrap and the network.
-.build/debian-VERSION.tar stores it for the next run.
 """
 import hashlib
 import os
@@ -16,8 +15,9 @@ import sys
 import tempfile
 import unittest
 
+import debian_root
 import stoppable
-from patience import PATIENCE
+from patience import PATIENCE, free_ports
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 PROGRAM = "muster"
@@ -46,8 +46,6 @@ class TemporaryFolderTests(unittest.TestCase):
 
 class PackageTests(TemporaryFolderTests):
     def test_lintian_finds_no_error(self):
-        if not shutil.which("lintian"):
-            self.skipTest("there is no lintian here")
         done = subprocess.run(["lintian", "--allow-root", "--fail-on", "error", PACKAGE], capture_output=True, text=True, timeout=PATIENCE)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
@@ -92,24 +90,13 @@ class PackageTests(TemporaryFolderTests):
 class Debian12Tests(TemporaryFolderTests):
     """A Debian in a directory. Its processes have their own mounts, so nothing is mounted when it is deleted."""
 
-    version, name = 12, "bookworm"
+    name = "bookworm"
 
     def setUp(self):
-        if os.geteuid() != 0:
-            self.skipTest("only root can make a Debian in a folder")
-        if not shutil.which("debootstrap"):
-            self.skipTest("there is no debootstrap here")
         super().setUp()
         self.debian = self.folder / "debian"
-        base = ROOT / f".build/debian-{self.version}.tar"
-        if not base.exists():
-            run("debootstrap", "--variant=minbase", self.name, self.debian, seconds=1800)
-            run("tar", "--create", "--file", self.folder / "base.tar", "--directory", self.debian, ".")
-            shutil.move(self.folder / "base.tar", f"{base}.{os.getpid()}")
-            os.rename(f"{base}.{os.getpid()}", base)
-        else:
-            self.debian.mkdir()
-            run("tar", "--extract", "--file", base, "--directory", self.debian)
+        self.debian.mkdir()
+        run("tar", "--extract", "--file", debian_root.archive(self.name), "--directory", self.debian)
         shutil.copy("/etc/resolv.conf", self.debian / "etc/resolv.conf")
 
     def inside(self, command, seconds=600):
@@ -144,6 +131,24 @@ class Debian12Tests(TemporaryFolderTests):
         told.unlink()
         return lines
 
+    def serve(self):
+        """Asks the API over TLS, with the libraries of this Debian."""
+        (port,) = free_ports(1)
+        key, certificate = self.debian / "tmp/key.pem", self.debian / "tmp/certificate.pem"
+        run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=muster", "-addext", "subjectAltName=IP:127.0.0.1",
+            "-keyout", key, "-out", certificate)
+        shutil.copy(self.debian / "var/lib/muster/muster.db", self.debian / "tmp/served.db")
+        words = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--root", self.debian, "--mount-proc", "/usr/bin/muster", "serve",
+                 "--log", "sqlite:/tmp/served.db", "--listen", f"127.0.0.1:{port}", "--listen-certificate", "/tmp/certificate.pem",
+                 "--listen-key", "/tmp/key.pem"]
+        with subprocess.Popen(words, stdin=subprocess.DEVNULL) as server:
+            try:
+                answer = run("curl", "--silent", "--fail", "--retry", "60", "--retry-delay", "1", "--retry-all-errors", "--cacert", certificate,
+                             f"https://127.0.0.1:{port}/api/v1/clusters")
+            finally:
+                server.kill()
+        self.assertIn('"clusters"', answer)
+
     def test_it_is_installed_runs_is_upgraded_and_is_removed(self):
         shutil.copy(PACKAGE, self.debian / "tmp/muster.deb")
         self.older_package()
@@ -157,8 +162,10 @@ class Debian12Tests(TemporaryFolderTests):
         self.assertEqual(list(wants.glob("muster*")), [], "it was enabled by itself")
 
         self.inside("install -d -o muster -g muster /var/lib/muster")
-        story = self.inside("runuser -u muster -- muster dev --folder /var/lib/muster", seconds=600)
-        self.assertIn("n4", story)
+        self.inside("runuser -u muster -- muster dev --folder /var/lib/muster", seconds=600)
+        self.assertRegex(self.inside(f"runuser -u muster -- muster log --log {LOG}"), r"(?s)nodeJoined +\S+ +n4 .*nodeRemoved +\S+ +n4 ")
+        self.serve()
+        print(self.inside("dpkg-query -W 'libsqlite3*' 'libmicrohttpd*' 'libgnutls*'"), file=sys.stderr)
         (self.debian / "etc/muster/muster.yaml").write_text(f"log: {LOG}\n")
         self.inside("systemctl enable muster-manager.service muster-agent@n1.service")
         self.assertEqual(len(list(wants.glob("muster*"))), 2)
@@ -183,15 +190,20 @@ class Debian12Tests(TemporaryFolderTests):
 
 
 class Debian13Tests(Debian12Tests):
-    version, name = 13, "trixie"
+    name = "trixie"
+
+
+class DebianSidTests(Debian12Tests):
+    name = "sid"
 
 
 if __name__ == "__main__":
     if len(sys.argv) < 2:
         sys.exit(__doc__)
     PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
+    debian_root.require("lintian")
     with tempfile.TemporaryDirectory(prefix="muster-test-") as output:
-        # With fast compression, because a debug build of the program is large.
+        # With fast compression, which saves time.
         made = subprocess.run([ROOT / "packaging/deb", "--program", PROGRAM, "--output", output], stdout=subprocess.PIPE, text=True,
                               env={**os.environ, "DPKG_DEB_COMPRESSOR_TYPE": "gzip", "DPKG_DEB_COMPRESSOR_LEVEL": "1"})
         if made.returncode:

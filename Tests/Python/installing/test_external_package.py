@@ -1,13 +1,18 @@
 #!/usr/bin/env python3
 """Tests that another Swift package can use MusterClient and MusterManager by the git URL of this repository.
 
-  test_external_package.py
+  test_external_package.py MUSTER      MUSTER is the built program, with which simulated nodes publish
 """
+import os
 import pathlib
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
+
+import fleet
+from patience import PATIENCE, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 MANIFEST = """\
@@ -26,33 +31,35 @@ let package = Package(
             ])
     ])
 """
-# Runs a manager and a node's lease in one process until the membership contains the node.
+# Runs a manager. When n4 has joined, it requests the removal of n3.
 PROGRAM = """\
 import MusterClient
 import MusterManager
 
-let log = "sqlite:" + CommandLine.arguments[1] + "/muster.db"
+let log = "sqlite:" + CommandLine.arguments[1]
 let manager = try await Manager(log: log)
 let managing = Task { try await manager.run() }
 // The manager begins the journal, without which nobody can open the log.
 var opened: Cluster?
 while opened == nil {
     try await Task.sleep(for: .milliseconds(50))
-    opened = try? await Cluster("orders", log: log)
+    opened = try? await Cluster("c", log: log)
 }
 let orders = opened!
-try await orders.withLease(of: Node("n1", data: CommandLine.arguments[1] + "/n1")) { lease in
-    try lease.report([GroupReport("g1", .leader, term: 7, leader: "n1", applied: 1)])
-    for try await membership in orders.memberships() {
-        guard let node = membership.node("n1"), node.status == .up else { continue }
-        print("\\(membership.cluster): \\(node.name) is \\(node.status)")
-        break
-    }
+for try await membership in orders.memberships() where membership.node("n4")?.standing == .member {
+    if membership.group("g")?.voters.count == 4 { break }
 }
+// The new voter counts when it has been healthy for a while.
+while try await orders.ask(.remove("n3"), because: "retired", as: "test").outcome != .completed {
+    try await Task.sleep(for: .milliseconds(200))
+}
+print("voters:", try await orders.membership().group("g")?.voters ?? [])
 await orders.close()
 managing.cancel()
 try await managing.value
 """
+POLICY = ["--join-policy", "open", "--trust-delay", "100ms", "--stabilization", "400ms", "--lease", "60s", "--observation-age-max", "60s"]
+MUSTER = "muster"
 
 
 def run(*words, cwd, seconds=1200):
@@ -76,7 +83,7 @@ def publish(repository):
 
 
 class ExternalPackageTests(unittest.TestCase):
-    def test_a_package_that_depends_on_the_repository_builds_and_runs(self):
+    def test_a_package_that_depends_on_the_repository_adds_and_removes_a_node(self):
         folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-test-"))
         self.addCleanup(shutil.rmtree, folder)
         repository, package, data = (folder / name for name in ("muster", "orders", "data"))
@@ -86,11 +93,32 @@ class ExternalPackageTests(unittest.TestCase):
         (package / "Package.swift").write_text(MANIFEST.replace("URL", repository.as_uri()))
         (package / "Sources/orders/main.swift").write_text(PROGRAM)
         # A separate cache, which is deleted with the directory.
-        build = ("swift", "build", "--cache-path", folder / "cache")
+        build = ("swift", "build", "--cache-path", folder / "cache", "--disable-index-store", "-debug-info-format", "none")
         run(*build, cwd=package)
         program = pathlib.Path(run(*build, "--show-bin-path", cwd=package).strip()) / "orders"
-        self.assertIn("orders: n1 is up", run(program, data, cwd=package))
+        self.assertIn('voters: ["n1", "n2", "n4"]', self.with_nodes(program, data))
+
+    def with_nodes(self, program, data):
+        """Runs the program beside three simulated voters and a new node, and returns its output."""
+        file = data / "muster.db"
+        environment = {**os.environ, "MUSTER_LOG": f"sqlite:{file}", "MUSTER_CLUSTER": "c"}
+        subprocess.run([MUSTER, "topics", "create", "--partitions", "1"], env=environment, check=True)
+        with subprocess.Popen([program, file], cwd=data, stdout=subprocess.PIPE, text=True) as service:
+            nodes = fleet.Fleet(MUSTER, file, dict.fromkeys(("n1", "n2", "n3"), "voter"), environment)
+            try:
+                wait_for("a journal", lambda: fleet.rows(file, "journal"))
+                subprocess.run([MUSTER, "configure", *POLICY], env=environment, check=True)
+                nodes.thread.start()
+                for node in ("n1", "n2", "n3", "n4"):
+                    nodes.start(node)
+                output = service.communicate(timeout=PATIENCE)[0]
+            finally:
+                service.kill()
+                nodes.close()
+        self.assertEqual(nodes.members, dict.fromkeys(("n1", "n2", "n4"), "voter"))
+        return output
 
 
 if __name__ == "__main__":
+    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
     unittest.main()

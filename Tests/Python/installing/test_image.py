@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""Builds docker/Dockerfile with buildah, and runs the image.
+
+  test_image.py FOLDER      FOLDER becomes .build of the image's first stage, so it keeps the release build for other steps
+
+No registry is asked. Both base images are made from debootstrap, and the one for Swift gets the toolchain of this machine.
+"""
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import debian_root
+import stoppable
+from step import ROOT
+
+BUILD = ROOT / ".build/image"
+# What the toolchain needs. The official image contains it.
+FOR_SWIFT = "binutils gcc git libc6-dev libcurl4 libedit2 libncurses6 libsqlite3-0 libstdc++-12-dev libxml2 tzdata"
+
+
+class ImageTests(unittest.TestCase):
+    @classmethod
+    def buildah(cls, *words: object) -> str:
+        place = ["--root", cls.folder / "root", "--runroot", cls.folder / "run", "--storage-driver", "vfs"]
+        done = subprocess.run(["buildah", *map(str, [*place, *words])], env={**os.environ, "BUILDAH_ISOLATION": "chroot"},
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        if done.returncode:
+            raise AssertionError(f"buildah {words[0]}: exit {done.returncode}\n{done.stdout[-4000:]}\n{done.stderr[-4000:]}")
+        return done.stdout.strip()
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-image-")))
+        lines = (ROOT / "docker/Dockerfile").read_text().splitlines()
+        swift, debian = [f"docker.io/library/{line.split()[1]}" for line in lines if line.startswith("FROM ") and ":" in line]
+        base = cls.buildah("from", "scratch")
+        cls.buildah("add", base, debian_root.archive("bookworm"), "/")
+        cls.buildah("config", "--env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
+        cls.buildah("commit", base, debian)
+        cls.buildah("run", base, "sh", "-ec", f"apt-get update; apt-get install -y --no-install-recommends {FOR_SWIFT}")
+        cls.buildah("config", "--env", "PATH=/toolchain/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
+        cls.buildah("commit", "--rm", base, swift)
+        toolchain = pathlib.Path(shutil.which("swift")).resolve().parents[1]
+        BUILD.mkdir(parents=True, exist_ok=True)
+        cls.buildah("build", "--pull-never", "--volume", f"{toolchain}:/toolchain:ro", "--volume", f"{BUILD}:/src/.build",
+                    "--file", ROOT / "docker/Dockerfile", "--tag", "localhost/muster", ROOT)
+        cls.container = cls.buildah("from", "--pull-never", "localhost/muster")
+        cls.settings = json.loads(cls.buildah("inspect", "--type", "image", "localhost/muster"))["OCIv1"]["config"]
+
+    def inside(self, *words: str) -> str:
+        """Runs a command as the user of the image, with a volume that belongs to this user."""
+        (volume,) = self.settings["Volumes"]
+        data = self.folder / "data"
+        data.mkdir(exist_ok=True)
+        os.chown(data, int(self.settings["User"]), -1)
+        return self.buildah("run", "--volume", f"{data}:{volume}", self.container, *words)
+
+    def test_it_has_no_toolchain_and_does_not_run_as_root(self) -> None:
+        self.assertEqual(self.inside("sh", "-c", "id -un; command -v swift gcc || true"), "muster")
+
+    def test_it_adds_and_removes_a_node_and_the_volume_keeps_the_log(self) -> None:
+        muster = self.settings["Entrypoint"]
+        self.inside(*muster, "dev", "--folder", "/var/lib/muster")
+        log = ("--log", "sqlite:/var/lib/muster/muster.db")
+        events = [json.loads(line) for line in self.inside(*muster, "log", *log, "-o", "jsonl").splitlines()]
+        of_n4 = [event["event"] for event in events if event.get("node") == "n4"]
+        self.assertLess(of_n4.index("nodeJoined"), of_n4.index("nodeRemoved"))
+        self.assertEqual(json.loads(self.inside(*muster, "verify", *log, "-o", "json"))["findings"], [])
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+    debian_root.require("buildah")
+    stoppable.main()
