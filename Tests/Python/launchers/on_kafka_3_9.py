@@ -8,12 +8,13 @@ import pathlib
 import subprocess
 import sys
 
+from step import leave_out
+
 
 def main() -> int:
     home = pathlib.Path(os.environ["KAFKA_HOME"])
     if not (home / "libs-3.9").is_dir():
-        print("Test run with 1 test left out: KAFKA_HOME has no Kafka 3.9")
-        return 0
+        leave_out("KAFKA_HOME has no Kafka 3.9")
     environment = {**os.environ, "KAFKA_VERSION": "3.9"}
     started = subprocess.run([home / "kafka-start", "--set", "group.initial.rebalance.delay.ms=0"], env=environment,
                              stdout=subprocess.PIPE, text=True, check=True).stdout.split()

@@ -19,6 +19,7 @@ from patience import PATIENCE, wait_for
 
 NEW = "muster"
 OLD = "muster"
+NUMBER = 0
 
 
 def in_both_orders(test):
@@ -95,6 +96,8 @@ class ReleasedTests(test_managers.JournalCase):
             self.assertEqual(muster.ask("node", "n4", "--cluster", "kv")["start"], "2")
 
     def test_a_released_manager_stops_at_seats_and_leaves_the_journal_intact(self):
+        if NUMBER > 2:
+            self.skipTest("this release knows seats")
         with test_agent_input.Muster() as muster:
             muster.group("n1", "n2", "n3")
             muster.settled("n1", "n2", "n3")
@@ -136,7 +139,7 @@ if __name__ == "__main__":
     if len(sys.argv) < 3:
         sys.exit(__doc__)
     NEW = pathlib.Path(sys.argv.pop(1)).resolve()
-    number = int(sys.argv.pop(1))
-    OLD = pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(number)).resolve()
+    NUMBER = int(sys.argv.pop(1))
+    OLD = pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(NUMBER)).resolve()
     test_managers.MUSTER = test_etcd.MUSTER = NEW
     stoppable.main()

@@ -12,6 +12,7 @@ import unittest
 
 import released
 import steps
+import versions
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 TYPES = "struct|class|enum|actor|protocol|typealias"
@@ -227,6 +228,16 @@ class RulesTests(unittest.TestCase):
         programs = [path.name for path in (ROOT / "Tests/Python").rglob("test_*.py")]
         self.assertGreater(len(programs), 30)
         self.assertEqual([name for name in programs if name not in commands], [])
+
+    def test_the_page_of_versions_comes_from_the_table_whose_steps_exist(self):
+        self.assertEqual((ROOT / "docs/VERSIONS.md").read_text(), versions.page(), "Tests/Python/runner/versions.py prints it")
+        self.assertLessEqual({release.step_name for release in versions.RELEASES}, {step.name for step in steps.steps()})
+
+    @unittest.skipUnless("bookworm" in pathlib.Path("/etc/os-release").read_text(), "this is not Debian 12")
+    def test_the_table_of_versions_has_the_installed_packages(self):
+        for release in versions.RELEASES:
+            if release.package:
+                self.assertIn(release.version, subprocess.check_output(["dpkg-query", "--show", release.package], text=True))
 
     def test_the_data_of_each_released_version_is_frozen_and_of_no_other(self):
         folders = {path.name: {each.name for each in path.iterdir()} for path in (ROOT / "Tests/Released").iterdir() if path.is_dir()}

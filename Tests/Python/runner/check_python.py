@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 from run_steps import files
-from steps import ROOT
+from step import ROOT
 
 
 def is_python(path: pathlib.Path) -> bool:

@@ -1,11 +1,19 @@
-"""Runs one test of a test program: only.py CLASS[.TEST] PROGRAM ARGUMENT...
+"""Runs some tests of a test program.
 
-The test programs read their arguments in different ways, so the test is selected before they start.
+  only.py CLASS[.TEST] PROGRAM ARGUMENT...      this class or test
+  only.py --without=PART PROGRAM ARGUMENT...    all tests that do not have PART in CLASS.TEST
+
+The test programs read their arguments in different ways, so the tests are selected before they start.
 """
 import runpy
 import sys
 import unittest
 
-unittest.defaultTestLoader.testNamePatterns = [f"*.{sys.argv[1]}", f"*.{sys.argv[1]}.*"]
+choice, loader = sys.argv[1], unittest.defaultTestLoader
+if choice.startswith("--without="):
+    part, names = choice.removeprefix("--without="), loader.getTestCaseNames
+    loader.getTestCaseNames = lambda case: [name for name in names(case) if part not in f"{case.__name__}.{name}"]
+else:
+    loader.testNamePatterns = [f"*.{choice}", f"*.{choice}.*"]
 del sys.argv[:2]
 runpy.run_path(sys.argv[0], run_name="__main__")

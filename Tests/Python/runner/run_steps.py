@@ -23,7 +23,7 @@ from typing import Any, Iterator, NoReturn, Optional
 
 import failures
 import steps
-from steps import ROOT, Step
+from step import LEFT_OUT, ROOT, Level, Step
 
 LOGS = ROOT / ".build/logs"
 PASSED = ROOT / ".build/passed.json"
@@ -33,6 +33,10 @@ TOLD_MAX = 10
 HOW_TO_GET = {"kafka": "for Kafka, unpack a binary release from https://kafka.apache.org/downloads, install Java 17, and set KAFKA_HOME "
                        "to that folder",
               "TLA_HOME": "for the specification, set TLA_HOME to a folder with `tlc`"}
+
+LEVELS = {Level.CI: "also the demos, benchmarks and guides that the README names; up to 30 minutes",
+          Level.ALL: "also every other step, except random searches; up to 90 minutes",
+          Level.SEARCH: "the random searches and the long forms of tests, in release mode; takes hours"}
 
 
 def fail(message: str, code: int = 1) -> NoReturn:
@@ -93,18 +97,20 @@ def fast_folder() -> Optional[str]:
 
 class Run:
     def __init__(self, options: argparse.Namespace, mode: str, passed: list[str]) -> None:
-        self.options, self.mode, self.steps_passed = options, mode, passed
+        self.options, self.mode, self.steps_passed, self.resumed = options, mode, list(passed), set(passed)
         self.work = pathlib.Path(tempfile.mkdtemp(prefix="muster-test-", dir=fast_folder()))
         self.seed = options.seed or random.randrange(1, 1 << 40)
         # The outcome of each step that has ended.
         self.outcomes: dict[str, str] = {}
+        # Why steps were skipped, each reason once.
+        self.reasons: dict[str, None] = {}
         self.begun = time.monotonic()
         self.running: set[str] = set()
         self.is_ending = False
         self.changed = threading.Condition()
         self.broker = Broker(self)
         self.environment = {**os.environ, "PYTHONUNBUFFERED": "1", "TMPDIR": str(self.work)}
-        if options.all:
+        if options.level is Level.SEARCH:
             # A release build, and suites with many more rounds.
             self.flags, self.build = ["-c", "release"], ROOT / ".build/release"
             self.environment["MUSTER_LONG"] = "1"
@@ -124,18 +130,31 @@ class Run:
 
     # Running the steps
 
+    def all_levels(self, wanted: list[Step]) -> None:
+        """Runs one level after the other, and says when each has ended. Steps that were named do not wait for a level."""
+        levels = sorted({step.level for step in wanted})
+        if self.options.steps or self.options.level is Level.SEARCH:
+            self.together(3, wanted)
+            return
+        for level in levels:
+            # Steps with real servers mostly wait, so more of them run at the same time.
+            self.together(3 if level is Level.TEST else 4, [step for step in wanted if step.level is level])
+            if level is not levels[-1]:
+                name = f"scripts/test {level.option}".strip()
+                print(f"the steps of `{name}` have ended after {(time.monotonic() - self.begun) / 60:.1f} minutes", flush=True)
+
     def together(self, lanes: int, wanted: list[Step]) -> None:
         """Runs the steps in their order, at most `lanes` at a time. A step waits for the builds that it needs.
 
         An interrupted run ends the processes that it started.
         """
-        waiting = list(wanted)
+        waiting, lanes = list(wanted), 1 if self.options.one_by_one else lanes
 
         def next_step() -> Optional[Step]:
             with self.changed:
                 while waiting and not self.is_ending:
                     for step in waiting:
-                        if all(name in self.outcomes for name in step.after):
+                        if all(self.outcome(name) for name in step.after):
                             waiting.remove(step)
                             return step
                     self.changed.wait()
@@ -154,6 +173,10 @@ class Run:
                 self.stop()
                 raise
 
+    def outcome(self, name: str) -> Optional[str]:
+        """How a step has ended, also in the run that this one resumes; None if it has not."""
+        return self.outcomes.get(name, "passed" if name in self.resumed else None)
+
     def stop(self) -> None:
         """Ends all running steps and starts no more."""
         with self.changed:
@@ -163,8 +186,8 @@ class Run:
             end(left_over(self.mark(name)))
 
     def run(self, step: Step) -> None:
-        if any(self.outcomes[name] != "passed" for name in step.after):
-            self.note(step, "not run")
+        if before := {self.outcome(name) for name in step.after} - {"passed"}:
+            self.note(step, "skipped" if before == {"skipped"} else "not run")
             return
         try:
             if step.uses_kafka:
@@ -172,18 +195,23 @@ class Run:
         except RuntimeError as error:
             self.note(step, "FAILED", wrong=str(error))
             return
-        if any(not (self.values.get(name) or os.environ.get(name)) for name in step.needs):
+        if missing := [name for name in step.needs if not (self.values.get(name) or os.environ.get(name))]:
+            self.reasons.update(dict.fromkeys(HOW_TO_GET[name] for name in missing))
             self.note(step, "skipped")
             return
         begun = time.monotonic()
         wrong = self.attempt(step)
+        if wrong == f"it ended with {LEFT_OUT}":
+            self.reasons[(LOGS / f"{step.name}.txt").read_text(errors="replace").strip().rpartition("\n")[2]] = None
+            self.note(step, "skipped")
+            return
         self.note(step, "FAILED" if wrong else "passed", time.monotonic() - begun, wrong)
 
     def attempt(self, step: Step) -> Optional[str]:
         """Returns what is wrong; None if the step has passed."""
         words = command(step, self.options.only, self.values)
         more = {name: value.format_map(self.values) for name, value in step.environment.items()}
-        wrong = self.execute(step.name, words, step.limit * (4 if self.options.all else 1), step.grace, more)
+        wrong = self.execute(step.name, words, step.limit * (4 if self.options.level is Level.SEARCH else 1), step.grace, more)
         output = (LOGS / f"{step.name}.txt").read_text(errors="replace")
         if not wrong and self.options.only and re.search(r"^Ran 0 tests", output, re.MULTILINE):
             return "it has no such test"
@@ -253,16 +281,15 @@ class Run:
         """The command that repeats a test, or the whole step."""
         names = [name for name in ("KAFKA_HOME", "TLA_HOME", "MUSTER_SPECS") if name in os.environ and step.depends_on(name)]
         words = [f"{name}={shlex.quote(os.environ[name])}" for name in names] + ["scripts/test"]
-        if self.options.all:
-            words += ["--all", f"--seed {self.seed}"]
+        if self.options.level is Level.SEARCH:
+            words += ["--search", f"--seed {self.seed}"]
         return " ".join(words + [step.name] + (["--only", quoted(test)] if test else []))
 
     def finish(self) -> NoReturn:
         count = collections.Counter(self.outcomes.values())
         skipped = [name for name, outcome in self.outcomes.items() if outcome == "skipped"]
         if skipped:
-            needs = {name for step in steps.steps() if step.name in skipped for name in step.needs}
-            print(f"skipped: {', '.join(skipped)}; " + "; ".join(text for name, text in HOW_TO_GET.items() if name in needs))
+            print("; ".join([f"skipped: {', '.join(skipped)}", *self.reasons]))
         used = os.times()
         print(f"{(time.monotonic() - self.begun) / 60:.1f} minutes, {(used.children_user + used.children_system) / 60:.1f} minutes of "
               f"processor time, load {os.getloadavg()[1]:.1f} in the last five minutes")
@@ -312,10 +339,10 @@ def events(name: str) -> pathlib.Path:
 
 def command(step: Step, only: Optional[str], values: dict[str, Any]) -> list[str]:
     """The command of a step, or of one of its tests."""
-    text = step.command
-    if only and not step.is_swift and steps.PYTHON in step.command:
+    text, choice = step.command, only or (step.without and f"--without={step.without}")
+    if choice and not step.is_swift and steps.PYTHON in step.command:
         before, python, program = re.sub(r" -k \S+", "", text).rpartition(steps.PYTHON)
-        text = f"{before}{python}runner/only.py {shlex.quote(only)} Tests/Python/{program}"
+        text = f"{before}{python}runner/only.py {shlex.quote(choice)} Tests/Python/{program}"
     words = shlex.split(text.format_map(values))
     if step.is_swift:
         events(step.name).unlink(missing_ok=True)
@@ -339,8 +366,10 @@ def chosen(options: argparse.Namespace) -> list[Step]:
     wanted = [step for step in known if any(fnmatch.fnmatch(step.name, pattern) for pattern in options.steps)]
     if options.only and (len(wanted) != 1 or steps.PYTHON not in wanted[0].command and not wanted[0].is_swift):
         fail("--only needs one step that consists of tests", 64)
-    if not options.steps:
-        wanted = [step for step in known if step.is_quick or options.all]
+    if not options.steps and options.level is Level.SEARCH:
+        wanted = [step for step in known if step.level is Level.SEARCH or step.has_long_form]
+    elif not options.steps:
+        wanted = [step for step in known if step.level <= options.level]
     names = {step.name for step in wanted}
     # A build may need another build, which stands above it.
     for step in reversed(known):
@@ -353,34 +382,38 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="scripts/test", description="Builds Muster and runs its tests.")
     parser.add_argument("steps", nargs="*", metavar="STEP", help="run only these steps, and the build if they need it, such as 'etcd-*'")
     parser.add_argument("--only", metavar="TEST", help="run only this test of a step; a failed run prints the name")
-    parser.add_argument("--all", action="store_true", help="every step, in release mode and with many rounds; takes hours")
+    for level, text in LEVELS.items():
+        parser.add_argument(level.option, action="store_const", dest="level", const=level, help=text)
+    parser.set_defaults(level=Level.TEST)
     parser.add_argument("--resume", action="store_true", help="skip the steps that have passed with the same sources and mode")
-    parser.add_argument("--seed", type=int, help="the seed of random searches (default: a new one with --all, otherwise 1)")
+    parser.add_argument("--seed", type=int, help="the seed of random searches (default: a new one with --search, otherwise 1)")
     parser.add_argument("--one-by-one", action="store_true", help="run no two steps at the same time")
     parser.add_argument("--list", action="store_true", help="print the steps and end")
     options = parser.parse_args()
     if options.list:
         for step in steps.steps():
-            print(f"{step.name:28}{'' if step.is_quick else '--all'}")
+            print(f"{step.name:28}{step.level.option}".rstrip())
         return
-    if not options.all:
+    is_search = options.level is Level.SEARCH
+    if not is_search:
         options.seed = options.seed or 1
     wanted = chosen(options)
     LOGS.mkdir(parents=True, exist_ok=True)
     if any(step.is_build for step in wanted):
         print("builds Muster and its tests, which takes minutes when nothing is built yet", flush=True)
-    mode = f"{'release' if options.all else 'debug'} {fingerprint()}"
+    mode = f"{'release' if is_search else 'debug'} {fingerprint()}"
     earlier = json.loads(PASSED.read_text()) if PASSED.exists() else {}
     passed = earlier.get("steps", []) if options.resume and earlier.get("mode") == mode else []
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     # A background process of a shell ignores SIGINT. The tested programs would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
+    # A resumed run builds again, which takes seconds.
+    passed = [name for name in passed if not name.startswith("build")]
     run = Run(options, mode, passed)
-    if options.all:
+    if is_search:
         print(f"seed {run.seed}")
     try:
-        # Most steps mostly wait, so three run at the same time. A resumed run builds again, which takes seconds.
-        run.together(1 if options.one_by_one else 3, [step for step in wanted if step.is_build or step.name not in passed])
+        run.all_levels([step for step in wanted if step.name not in passed])
         run.finish()
     except KeyboardInterrupt:
         fail("interrupted; `--resume` goes on with the step that was running", 130)

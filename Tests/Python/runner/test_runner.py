@@ -235,6 +235,33 @@ class RunnerTests(unittest.TestCase):
             (self.root / "go").touch()
             self.assertIn("1 passed", first.communicate(timeout=PATIENCE)[0])
 
+    def test_each_level_contains_the_ones_before_and_searches_stand_apart(self):
+        self.plant(*(f'{kind}("{kind}", "true", after=())' for kind in ("quick", "claim", "Step")),
+                   'search("search", "printenv MUSTER_LONG", 600, after=())', 'quick("long", "true", after=(), has_long_form=True)')
+        for option, names in (((), "quick long"), (("--ci",), "quick long claim"), (("--ci", "--all"), "quick long claim Step"),
+                              (("--search",), "long search")):
+            self.assertCountEqual(re.findall(r"(?m)^(\w+) +passed ", self.run_steps(*option, code=0)), names.split())
+
+    def test_a_step_that_cannot_run_here_is_skipped_with_its_reason_and_so_are_those_that_need_it(self):
+        self.plant('''quick("one", "sh -c 'echo there is no tool; exit 77'", after=())''', 'quick("two", "false", after=("one",))',
+                   'quick("three", "false", after=(), needs=KAFKA)')
+        output = self.run_steps(code=0, KAFKA_HOME="")
+        (line,) = re.findall("(?m)^skipped: .*", output)
+        for part in ("one", "two", "three", "there is no tool", "set KAFKA_HOME"):
+            self.assertIn(part, line)
+        self.assertIn("0 passed, 0 failed, 3 skipped", output)
+
+    def test_a_step_leaves_out_the_tests_of_another(self):
+        self.plant('quick("planted", PYTHON + "planted.py {muster}", after=(), without="test_sum")')
+        output = self.run_steps()
+        self.assertIn("test_parts", output)
+        self.assertNotIn("test_sum", output)
+
+    def test_a_step_fails_on_another_release_than_the_table_names(self):
+        for version, code in (("3.5.30", 0), ("3.6.0", 1)):
+            self.plant(f'versions.checked(quick("etcd-3.5.30", "echo etcd Version: {version}", after=()))')
+            self.assertEqual("it did not run on 3.5.30" in self.run_steps(code=code), bool(code))
+
     def test_the_steps_that_passed_are_skipped_by_a_resumed_run(self):
         self.plant('quick("one", "true", after=())', 'quick("two", "test -e .build/two", after=())')
         self.run_steps()
