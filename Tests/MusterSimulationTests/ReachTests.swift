@@ -1,7 +1,7 @@
 import MusterSimulation
 import Testing
 
-/// The parts that schedules are declared not to reach. `scripts/test --all` checks the parts that
+/// The parts that schedules are declared not to reach. `scripts/test --search` checks the parts that
 /// schedules reach.
 @Suite struct ReachTests {
     @Test func `names that are declared unreachable exist, have a reason and are not reached`()
