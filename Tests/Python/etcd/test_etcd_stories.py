@@ -3,7 +3,7 @@
 
   test_etcd_stories.py MUSTER [STORY ...]      MUSTER is the built program
 
-Each test checks that all acknowledged writes exist at the end, and prints the measured times. docs/guides/etcd.md lists
+Each test checks that all acknowledged writes exist at the end, and prints the measured times. docs/BENCHMARKS.md lists
 them. MUSTER_TEST_ETCD names a directory with another etcd and etcdctl. MUSTER_TEST_STORY_LOG is the URL of a log to use
 instead of a SQLite log. Each test uses its own prefix there.
 """
@@ -26,7 +26,7 @@ from etcd_story import AGES, DELAY, TIMES, Deaths, Story
 from passage import Meeting
 from patience import PATIENCE, wait_for
 
-GUIDE = test_etcd.ROOT / "docs/guides/etcd.md"
+GUIDE = test_etcd.ROOT / "docs/BENCHMARKS.md"
 
 
 class Stories(unittest.TestCase):
@@ -644,10 +644,10 @@ class GuideTests(unittest.TestCase):
         self.assertEqual(sorted(written), sorted(STORIES + NAMED))
 
     def test_the_guide_s_table_has_every_story_and_no_other(self):
-        # The guide also has a table of the demo's parts.
-        (text,) = re.findall(r"(?s)\n## Events, reactions and times\n.*?\n## ", GUIDE.read_text())
+        # The guide also has other tables.
+        (text,) = re.findall(r"(?s)\n## etcd\n.*?\n## ", GUIDE.read_text())
         rows = [row.split("|")[1:-1] for row in text.splitlines() if row.startswith("| ")]
-        self.assertEqual({len(row) for row in rows}, {7})
+        self.assertEqual({len(row) for row in rows}, {4})
         named = [re.findall("`([a-z_]+)`", row[-1]) for row in rows[1:]]
         for row, names in zip(rows[1:], named):
             self.assertEqual(len(names), 1, row)
