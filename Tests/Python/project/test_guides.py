@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests that every `muster` command in the documentation exists and has the given options.
+"""Tests that every `muster` command in the documentation exists and has the given options, and that links lead somewhere.
 
   test_guides.py MUSTER      MUSTER is the built program
 """
@@ -64,6 +64,58 @@ def problem(line):
                 and not re.search(rf"(?m)^ +{option[0]}, ", help_of(*path) + common()):
             return f"{' '.join(path)} has no option {option[0]}"
     return None
+
+
+def prose(page):
+    """The text of a page without its code blocks."""
+    return re.sub(r"(?ms)^ *```.*?^ *```", "", page.read_text())
+
+
+@functools.cache
+def anchors(page):
+    """The anchors that GitHub gives to the headings of a page."""
+    names = [re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"(?m)^#+ (.*)$", prose(page))]
+    return {name + (f"-{count}" if (count := names[:index].count(name)) else "") for index, name in enumerate(names)}
+
+
+def is_target(link, source):
+    """Whether a link in the file `source` leads to a file, and to a heading if it names one."""
+    path, _, anchor = link.partition("#")
+    target = source.parent / path if path else source
+    return target.exists() and (not anchor or target.suffix == ".md" and anchor in anchors(target))
+
+
+def files(*patterns):
+    listed = subprocess.run(["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", *patterns], cwd=ROOT,
+                            capture_output=True, text=True, check=True).stdout.splitlines()
+    return [ROOT / path for path in listed if (ROOT / path).is_file()]
+
+
+class LinkTests(unittest.TestCase):
+    def test_every_link_leads_to_a_file_and_a_heading(self):
+        links = [(page, link) for page in files("*.md")
+                 for link in re.findall(r"\]\((?!\w+:)([^)\s]+)\)", re.sub(r"`[^`]*`", "", prose(page)))]
+        self.assertGreater(len(links), 200)
+        self.assertEqual([f"{page.relative_to(ROOT)}: {link}" for page, link in links if not is_target(link, page)], [])
+
+    def test_every_page_that_the_product_names_exists(self):
+        named = []
+        for file in files("Sources", "packaging", "examples", "scripts", "docker", "Benchmarks"):
+            # Packages install the page of the alerts.
+            text = file.read_text(errors="replace").replace("/usr/share/muster/alerts.md", "docs/guides/alerts.md")
+            named += [(file, path) for path in re.findall(r"(?<!\w)(?<!\w/)docs/[\w/.-]*\w(?:#[\w-]+)?", text)]
+        self.assertGreater(len(named), 20)
+        self.assertEqual([f"{file.relative_to(ROOT)}: {path}" for file, path in named if not is_target(path, ROOT / "README.md")], [])
+
+    def test_the_manual_leads_to_every_guide(self):
+        manual = (ROOT / "docs/README.md").read_text()
+        self.assertEqual([page.name for page in (ROOT / "docs/guides").glob("*.md") if f"(guides/{page.name}" not in manual], [])
+
+    def test_a_missing_file_or_heading_is_found(self):
+        manual = ROOT / "docs/README.md"
+        self.assertTrue(is_target("#connect-an-engine", manual))
+        self.assertFalse(is_target("guides/nothing.md", manual))
+        self.assertFalse(is_target("guides/etcd.md#nothing", manual))
 
 
 class GuideTests(unittest.TestCase):
