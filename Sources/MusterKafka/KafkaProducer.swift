@@ -173,6 +173,10 @@ final class KafkaProducer: Sendable {
         if code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE {
             return .tooLarge(log: client.options.url, bytes: record.bytes, limit: nil)
         }
+        // librdkafka drops its queue at a fatal error, which is then the real cause.
+        if code == RD_KAFKA_RESP_ERR__PURGE_QUEUE, let failure = failure(of: client) {
+            return failure
+        }
         return client.error(code, of: record.partition)
     }
 
@@ -273,16 +277,16 @@ final class KafkaProducer: Sendable {
     }
 
     /// The error that makes a producer unusable; nil while it is usable.
-    private func failure(of live: KafkaClient) -> LogError? {
+    private static func failure(of live: KafkaClient) -> LogError? {
         var buffer = [CChar](repeating: 0, count: 512)
         let code = rd_kafka_fatal_error(live.handle, &buffer, buffer.count)
         if code == RD_KAFKA_RESP_ERR_NO_ERROR { return nil }
         if case .permission = live.error(code) {
             return .permission(
-                log: options.url, reason: "this user may write to none of its topics")
+                log: live.options.url, reason: "this user may write to none of its topics")
         }
         return .unavailable(
-            log: options.url, reason: "its producer was replaced: \(KafkaClient.text(buffer))")
+            log: live.options.url, reason: "its producer was replaced: \(KafkaClient.text(buffer))")
     }
 
     /// Runs the producer until the log is closed. Returns an error if the producer became unusable.
@@ -290,7 +294,7 @@ final class KafkaProducer: Sendable {
         var closingSince: ContinuousClock.Instant?
         while true {
             rd_kafka_poll(live.handle, 20)
-            if let failure = failure(of: live) { return failure }
+            if let failure = Self.failure(of: live) { return failure }
             let isClosing = state.withLock { state in
                 let taken = state.waiting.firstIndex { !produce($0, &state) }
                 state.waiting.removeFirst(taken ?? state.waiting.count)
