@@ -1,57 +1,152 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// The compiler settings of all targets.
-let house: [SwiftSetting] = [
-    .treatAllWarnings(as: .error),
-    .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("InternalImportsByDefault"),
-    .enableUpcomingFeature("MemberImportVisibility"),
-    .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
-    .enableUpcomingFeature("InferIsolatedConformances"),
-    .enableUpcomingFeature("ImmutableWeakCaptures"),
+// MARK: Sources, by folder. docs/ARCHITECTURE.md describes each module.
+
+/// Values, their formats and the interface of a log, without the membership rules.
+let messages = ["MusterRuntime", "MusterModel", "MusterWire", "MusterLog"]
+/// The same with the rules and the fold of the journal.
+let rules = messages + ["MusterCore", "MusterJournal"]
+/// The same with the results that people and programs see.
+let results = rules + ["MusterCommandLine", "MusterViews"]
+/// What a process needs to run a manager or an agent on a log.
+let services = ["MusterLogChoice", "MusterManager", "MusterAgent"]
+
+let domain = [
+    module("Domain/MusterModel"),
+    module("Domain/MusterCore", ["MusterModel"]),
+    module("Domain/MusterWire", ["MusterRuntime", "MusterModel", "CSimdJSON"]),
+    module("Domain/MusterJournal", ["MusterModel", "MusterCore", "MusterWire", "MusterLog"]),
 ]
 
-/// `scripts/test` sets this variable. The debug build then optimizes the modules in which tests and
-/// simulations spend most of their time. Optimizing the others takes longer than it saves.
-let isOptimized = Context.environment["MUSTER_OPTIMIZED"] != nil
-let optimized = ["MusterModel", "MusterCore"]
-let optimization: [SwiftSetting] = [
-    .unsafeFlags(["-O", "-whole-module-optimization", "-num-threads", "2"])
+let logs = [
+    module("Logs/MusterLog", ["MusterRuntime", "MusterModel", "MusterWire", "CLibcrypto"]),
+    module("Logs/MusterSQLite", messages, ["CSQLite"]),
+    module("Logs/MusterKafka", messages, ["CLibrdkafka"]),
+    module("Logs/MusterLogChoice", messages, ["MusterSQLite", "MusterKafka"]),
 ]
 
-func settings(_ name: String) -> [SwiftSetting] {
-    house + (isOptimized && optimized.contains(name) ? optimization : [])
-}
+let manager = [
+    module("Manager/MusterManager", rules, ["MusterLogChoice"]),
+    module("Manager/MusterBacktest", rules, ["MusterManager"]),
+]
 
-func module(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, swiftSettings: settings(name))
-}
+let agents = [
+    module("Agents/MusterAgent", messages, ["MusterLogChoice", "CLibcurl"]),
+    module("Agents/MusterEtcd", messages, ["MusterAgent"]),
+    module("Agents/MusterKraft", messages, ["MusterAgent", "CLibcurl"]),
+    module("Agents/MusterRabbit", messages, ["MusterAgent"]),
+]
 
-func program(
-    _ name: String, path: String, _ dependencies: [Target.Dependency], links: [String] = []
-) -> Target {
-    .executableTarget(
-        name: name, dependencies: dependencies, path: path, swiftSettings: house,
-        linkerSettings: links.map { .linkedLibrary($0) })
-}
+let interfaces = [
+    module("Interfaces/MusterClient", rules, ["MusterLogChoice", "MusterAgent"]),
+    module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
+    module("Interfaces/MusterViews", rules, ["MusterCommandLine"]),
+    module("Interfaces/MusterReading", results, services),
+    module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
+    module(
+        "Interfaces/MusterConsole", ["MusterHTTP", "CConsoleFiles"],
+        exclude: ["Page", "CConsoleFiles"]),
+    .target(name: "CConsoleFiles", path: "Sources/Interfaces/MusterConsole/CConsoleFiles"),
+    module(
+        "Interfaces/MusterAPI", results, services,
+        ["MusterReading", "MusterHTTP", "MusterConsole"]),
+    program(
+        "muster", in: "Sources/Interfaces/muster", results, services,
+        ["MusterBacktest", "MusterEtcd", "MusterKraft", "MusterRabbit"],
+        ["MusterReading", "MusterHTTP", "MusterAPI"],
+        ["MusterFleet", "MusterDemos", "MusterSimulateCommand"], usesJemalloc: true),
+]
 
-/// A manager passes records between threads. With the `malloc` of this library it makes 50 % more
-/// decisions per second on Kafka than with the one of glibc.
-let allocator = ["jemalloc"]
+let simulation = [
+    module("Simulation/MusterTesting", ["MusterModel", "MusterLog"]),
+    module("Simulation/MusterFleet", rules, ["MusterAgent"]),
+    module(
+        "Simulation/MusterDemos", results, services,
+        ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet"]),
+    module(
+        "Simulation/MusterSimulation", rules,
+        ["MusterManager", "MusterAgent", "MusterTesting", "MusterFleet"]),
+    module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
+    program(
+        "muster-simulate", in: "Sources/Simulation/muster-simulate", rules,
+        ["MusterSimulation", "MusterCommandLine", "MusterSimulateCommand"]),
+]
 
-func tests(
-    _ name: String, _ dependencies: [Target.Dependency], data: [String] = []
-) -> Target {
-    .testTarget(
-        name: name, dependencies: dependencies, exclude: data, swiftSettings: house)
-}
+let support = [
+    module("Support/MusterRuntime"),
+    .target(
+        name: "CSimdJSON", path: "Sources/Support/CSimdJSON",
+        linkerSettings: [.linkedLibrary("simdjson")]),
+    systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
+    systemLibrary("CLibrdkafka", pkgConfig: "rdkafka", apt: "librdkafka-dev"),
+    systemLibrary("CLibcrypto", pkgConfig: "libcrypto", apt: "libssl-dev"),
+    systemLibrary("CLibcurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
+    systemLibrary("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+    systemLibrary("CLibmicrohttpd", pkgConfig: "libmicrohttpd", apt: "libmicrohttpd-dev"),
+]
 
-func systemLibrary(_ name: String, pkgConfig: String, apt: String) -> Target {
-    .systemLibrary(
-        name: name, path: "Sources/SystemLibraries/\(name)",
-        pkgConfig: pkgConfig, providers: [.apt([apt])])
-}
+// MARK: Examples, benchmarks and tests
+
+let examples = [
+    program("ClientService", in: "examples/client", ["MusterClient"]),
+    program("EmbeddedManager", in: "examples/embedded", ["MusterManager"]),
+    program("EmbeddedAgent", in: "examples/embedded-agent", ["MusterAgent", "MusterClient"]),
+]
+
+let benchmarks: [Target] = [
+    .systemLibrary(name: "CMalloc", path: "Benchmarks/CMalloc"),
+    .target(
+        name: "CBareKafka", dependencies: ["CLibrdkafka", "CLibcrypto"],
+        path: "Benchmarks/CBareKafka"),
+    module(
+        "MusterBenchmarks", under: "Benchmarks", rules,
+        ["MusterSQLite", "MusterKafka", "MusterManager", "CMalloc", "CSQLite", "CBareKafka"]),
+    program(
+        "muster-benchmarks", in: "Benchmarks/muster-benchmarks", ["MusterBenchmarks"],
+        usesJemalloc: true),
+]
+
+let testSupport = [
+    module("Support/MusterReleases", under: "Tests"),
+    module(
+        "Support/MusterTableChecks", under: "Tests",
+        ["MusterRuntime", "MusterModel", "MusterCommandLine"]),
+    module(
+        "Support/MusterFuzzing", under: "Tests", rules, services,
+        ["MusterKafka", "MusterEtcd", "MusterCommandLine", "MusterTesting"]),
+    program("muster-fuzz", in: "Tests/Support/muster-fuzz", ["MusterFuzzing"]),
+    program("muster-log-torture", in: "Tests/Support/muster-log-torture", rules, ["MusterSQLite"]),
+]
+
+/// For tests that run the commands of the program in their own process.
+let commands = results + services + ["muster", "MusterTableChecks"]
+
+let suites = [
+    tests("MusterCoreTests"),
+    tests("MusterWireTests", exclude: ["golden"]),
+    tests("MusterSchemaTests", ["MusterCommandLine"]),
+    tests("MusterLogTests", ["MusterSQLite", "MusterKafka", "CLibrdkafka"]),
+    tests("MusterSQLiteTests", ["MusterSQLite", "CSQLite", "muster-log-torture"]),
+    tests("MusterLogChoiceTests", ["MusterLogChoice"]),
+    tests(
+        "MusterManagerTests",
+        ["MusterSQLite", "MusterManager", "MusterBacktest", "EmbeddedManager"]),
+    tests("MusterAgentTests", ["MusterAgent", "MusterEtcd", "MusterKraft"]),
+    tests("MusterRabbitTests", ["MusterAgent", "MusterRabbit"]),
+    tests("MusterClientTests", services, ["MusterSQLite", "MusterClient"]),
+    tests("MusterCommandLineTests", ["MusterCommandLine", "MusterTableChecks"]),
+    tests("MusterHTTPTests", ["MusterHTTP"]),
+    tests("MusterSimulationTests", services, ["MusterFleet", "MusterSimulation"]),
+    tests("MusterRuntimeTests"),
+    tests("CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterSimulation"]),
+    tests(
+        "MusterScenarioTests", commands,
+        ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases"], exclude: ["testdata"]),
+    tests("ReleasedTests", commands, ["MusterReleases"]),
+    tests("MusterGuidesTests", ["MusterSQLite"]),
+    tests("BenchmarkTests", ["MusterBenchmarks"]),
+]
 
 let package = Package(
     name: "muster",
@@ -63,217 +158,64 @@ let package = Package(
         .library(name: "MusterAgent", targets: ["MusterAgent"]),
     ],
     targets: [
-        systemLibrary("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
-        systemLibrary("CLibrdkafka", pkgConfig: "rdkafka", apt: "librdkafka-dev"),
-        systemLibrary("CLibcrypto", pkgConfig: "libcrypto", apt: "libssl-dev"),
-        systemLibrary("CLibcurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
-        systemLibrary("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
-        systemLibrary("CLibmicrohttpd", pkgConfig: "libmicrohttpd", apt: "libmicrohttpd-dev"),
-        .target(
-            name: "CSimdJSON",
-            linkerSettings: [.linkedLibrary("simdjson")]),
-
-        // A module may depend only on modules above it.
-        module("MusterRuntime"),
-        module("MusterModel"),
-        module("MusterCore", ["MusterModel"]),
-        module("MusterWire", ["MusterRuntime", "MusterModel", "CSimdJSON"]),
-        module("MusterLog", ["MusterRuntime", "MusterModel", "MusterWire", "CLibcrypto"]),
-        module("MusterJournal", ["MusterModel", "MusterCore", "MusterWire", "MusterLog"]),
-        module("MusterSQLite", ["MusterRuntime", "MusterModel", "MusterLog", "CSQLite"]),
-        module("MusterKafka", ["MusterRuntime", "MusterModel", "MusterLog", "CLibrdkafka"]),
-        module(
-            "MusterEngines",
-            ["MusterRuntime", "MusterModel", "MusterLog", "MusterSQLite", "MusterKafka"]),
-        module(
-            "MusterManager",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterEngines",
-                "MusterRuntime",
-            ]),
-        module(
-            "MusterAgent",
-            [
-                "MusterModel", "MusterWire", "MusterLog", "MusterEngines", "MusterRuntime",
-                "CLibcurl",
-            ]),
-        module(
-            "MusterKraft",
-            ["MusterRuntime", "MusterModel", "MusterWire", "MusterAgent", "CLibcurl"]),
-        module(
-            "MusterRabbit",
-            ["MusterRuntime", "MusterModel", "MusterWire", "MusterLog", "MusterAgent"]),
-        module(
-            "MusterClient",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterEngines",
-                "MusterRuntime", "MusterAgent",
-            ]),
-        module(
-            "MusterFleet",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterRuntime", "MusterAgent",
-            ]),
-        module("MusterTesting", ["MusterModel", "MusterLog"]),
-        module(
-            "MusterSimulation",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterManager",
-                "MusterAgent", "MusterTesting", "MusterFleet",
-            ]),
-        module("MusterCommandLine", ["MusterRuntime", "CYAML"]),
-        module(
-            "MusterViews",
-            [
-                "MusterRuntime", "MusterModel", "MusterCore", "MusterWire", "MusterLog",
-                "MusterJournal", "MusterManager", "MusterCommandLine",
-            ]),
-        module("MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
-        .target(name: "CConsoleFiles", exclude: ["Page"]),
-        module("MusterConsole", ["MusterHTTP", "CConsoleFiles"]),
-        module("MusterSimulateCommand", ["MusterCommandLine"]),
-        program(
-            "muster", path: "Sources/muster",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterEngines",
-                "MusterRuntime", "MusterManager", "MusterFleet", "MusterAgent", "MusterKraft",
-                "MusterRabbit", "MusterCommandLine", "MusterSimulateCommand", "MusterViews",
-                "MusterHTTP", "MusterConsole",
-            ], links: allocator),
-        program(
-            "muster-simulate", path: "Sources/muster-simulate",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterRuntime", "MusterSimulation",
-                "MusterCommandLine", "MusterSimulateCommand",
-            ]),
-        tests("MusterCoreTests", ["MusterModel", "MusterCore", "MusterWire", "MusterTesting"]),
-        tests("MusterRuntimeTests", ["MusterRuntime"]),
-        .target(
-            name: "MusterTableChecks",
-            dependencies: ["MusterCommandLine", "MusterModel", "MusterRuntime"],
-            path: "Tests/Support/MusterTableChecks", swiftSettings: house),
-        tests(
-            "MusterCommandLineTests",
-            [
-                "MusterCommandLine", "MusterModel", "MusterRuntime", "MusterTesting",
-                "MusterTableChecks",
-            ]),
-        tests("MusterHTTPTests", ["MusterHTTP"]),
-        tests(
-            "MusterWireTests",
-            [
-                "MusterRuntime", "MusterModel", "MusterCore", "MusterWire", "MusterJournal",
-                "MusterTesting",
-            ],
-            data: ["golden"]),
-        tests(
-            "MusterSchemaTests",
-            ["MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterCommandLine"]),
-
-        tests(
-            "MusterSimulationTests",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterRuntime",
-                "MusterManager", "MusterAgent", "MusterFleet", "MusterSimulation", "MusterTesting",
-            ]),
-        tests(
-            "MusterAgentTests",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterRuntime", "MusterAgent", "MusterKraft", "MusterTesting",
-            ]),
-        tests("MusterRabbitTests", ["MusterModel", "MusterWire", "MusterAgent", "MusterRabbit"]),
-        program("EmbeddedAgent", path: "examples/embedded-agent", ["MusterAgent", "MusterClient"]),
-        program("ClientService", path: "examples/client", ["MusterClient"]),
-        tests(
-            "MusterClientTests",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterSQLite",
-                "MusterRuntime", "MusterManager", "MusterAgent", "MusterClient", "MusterTesting",
-            ]),
-        tests(
-            "MusterScenarioTests",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterSQLite",
-                "MusterSimulation", "MusterReleases", "MusterTesting", "MusterViews",
-                "MusterCommandLine", "MusterTableChecks", "muster",
-            ], data: ["testdata"]),
-        tests("BenchmarkTests", ["MusterModel", "MusterCore", "MusterBenchmarks"]),
-        program("EmbeddedManager", path: "examples/embedded", ["MusterManager"]),
-        tests(
-            "MusterManagerTests",
-            [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterSQLite",
-                "MusterRuntime", "MusterManager", "MusterTesting", "EmbeddedManager",
-            ]),
-        .systemLibrary(name: "CMalloc", path: "Benchmarks/CMalloc"),
-        .target(
-            name: "CBareKafka", dependencies: ["CLibrdkafka", "CLibcrypto"],
-            path: "Benchmarks/CBareKafka"),
-        .target(
-            name: "MusterBenchmarks",
-            dependencies: [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterSQLite",
-                "MusterKafka", "MusterManager", "CMalloc", "CSQLite", "CBareKafka",
-            ],
-            path: "Benchmarks/MusterBenchmarks", swiftSettings: house),
-        program(
-            "muster-benchmarks", path: "Benchmarks/muster-benchmarks", ["MusterBenchmarks"],
-            links: allocator),
-        program(
-            "muster-log-torture", path: "Tests/Support/muster-log-torture",
-            ["MusterModel", "MusterCore", "MusterLog", "MusterSQLite"]),
-        .target(
-            name: "MusterFuzzing",
-            dependencies: [
-                "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterJournal",
-                "MusterKafka",
-                "MusterManager", "MusterAgent", "MusterCommandLine", "MusterRuntime",
-                "MusterTesting",
-            ],
-            path: "Tests/Support/MusterFuzzing", swiftSettings: house),
-        .target(
-            name: "MusterReleases", path: "Tests/Support/MusterReleases", swiftSettings: house),
-        program("muster-fuzz", path: "Tests/Support/muster-fuzz", ["MusterFuzzing"]),
-        tests("MusterEnginesTests", ["MusterModel", "MusterCore", "MusterLog", "MusterEngines"]),
-        tests(
-            "MusterSQLiteTests",
-            [
-                "MusterModel", "MusterCore", "MusterLog", "MusterSQLite", "MusterTesting",
-                "CSQLite", "muster-log-torture",
-            ]),
-        tests(
-            "CommandTests",
-            [
-                "muster", "MusterRuntime", "MusterModel", "MusterCore", "MusterWire", "MusterLog",
-                "MusterEngines", "MusterManager", "MusterCommandLine", "MusterHTTP",
-                "MusterSimulation", "MusterTableChecks", "MusterTesting",
-            ]),
-        tests(
-            "ReleasedTests",
-            [
-                "muster", "MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterEngines",
-                "MusterRuntime", "MusterManager", "MusterAgent", "MusterCommandLine",
-                "MusterReleases", "MusterTableChecks", "MusterTesting",
-            ]),
-        tests(
-            "MusterGuidesTests",
-            ["MusterModel", "MusterCore", "MusterWire", "MusterLog", "MusterSQLite"]),
-        tests(
-            "MusterLogTests",
-            [
-                "MusterRuntime", "MusterModel", "MusterCore", "MusterLog", "MusterSQLite",
-                "MusterKafka", "MusterTesting", "CLibrdkafka",
-            ]),
-    ],
+        domain, logs, manager, agents, interfaces, simulation, support,
+        examples, benchmarks, testSupport, suites,
+    ].flatMap { $0 },
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx17
 )
+
+// MARK: Kinds of target
+
+/// A library that is named after its folder.
+func module(
+    _ path: String, under root: String = "Sources", _ uses: [String]..., exclude: [String] = []
+) -> Target {
+    let name = String(path.split(separator: "/").last ?? "")
+    return .target(
+        name: name, dependencies: named(uses), path: "\(root)/\(path)", exclude: exclude,
+        swiftSettings: settings(name))
+}
+
+/// - Parameter usesJemalloc: a manager passes records between threads. With this `malloc` it makes
+///   50 % more decisions per second on Kafka than with the one of glibc.
+func program(
+    _ name: String, in path: String, _ uses: [String]..., usesJemalloc: Bool = false
+) -> Target {
+    .executableTarget(
+        name: name, dependencies: named(uses), path: path, swiftSettings: settings(name),
+        linkerSettings: usesJemalloc ? [.linkedLibrary("jemalloc")] : [])
+}
+
+/// Every suite may use `rules` and `MusterTesting`.
+func tests(_ name: String, _ uses: [String]..., exclude: [String] = []) -> Target {
+    .testTarget(
+        name: name, dependencies: named([rules, ["MusterTesting"]] + uses), exclude: exclude,
+        swiftSettings: settings(name))
+}
+
+func systemLibrary(_ name: String, pkgConfig: String, apt: String) -> Target {
+    .systemLibrary(
+        name: name, path: "Sources/Support/SystemLibraries/\(name)",
+        pkgConfig: pkgConfig, providers: [.apt([apt])])
+}
+
+func named(_ lists: [[String]]) -> [Target.Dependency] {
+    Set(lists.joined()).sorted().map { .byName(name: $0) }
+}
+
+/// `scripts/test` sets `MUSTER_OPTIMIZED`. The debug build then optimizes the modules in which
+/// tests and simulations spend most of their time. Optimizing others takes longer than it saves.
+func settings(_ name: String) -> [SwiftSetting] {
+    let features = [
+        "ExistentialAny", "InternalImportsByDefault", "MemberImportVisibility",
+        "NonisolatedNonsendingByDefault", "InferIsolatedConformances", "ImmutableWeakCaptures",
+    ]
+    var settings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
+    settings += features.map { .enableUpcomingFeature($0) }
+    if Context.environment["MUSTER_OPTIMIZED"] != nil, ["MusterModel", "MusterCore"].contains(name)
+    {
+        settings.append(.unsafeFlags(["-O", "-whole-module-optimization", "-num-threads", "2"]))
+    }
+    return settings
+}

@@ -2,7 +2,7 @@ internal import CSQLite
 internal import MusterLog
 internal import MusterModel
 
-/// The baseline for the SQLite engine: the same rows, written with plain calls of the C library and
+/// The baseline for the SQLite log: the same rows, written with plain calls of the C library and
 /// the same settings. One thread at a time may use a value. `close` closes its handles.
 struct BareSQLite {
     private let database: OpaquePointer
@@ -25,7 +25,7 @@ struct BareSQLite {
         }
     }
 
-    /// Creates a minimal table with the settings of the engine.
+    /// Creates a minimal table with the settings of the backend.
     func createTable() throws {
         try execute(
             "PRAGMA page_size = 16384; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL")

@@ -1,7 +1,7 @@
+import MusterAPI
 import MusterCommandLine
 import MusterHTTP
 import Testing
-import muster
 
 /// The number of time series in the metrics of many clusters.
 @Suite

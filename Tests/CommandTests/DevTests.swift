@@ -8,9 +8,9 @@ import Testing
 struct DevTests {
     @Test(arguments: SceneLog.all)
     func `dev shows a removal and a cancelled removal, and queries explain its journal`(
-        on engine: SceneLog
+        on backend: SceneLog
     ) async throws {
-        try await Scene.with(engine) { scene in
+        try await Scene.with(backend) { scene in
             let given = scene.muster.environment["MUSTER_LOG"]
             let run =
                 try given.map { try scene.muster.start("dev", "--log", $0) }
@@ -32,7 +32,7 @@ struct DevTests {
             try await checkExplanation(muster)
             try await checkReplay(muster)
             try await checkAudit(muster, scene, hasStalled: hasStalled(end.out + end.err))
-            if engine == .file {
+            if backend == .file {
                 try await checkAuditWithoutHeartbeats(muster, scene)
                 let again = try await muster("dev", "--folder", "dev")
                 #expect(again.status == 64 && again.err.contains("already contains a log"))

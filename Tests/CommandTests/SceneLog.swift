@@ -1,7 +1,7 @@
 import Foundation
 import MusterCore
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterModel
 import MusterTesting
 import Testing
@@ -47,7 +47,7 @@ extension Scene {
     var url: String { muster.url }
 
     func withLog<Result>(_ body: (any EventLog) async throws -> Result) async throws -> Result {
-        let log = try await LogEngines.open(url, for: .write)
+        let log = try await LogChoice.open(url, for: .write)
         do {
             let result = try await body(log)
             await log.close()

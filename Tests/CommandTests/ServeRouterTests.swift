@@ -1,3 +1,4 @@
+import MusterAPI
 import MusterHTTP
 import Testing
 import muster
@@ -5,7 +6,7 @@ import muster
 /// The routes of HTTP requests, without a running server.
 @Suite
 struct ServeRouterTests {
-    private let router = ServeRouter(.console(allowsRequests: false))
+    private let router = ServeRouter(.console(Table.api, allowsRequests: false))
 
     private func route(
         _ target: String, method: String = "GET", by router: ServeRouter? = nil,
@@ -76,7 +77,7 @@ struct ServeRouterTests {
 
     @Test func `livez is open to everyone, but metrics need a certificate and a known host`() throws
     {
-        let router = ServeRouter(.console(allowsRequests: true), needsCertificate: true)
+        let router = ServeRouter(.console(Table.api, allowsRequests: true), needsCertificate: true)
         #expect(status(try route("/livez", by: router, headers: [])) == 200)
         #expect(status(try route("/metrics", by: router)) == 403)
         #expect(status(try route("/metrics", headers: [.init("host", "evil.example")])) == 421)
@@ -89,7 +90,8 @@ struct ServeRouterTests {
     }
 
     @Test func `the path prefix of a proxy is optional`() throws {
-        let router = ServeRouter(.console(allowsRequests: false), base: ["ops", "muster"])
+        let router = ServeRouter(
+            .console(Table.api, allowsRequests: false), base: ["ops", "muster"])
         #expect(words(try route("/ops/muster/api/v1/nodes", by: router)) == "nodes --")
         #expect(words(try route("/api/v1/nodes", by: router)) == "nodes --")
         #expect(router.home == "/ops/muster/")

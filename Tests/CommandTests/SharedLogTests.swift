@@ -1,10 +1,10 @@
+import MusterAPI
 import MusterLog
 import MusterManager
 import MusterModel
 import MusterRuntime
 import MusterTesting
 import Testing
-import muster
 
 /// How `muster serve` reads its log, without the server.
 @Suite

@@ -1,7 +1,7 @@
 import Foundation
 import MusterCore
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterModel
 import MusterSimulation
 import Testing
@@ -15,7 +15,7 @@ struct SimulatedLogTests {
         var world = World(seed: seed) { $0.policyChanges = [] }
         try await world.run()
         var times = ""
-        let log = try await LogEngines.open(scene.url, for: .write)
+        let log = try await LogChoice.open(scene.url, for: .write)
         try await log.createTopics(TopicSettings.standard(partitions: world.partitions))
         for topic in Topic.allCases {
             for number in 0..<world.partitions {

@@ -1,5 +1,6 @@
 import MusterAgent
 import MusterCore
+import MusterEtcd
 import MusterModel
 import MusterTesting
 import Testing

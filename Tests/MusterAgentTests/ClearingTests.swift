@@ -1,5 +1,6 @@
 import Foundation
 import MusterAgent
+import MusterEtcd
 import MusterModel
 import Testing
 

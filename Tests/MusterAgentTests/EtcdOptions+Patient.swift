@@ -1,4 +1,5 @@
 import MusterAgent
+import MusterEtcd
 import MusterTesting
 
 extension EtcdOptions {

@@ -1,6 +1,7 @@
 import Foundation
 import MusterAgent
 import MusterCore
+import MusterEtcd
 import MusterModel
 import MusterTesting
 import Synchronization

@@ -1,4 +1,5 @@
 import MusterAgent
+import MusterEtcd
 import MusterModel
 import MusterTesting
 import Testing

@@ -32,7 +32,7 @@ struct FakeEtcd {
         _ body: (FakeEtcd) async throws -> Result
     ) async throws -> Result {
         let (listener, port) = try listen()
-        EngineThread.start {
+        BlockingThread.start {
             while true {
                 let connection = accept(listener, nil, nil)
                 if connection < 0 {

@@ -40,7 +40,7 @@ struct SwiftClientGuideTests {
     /// The compiler allows the types of a module in a public signature only if the import is
     /// public.
     @Test func `MusterClient has no public imports`() throws {
-        let folder = Self.root.appending(path: "Sources/MusterClient")
+        let folder = Self.root.appending(path: "Sources/Interfaces/MusterClient")
         let files = try FileManager.default.contentsOfDirectory(
             at: folder, includingPropertiesForKeys: nil)
         #expect(files.count > 10)

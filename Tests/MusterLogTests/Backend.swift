@@ -7,8 +7,8 @@ import MusterSQLite
 import MusterTesting
 import Testing
 
-/// An engine that the contract tests run with.
-enum Engine: String, CaseIterable, CustomTestStringConvertible, Sendable {
+/// A backend that the contract tests run with.
+enum Backend: String, CaseIterable, CustomTestStringConvertible, Sendable {
     case memory
     case sqlite
     case faultyWithoutFaults
@@ -21,13 +21,13 @@ enum Engine: String, CaseIterable, CustomTestStringConvertible, Sendable {
     /// The address of the Kafka for tests; nil if there is none.
     static let servers = ProcessInfo.processInfo.environment["MUSTER_TEST_KAFKA"]
 
-    /// The engines that implement the whole contract and can run here.
+    /// The backends that implement the whole contract and can run here.
     static let all = allCases.filter { $0 != .mock && ($0 != .kafka || servers != nil) }
-    /// All engines that can run here. Some can only append and read.
+    /// All backends that can run here. Some can only append and read.
     static let plain = all + [.mock]
-    /// The engines that use the clock of the test.
+    /// The backends that use the clock of the test.
     static let withTestClock = allCases.filter { $0 != .kafka && $0 != .mock }
-    /// The engines that delete old records. The memory log keeps all of them.
+    /// The backends that delete old records. The memory log keeps all of them.
     static let deleting = all.filter { $0 == .sqlite || $0 == .kafka }
 
     var testDescription: String { rawValue }
@@ -56,20 +56,20 @@ enum Engine: String, CaseIterable, CustomTestStringConvertible, Sendable {
 /// One log with several handles. Each handle behaves like one of a separate process.
 actor LogUnderTest {
     let clock = ManualClock()
-    private let engine: Engine
+    private let backend: Backend
     private let store: MemoryStore
     private let directory: URL
     private let mock: MockBrokers?
     private let prefix = "t-\(UUID().uuidString.prefix(13))"
     private var handles: [any EventLog] = []
 
-    init(_ engine: Engine) throws {
-        self.engine = engine
-        mock = engine == .mock ? try MockBrokers(1) : nil
+    init(_ backend: Backend) throws {
+        self.backend = backend
+        mock = backend == .mock ? try MockBrokers(1) : nil
         store = MemoryStore { [clock] in clock.now }
         directory = FileManager.default.temporaryDirectory
             .appending(path: "muster-log-\(UUID().uuidString)")
-        if engine == .sqlite {
+        if backend == .sqlite {
             try FileManager.default.createDirectory(
                 at: directory, withIntermediateDirectories: true)
         }
@@ -80,11 +80,11 @@ actor LogUnderTest {
 
     func open() async throws -> any EventLog {
         let handle: any EventLog
-        switch engine {
+        switch backend {
         case .memory: handle = MemoryLog(store)
         case .kafka:
             var options = try KafkaOptions(
-                url: "kafka://\(Engine.servers ?? "")/\(prefix)")
+                url: "kafka://\(Backend.servers ?? "")/\(prefix)")
             options.sessionTimeout = .seconds(10)
             handle = try await KafkaLog.open(options)
         case .mock:
@@ -107,9 +107,9 @@ actor LogUnderTest {
         for topic in Topic.allCases { mock?.create("\(prefix).\(topic.name)", partitions) }
     }
 
-    /// Advances the clock of the test by 20 ms if the engine uses it, and otherwise waits.
+    /// Advances the clock of the test by 20 ms if the backend uses it, and otherwise waits.
     func wait() async throws {
-        if Engine.withTestClock.contains(engine) {
+        if Backend.withTestClock.contains(backend) {
             clock.advance(by: .milliseconds(20))
         } else {
             try await Task.sleep(for: .milliseconds(20))
@@ -119,10 +119,10 @@ actor LogUnderTest {
     /// Deletes the records of a partition before the offset, like retention. With SQLite, all
     /// current records must be deleted.
     func deleteRecords(_ partition: TopicPartition, before offset: Offset) async throws {
-        if engine == .kafka {
+        if backend == .kafka {
             try DeletedRecords.delete(
                 "\(prefix).\(partition.topic.name)", partition.partition, before: offset,
-                on: Engine.servers ?? "")
+                on: Backend.servers ?? "")
         } else {
             clock.advance(by: .seconds(8 * 24 * 60 * 60))
             try await maintain()
@@ -137,7 +137,7 @@ actor LogUnderTest {
 
     func clear() async throws {
         for handle in handles { await handle.close() }
-        if engine == .sqlite { try FileManager.default.removeItem(at: directory) }
+        if backend == .sqlite { try FileManager.default.removeItem(at: directory) }
     }
 }
 

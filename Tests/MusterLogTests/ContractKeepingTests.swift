@@ -5,15 +5,15 @@ import MusterTesting
 import Synchronization
 import Testing
 
-/// The contract of all engines about topics, offset ranges, times, retention, partition ownership
+/// The contract of all backends about topics, offset ranges, times, retention, partition ownership
 /// and closing.
 @Suite(.timeLimit(.minutes(30)))
 struct ContractKeepingTests {
-    @Test(arguments: Engine.all)
-    func `topics are described in order, and only their retention can be changed`(engine: Engine)
+    @Test(arguments: Backend.all)
+    func `topics are described in order, and only their retention can be changed`(backend: Backend)
         async throws
     {
-        try await engine.withLog(partitions: 3) { log in
+        try await backend.withLog(partitions: 3) { log in
             let handle = await log.handle
             let standard = TopicSettings.standard(partitions: 3)
             #expect(try await handle.describeTopics() == standard)
@@ -36,11 +36,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.all)
-    func `operations on a missing partition fail with an error that names it`(engine: Engine)
+    @Test(arguments: Backend.all)
+    func `operations on a missing partition fail with an error that names it`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
             let absent = TopicPartition(.events, 2)
             let error = LogError.topicMissing(log: handle.url, absent)
@@ -58,11 +58,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.all)
-    func `the range of a partition starts at 0 and ends after the last record`(engine: Engine)
+    @Test(arguments: Backend.all)
+    func `the range of a partition starts at 0 and ends after the last record`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
             #expect(try await handle.range(of: journal) == .zero..<(.zero))
             for _ in 0..<7 { _ = try await handle.append(record("v")) }
@@ -71,11 +71,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.withTestClock)
+    @Test(arguments: Backend.withTestClock)
     func `append times follow the clock but never go back, and offsets are found by time`(
-        engine: Engine
+        backend: Backend
     ) async throws {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let (handle, clock) = (await log.handle, log.clock)
             let start = clock.now
             for _ in 0..<10 {
@@ -94,9 +94,9 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.all)
-    func `the first record at or after a time is found`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: Backend.all)
+    func `the first record at or after a time is found`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             #expect(try await handle.offset(of: journal, since: .zero) == nil)
             var times: [Timestamp] = []
@@ -115,11 +115,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.deleting)
-    func `reading a deleted offset fails with the range of the kept records`(engine: Engine)
+    @Test(arguments: Backend.deleting)
+    func `reading a deleted offset fails with the range of the kept records`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
             let commands = TopicPartition(.commands, 0)
             for number in 0..<9 { _ = try await handle.append(record("\(number)", in: commands)) }
@@ -141,9 +141,10 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Engine.sqlite])
-    func `retention deletes the oldest records, and offsets continue`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: [Backend.sqlite])
+    func `retention deletes the oldest records, and offsets continue`(backend: Backend) async throws
+    {
+        try await backend.withLog { log in
             let (handle, clock) = (await log.handle, log.clock)
             let commands = TopicPartition(.commands, 0)
             for number in 0..<1_200 {
@@ -174,10 +175,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Engine.sqlite])
-    func `compaction keeps the newest record of each key at its offset`(engine: Engine) async throws
+    @Test(arguments: [Backend.sqlite])
+    func `compaction keeps the newest record of each key at its offset`(backend: Backend)
+        async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let (handle, clock) = (await log.handle, log.clock)
             for round in 0..<3 {
                 for key in ["a", "b", "c"] {
@@ -202,9 +204,9 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Engine.sqlite])
-    func `a reader skips the gaps that compaction leaves`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: [Backend.sqlite])
+    func `a reader skips the gaps that compaction leaves`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             for number in 0..<30 {
                 _ = try await handle.append(record("\(number)", key: "same", in: members))
@@ -220,9 +222,9 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Engine.sqlite])
-    func `eachRecord reports whether the end was reached`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: [Backend.sqlite])
+    func `eachRecord reports whether the end was reached`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             _ = try await handle.append(record("a", key: "a", in: members))
             _ = try await handle.append(NewRecord(members, key: Array("b".utf8), value: nil))
@@ -236,9 +238,9 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.all)
-    func `reading from an offset after the end fails`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: Backend.all)
+    func `reading from an offset after the end fails`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             _ = try await handle.append(record("v"))
             let reader = try await handle.makeReader()
@@ -252,11 +254,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.all)
-    func `partitions are shared in a group, and reassigned when a member leaves`(engine: Engine)
+    @Test(arguments: Backend.all)
+    func `partitions are shared in a group, and reassigned when a member leaves`(backend: Backend)
         async throws
     {
-        try await engine.withLog(partitions: 4) { log in
+        try await backend.withLog(partitions: 4) { log in
             let (one, two) = (await log.handle, try await log.open())
             var first = one.assignments(group: "g", member: "a").makeAsyncIterator()
             #expect(await first.next() == [0, 1, 2, 3])
@@ -273,11 +275,11 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Engine.all)
+    @Test(arguments: Backend.all)
     func `a closed log completes submitted appends, ends its streams and refuses operations`(
-        engine: Engine
+        backend: Backend
     ) async throws {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = try await log.open()
             let first = await log.handle
             async let replaced: Void = { for await _ in handle.producerReplacements {} }()

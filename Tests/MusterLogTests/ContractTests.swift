@@ -6,12 +6,12 @@ import MusterTesting
 import Synchronization
 import Testing
 
-/// The contract of all engines about appending and reading.
+/// The contract of all backends about appending and reading.
 @Suite(.timeLimit(.minutes(30)))
 struct ContractTests {
-    @Test(arguments: Engine.plain)
-    func `records are read in the order of their appends`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: Backend.plain)
+    func `records are read in the order of their appends`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             for number in 0..<20 { _ = try await handle.append(record("v\(number)")) }
             let read = try await handle.read(20, of: journal)
@@ -22,11 +22,11 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
-    func `appends in flight are stored and completed in the order of submission`(engine: Engine)
+    @Test(arguments: Backend.plain)
+    func `appends in flight are stored and completed in the order of submission`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
             let count = 2_000
             let done = Mutex<[(Int, Offset)]>([])
@@ -50,11 +50,11 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
-    func `the records of two writers have the same order for both readers`(engine: Engine)
+    @Test(arguments: Backend.plain)
+    func `the records of two writers have the same order for both readers`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let (one, two) = (await log.handle, try await log.open())
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for (name, handle) in [("a", one), ("b", two)] {
@@ -77,9 +77,9 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
-    func `keys and values with any bytes are read unchanged`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: Backend.plain)
+    func `keys and values with any bytes are read unchanged`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             let odd: [[UInt8]?] = [
                 nil, [], [0], [0xFF, 0xFE, 0], Array("{\"a\":1}".utf8), Array("é\u{0301}".utf8),
@@ -99,9 +99,9 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
-    func `headers keep their order, duplicates and bytes`(engine: Engine) async throws {
-        try await engine.withLog { log in
+    @Test(arguments: Backend.plain)
+    func `headers keep their order, duplicates and bytes`(backend: Backend) async throws {
+        try await backend.withLog { log in
             let handle = await log.handle
             func header(_ name: String, _ value: [UInt8]?) -> Header {
                 Header(name: Array(name.utf8), value: value)
@@ -122,13 +122,13 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.all)
-    func `the largest record is accepted, and one above the limit is refused`(engine: Engine)
+    @Test(arguments: Backend.all)
+    func `the largest record is accepted, and one above the limit is refused`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
-            let limit = engine == .kafka ? NewRecord.bytesMax : NewRecord.storedBytesMax
+            let limit = backend == .kafka ? NewRecord.bytesMax : NewRecord.storedBytesMax
             let big = (1..<limit).map { UInt8(truncatingIfNeeded: $0 / 251) }
             _ = try await handle.append(NewRecord(journal, key: [1], value: big))
             let tooBig = NewRecord(journal, key: [1, 2], value: big)
@@ -140,11 +140,11 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.all)
+    @Test(arguments: Backend.all)
     func `a reader gets at most the requested number of records, and then the next ones`(
-        engine: Engine
+        backend: Backend
     ) async throws {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
             for number in 0..<25 { _ = try await handle.append(record("\(number)")) }
             let reader = try await handle.makeReader()
@@ -163,11 +163,11 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
-    func `a reader returns records of each of its partitions within a few calls`(engine: Engine)
+    @Test(arguments: Backend.plain)
+    func `a reader returns records of each of its partitions within a few calls`(backend: Backend)
         async throws
     {
-        try await engine.withLog(partitions: 4) { log in
+        try await backend.withLog(partitions: 4) { log in
             let handle = await log.handle
             for number in 0..<400 {
                 _ = try await handle.append(
@@ -179,7 +179,7 @@ struct ContractTests {
             }
             var seen: Set<Int32> = []
             // Brokers return many records of one partition at a time.
-            for _ in 0..<(engine == .kafka ? 8 : 4) {
+            for _ in 0..<(backend == .kafka ? 8 : 4) {
                 for batch in try await reader.next(max: 50, waitingUpTo: .patience) {
                     seen.insert(batch.partition.partition)
                 }
@@ -189,11 +189,11 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
-    func `a waiting reader wakes up when another handle appends a record`(engine: Engine)
+    @Test(arguments: Backend.plain)
+    func `a waiting reader wakes up when another handle appends a record`(backend: Backend)
         async throws
     {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let (one, two) = (await log.handle, try await log.open())
             let reader = try await one.makeReader()
             reader.assign(journal, from: .zero)
@@ -209,11 +209,11 @@ struct ContractTests {
         }
     }
 
-    @Test(arguments: Engine.plain)
+    @Test(arguments: Backend.plain)
     func `a wait ends at its time limit, when cancelled, and when the reader is closed`(
-        engine: Engine
+        backend: Backend
     ) async throws {
-        try await engine.withLog { log in
+        try await backend.withLog { log in
             let handle = await log.handle
             let reader = try await handle.makeReader()
             reader.assign(journal, from: .zero)

@@ -8,12 +8,12 @@ import Testing
 /// managed Kafka services do.
 @Suite(.timeLimit(.minutes(30)))
 struct KafkaLimitTests {
-    @Test(.enabled(if: Engine.servers != nil))
+    @Test(.enabled(if: Backend.servers != nil))
     func `the largest record fits into the topics, also if it cannot be compressed`()
         async throws
     {
         let prefix = "t-\(UUID().uuidString.prefix(13))"
-        let log = try await KafkaLog.open("kafka://\(Engine.servers ?? "")/\(prefix)")
+        let log = try await KafkaLog.open("kafka://\(Backend.servers ?? "")/\(prefix)")
         try await log.createTopics(TopicSettings.standard(partitions: 1))
         for topic in try await log.inspect().topics {
             let limit = topic.settings.first { $0.name == "max.message.bytes" }

@@ -7,11 +7,11 @@ import MusterModel
 import Testing
 
 /// Changes of topic settings.
-@Suite(.timeLimit(.minutes(30)), .enabled(if: Engine.servers != nil))
+@Suite(.timeLimit(.minutes(30)), .enabled(if: Backend.servers != nil))
 struct KafkaSettingsTests {
     @Test func `a change of the retention keeps the other settings of a topic`() async throws {
         let prefix = "t-\(UUID().uuidString.prefix(13))"
-        let log = try await KafkaLog.open("kafka://\(Engine.servers ?? "")/\(prefix)")
+        let log = try await KafkaLog.open("kafka://\(Backend.servers ?? "")/\(prefix)")
         let topics = TopicSettings.standard(partitions: 1)
         try await log.createTopics(topics)
         try put("\(prefix).commands", "segment.bytes", "20971520")
@@ -40,7 +40,7 @@ struct KafkaSettingsTests {
         var words = [CChar](repeating: 0, count: 256)
         let conf = try #require(rd_kafka_conf_new())
         _ = rd_kafka_conf_set(
-            conf, "bootstrap.servers", Engine.servers ?? "", &words, words.count)
+            conf, "bootstrap.servers", Backend.servers ?? "", &words, words.count)
         let client = try #require(rd_kafka_new(RD_KAFKA_PRODUCER, conf, &words, words.count))
         defer { rd_kafka_destroy(client) }
         var resource = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic)

@@ -1,3 +1,4 @@
+import MusterBacktest
 import MusterCore
 import MusterJournal
 import MusterLog
@@ -45,7 +46,7 @@ import Testing
         world.isCalm = true
         let cluster = world.fleets[0].cluster
         var fleet = SmallFleet(
-            log: try await world.engine(), cluster: cluster.text, partitions: 2,
+            log: try await world.memoryLog(), cluster: cluster.text, partitions: 2,
             hasStores: hasStores)
         try await world.begin(0)
         try world.tell(0, [.assigned([0, 1])])
@@ -92,7 +93,7 @@ import Testing
         loader.usesSnapshots = false
         loader.withEvents = true
         loader.onAccepted = { entry, _ in decisions.append(entry) }
-        let reader = try await loader.load(world.engine()).reader
+        let reader = try await loader.load(world.memoryLog()).reader
         let header = try #require(reader.header)
         let home = Partitioner.partition(of: cluster, count: header.partitions)
         let genesis = try #require(reader.headers[home])

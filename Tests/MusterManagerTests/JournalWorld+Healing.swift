@@ -114,7 +114,7 @@ extension JournalWorld {
     // MARK: Comparison of folds
 
     private mutating func compareFolds() async throws {
-        try await compareFold(engine(), "from the stored snapshots")
+        try await compareFold(memoryLog(), "from the stored snapshots")
         let all = (0..<Int32(Self.partitions)).flatMap {
             records[TopicPartition(.snapshots, $0)] ?? []
         }
@@ -129,7 +129,7 @@ extension JournalWorld {
                 if chance(800) { kept.removeAll { $0.key == record.key } }
                 kept.append(record)
             }
-            try await compareFold(engine(snapshots: kept), "from a compaction")
+            try await compareFold(memoryLog(snapshots: kept), "from a compaction")
         }
     }
 

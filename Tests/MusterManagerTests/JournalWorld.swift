@@ -89,8 +89,8 @@ struct JournalWorld {
         return Appended(offset: found.position.offset, appended: clock)
     }
 
-    /// The log as an engine. `snapshots` replaces the stored snapshots.
-    func engine(snapshots: [LogRecord]? = nil) async throws -> MemoryLog {
+    /// The log as an `EventLog`. `snapshots` replaces the stored snapshots.
+    func memoryLog(snapshots: [LogRecord]? = nil) async throws -> MemoryLog {
         var log = log
         if let snapshots {
             for partition in 0..<log.width {
@@ -98,14 +98,14 @@ struct JournalWorld {
                 log.records[place] = snapshots.filter { $0.position.partition == place }
             }
         }
-        return try await log.engine()
+        return try await log.memoryLog()
     }
 
     // MARK: Managers
 
     mutating func begin(_ index: Int) async throws {
         processes += 1
-        let projection = try await ProjectionLoader().load(engine())
+        let projection = try await ProjectionLoader().load(memoryLog())
         let identity = ManagerIdentity(id: Identifier(high: 1, low: processes), version: "t")
         var settings = ManagerSettings(identity: identity)
         settings.windowMax = windowMax

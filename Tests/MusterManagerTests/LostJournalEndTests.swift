@@ -72,7 +72,7 @@ import Testing
     ) async throws {
         var world = try await world()
         if isOld { forgetMarks(&world) }
-        let log = FaultyLog(try await world.engine())
+        let log = FaultyLog(try await world.memoryLog())
         log.delayReads(late)
         let projection = try await ProjectionLoader().load(log)
         #expect(projection.checkpoints.count == Int(JournalWorld.partitions))
@@ -100,7 +100,7 @@ import Testing
         let cluster = world.fleets[0].cluster
         let state = try #require(world.managers[1]?.loop.reader.state(of: cluster))
         #expect(state.nodes.values.map(\.identity.start) == [Incarnation(9)])
-        let loaded = try await ProjectionLoader().load(world.engine())
+        let loaded = try await ProjectionLoader().load(world.memoryLog())
         #expect(loaded.reader.state(of: cluster) == state)
     }
 }

@@ -34,7 +34,7 @@ struct ChildProcessTests {
         defer { signal(SIGUSR2, SIG_DFL) }
         let (process, text) = try await withCheckedThrowingContinuation { waiting in
             // This thread blocks SIGPIPE.
-            EngineThread.start {
+            BlockingThread.start {
                 waiting.resume(
                     with: Result { try run(["/bin/cat", "/proc/self/status"], in: company) })
             }
@@ -65,7 +65,7 @@ struct ChildProcessTests {
         // On a busy machine, the file may be closed too late for the first starts.
         let isStarted = (0..<50).contains { _ in
             let writer = open(place.path(), O_WRONLY | O_CLOEXEC)
-            EngineThread.start {
+            BlockingThread.start {
                 _ = poll(nil, 0, 50)
                 close(writer)
             }

@@ -7,7 +7,7 @@ import MusterTesting
 import Synchronization
 import Testing
 
-/// Guarantees of the SQLite engine in addition to the contract of all engines.
+/// Guarantees of the SQLite backend in addition to the contract of all backends.
 @Suite(.timeLimit(.minutes(30)))
 struct SQLiteLogTests {
     @Test func `the sqlite3 tool exports a partition and queries values and headers`() async throws

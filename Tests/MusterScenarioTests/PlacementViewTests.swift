@@ -1,3 +1,4 @@
+import MusterAPI
 import MusterCommandLine
 import MusterCore
 import MusterHTTP
@@ -179,7 +180,9 @@ import muster
         let target = try #require(HTTPTarget("/api/v1/" + path))
         let request = HTTPRequest("GET", target, headers: [.init("host", "localhost")])
         var words: [String] = []
-        if case .query(let call) = ServeRouter(.console(allowsRequests: false)).route(request) {
+        if case .query(let call) = ServeRouter(.console(Table.api, allowsRequests: false)).route(
+            request)
+        {
             words = call.words
         }
         #expect(words.joined(separator: " ") == line)

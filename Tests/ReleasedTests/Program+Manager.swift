@@ -1,5 +1,5 @@
 import Foundation
-import MusterEngines
+import MusterLogChoice
 import MusterManager
 import MusterReleases
 import MusterRuntime
@@ -14,7 +14,7 @@ extension Program {
         _ body: @escaping @Sendable () async throws -> Result
     ) async throws -> (Result, String) {
         let output = Output()
-        let engine = try await LogEngines.open("sqlite:" + log.path(), for: .write)
+        let engine = try await LogChoice.open("sqlite:" + log.path(), for: .write)
         let logger = Logger(
             level: .warning, sink: LogSink { line in output.text.withLock { $0 += line + "\n" } })
         var options = ManagerOptions()

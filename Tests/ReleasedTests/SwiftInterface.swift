@@ -30,7 +30,7 @@ enum SwiftInterface {
     }
 
     private static func extract(_ module: String, into folder: URL) throws {
-        let libraries = sources.appending(path: "SystemLibraries").path()
+        let libraries = sources.appending(path: "Support/SystemLibraries").path()
         let names = try FileManager.default.contentsOfDirectory(atPath: libraries)
         let words = [
             "swift", "symbolgraph-extract", "-module-name", module, "-target", target,

@@ -1,6 +1,6 @@
 package import MusterRuntime
 
-extension EngineThread {
+extension BlockingThread {
     /// Runs a blocking operation on its own thread and waits for its result, even if the task is
     /// cancelled.
     package static func run<Value: Sendable, Failure: Error>(

@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterModel
 
 /// The data of all etcd servers in the data directory of a node and in the folders directly in it:

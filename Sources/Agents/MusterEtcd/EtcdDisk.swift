@@ -1,3 +1,4 @@
+package import MusterAgent
 internal import MusterModel
 
 /// The data of the node's own etcd: the folder `member`, and the segments of a separate log.

@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterModel
 internal import MusterRuntime
 
@@ -22,7 +23,7 @@ extension EtcdExecutor {
     /// or etcd was started on an empty disk.
     private func isUseless() async -> Bool {
         let mark = folder.mark
-        return await EngineThread.run { [folder] in
+        return await BlockingThread.run { [folder] in
             // Without `hasData`, the data of the member is in another place.
             if mark.member != nil && !mark.hasData { return false }
             // What cannot be read may be data.
@@ -33,7 +34,7 @@ extension EtcdExecutor {
 
     /// What the disk has of the node's etcd.
     func disk() async throws(LocalProblem) -> EtcdDisk {
-        try await EngineThread.run { [folder] () throws(LocalProblem) in
+        try await BlockingThread.run { [folder] () throws(LocalProblem) in
             try EtcdDisk(in: folder.path, of: folder.mark)
         }
     }
@@ -48,7 +49,7 @@ extension EtcdExecutor {
     /// Takes the data of the node's etcd away. The server's next start uses the same directory.
     func clear(_ work: Work, _ hooks: HookExecutor) async -> CommandOutcome {
         do throws(LocalProblem) {
-            try await EngineThread.run { [folder] () throws(LocalProblem) in
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
                 try EtcdDisk(in: folder.path, of: folder.mark).place?.note(in: folder.path)
             }
         } catch {

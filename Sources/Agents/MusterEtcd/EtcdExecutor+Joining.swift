@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterModel
 internal import MusterRuntime
 internal import MusterWire
@@ -45,7 +46,7 @@ extension EtcdExecutor {
                 }
                 return false
             })
-        _ = await EngineThread.run(run.run)
+        _ = await BlockingThread.run(run.run)
         return found.withLock { $0 }
     }
 

@@ -1,3 +1,4 @@
+package import MusterAgent
 package import MusterModel
 internal import MusterRuntime
 internal import Synchronization
@@ -168,12 +169,12 @@ extension EtcdExecutor {
             if old != nil || disk.isUnused, !disk.data.isBlank {
                 let outcome = await clear(work, hooks)
                 guard case .succeeded = outcome else { return outcome }
-                guard try await EngineThread.run(folder.holdsNoData) else {
+                guard try await BlockingThread.run(folder.holdsNoData) else {
                     throw LocalProblem(
                         "\(folder.path) still holds data of a removed member after prepareNode")
                 }
             }
-            try await EngineThread.run { [folder] () throws(LocalProblem) in
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
                 try folder.bindAnew(to: folder.mark.engine, as: own.hex)
             }
             return nil
@@ -186,7 +187,7 @@ extension EtcdExecutor {
     /// member may be started here.
     private func forgetUnstarted() async {
         // If that fails, the store stays bound, as after a crash.
-        try? await EngineThread.run { [folder] () throws(LocalProblem) in
+        try? await BlockingThread.run { [folder] () throws(LocalProblem) in
             if try folder.holdsNoData() { try folder.bindAnew(to: folder.mark.engine) }
         }
     }

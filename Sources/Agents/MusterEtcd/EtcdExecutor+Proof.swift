@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterModel
 internal import MusterRuntime
 internal import Synchronization
@@ -11,7 +12,7 @@ extension EtcdExecutor {
         // Another cluster is asked for its members, and for nothing else.
         let isForeign = mark.engine.map { $0 != "\(own.cluster)" } ?? false
         let (members, bindings) = try await known(own, isForeign: isForeign)
-        let data = await EngineThread.run { [folder] in EtcdData(in: folder.path) }
+        let data = await BlockingThread.run { [folder] in EtcdData(in: folder.path) }
         let owner = EtcdOwner(
             node: mark.identity.node, peer: options.peer, known: mark.member, data: data)
         var here = Set(members.filter { $0.peers.contains(options.peer) }.map(\.id))
@@ -81,7 +82,7 @@ extension EtcdExecutor {
         new.hasData =
             data.owners.contains(owner) || mark.hasData && mark.member == new.member
         // If this fails, the next proof tries again.
-        try? await EngineThread.run { [folder, new] () throws(LocalProblem) in
+        try? await BlockingThread.run { [folder, new] () throws(LocalProblem) in
             try data.place(inUseBy: owner)?.note(in: folder.path)
             if new != mark { try folder.correct(mark, to: new) }
         }

@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterRuntime
 internal import Synchronization
 
@@ -50,6 +51,6 @@ extension EtcdExecutor {
         }
         if !isNews { return }
         // Only an agent that restarts during a restore needs the file.
-        try? await EngineThread.run { [folder] in try past.write(to: folder.path) }
+        try? await BlockingThread.run { [folder] in try past.write(to: folder.path) }
     }
 }

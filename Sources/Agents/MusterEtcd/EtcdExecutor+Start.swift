@@ -1,3 +1,4 @@
+package import MusterAgent
 package import MusterModel
 
 // Whether the etcd of a blank node could start. etcd adds a member before its server starts, and adds

@@ -1,3 +1,4 @@
+package import MusterAgent
 internal import MusterModel
 internal import MusterRuntime
 internal import MusterWire

@@ -1,3 +1,5 @@
+internal import MusterAgent
+
 /// A folder with etcd's write-ahead log.
 ///
 /// Each segment begins with the ids of the member and its cluster. The server writes them once, when

@@ -1,3 +1,4 @@
+package import MusterAgent
 package import MusterModel
 internal import MusterRuntime
 internal import Synchronization

@@ -1,4 +1,5 @@
 internal import Glibc
+package import MusterAgent
 package import MusterModel
 
 /// How the agent of an etcd member reaches the cluster.

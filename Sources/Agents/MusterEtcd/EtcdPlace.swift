@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterWire
 
 /// Where the node's etcd keeps its data, as the agent has seen it while the server ran. The file

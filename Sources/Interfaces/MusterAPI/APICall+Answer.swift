@@ -1,12 +1,13 @@
 import MusterCommandLine
 import MusterHTTP
+import MusterReading
 import MusterRuntime
 import MusterViews
 
 extension APICall {
     /// Runs the command. If there are more rows or decisions after the requested part, the header
     /// Link contains the address of the next part.
-    func answer(on log: SharedLog) async -> HTTPResponse {
+    func answer(by program: Program, on log: SharedLog) async -> HTTPResponse {
         do {
             var next: HTTPRequest.Field?
             // Checked before the command runs. Otherwise, a decision that is made in between could
@@ -14,10 +15,9 @@ extension APICall {
             if let number = following, await log.hasDecision(number, of: cluster) {
                 next = .init("from", "\(number)")
             }
-            let (code, results) = try await results(on: log)
+            let (code, results) = try await results(by: program, on: log)
             var value = ResultValue.array(results)
-            if let layout = Table.program.command(at: [words[0]])?.layout, let only = results.first
-            {
+            if let layout = program.command(at: [words[0]])?.layout, let only = results.first {
                 value = layout.rows.map { part(of: only, $0, &next) } ?? only
             }
             // A dry run that predicts a rejection was still successful.

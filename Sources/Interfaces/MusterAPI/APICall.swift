@@ -21,7 +21,7 @@ package struct APICall: Hashable, Sendable {
 
     /// The cluster in the query; nil if the query names none.
     var cluster: ClusterID? {
-        query.last { $0.name == CommonOptions.cluster.name }.map { ClusterID(unchecked: $0.value) }
+        query.last { $0.name == "cluster" }.map { ClusterID(unchecked: $0.value) }
     }
 
     var isDry: Bool { words.contains("--dry-run") }
@@ -49,7 +49,7 @@ package struct APICall: Hashable, Sendable {
     ///   - fixed: options that the server sets.
     /// - Throws: a usage error for an unknown name or an invalid value.
     init(
-        _ command: Command, arguments: [String], _ fields: [HTTPRequest.Field],
+        _ command: MusterCommandLine.Command, arguments: [String], _ fields: [HTTPRequest.Field],
         fixed: [String]
     ) throws(CommandError) {
         var options: [String] = []
@@ -79,13 +79,15 @@ package struct APICall: Hashable, Sendable {
     init(_ word: String) { words = [word] }
 
     /// Runs the command, and returns its exit code and its results.
-    func results(on log: SharedLog) async throws -> (code: ExitCode, values: [ResultValue]) {
+    func results(
+        by program: Program, on log: SharedLog
+    ) async throws -> (code: ExitCode, values: [ResultValue]) {
         let results = Mutex<[ResultValue]>([])
         var context = ProcessContext(words: words)
         context.takeResult = { value in results.withLock { $0.append(value) } }
         let prepared = context
         let code = try await SharedLog.$current.withValue(log) {
-            try await Table.program.perform(prepared)
+            try await program.perform(prepared)
         }
         return (code, results.withLock { $0 })
     }

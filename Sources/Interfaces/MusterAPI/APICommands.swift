@@ -1,22 +1,27 @@
-import MusterCommandLine
+package import MusterCommandLine
 import MusterHTTP
 
 /// The commands that are available over HTTP.
 ///
 /// They all follow one rule: the response to `/api/v1/COMMAND/ARGUMENT?OPTION=VALUE` is the result
 /// of `muster COMMAND ARGUMENT --OPTION VALUE -o json`.
-enum APICommands {
+package struct APICommands: Sendable {
     /// GET: queries that are answered from the log.
-    static let queries = Table.program.commands.filter { names.contains($0.name) }
+    let queries: [Command]
+    /// POST: requests for changes. GET below `dry-run` predicts the outcome of a request.
+    let requests: [Command]
+
+    /// - Parameter commands: all commands of the program; the queries are among them.
+    package init(among commands: [Command], requests: [Command]) {
+        queries = commands.filter { Self.names.contains($0.name) }
+        self.requests = requests
+    }
 
     private static let names = [
         "status", "clusters", "nodes", "node", "groups", "placement", "changes", "removals",
         "proposals",
         "commands", "policy", "log", "why", "at", "diff", "managers",
     ]
-
-    /// POST: requests for changes. GET below `dry-run` predicts the outcome of a request.
-    static let requests = RequestCommands.all
 
     /// Options that are not available over HTTP. They need a terminal or files of the server, or
     /// would read a whole history at once.

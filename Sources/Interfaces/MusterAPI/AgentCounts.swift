@@ -1,11 +1,11 @@
-import MusterAgent
-import MusterHTTP
+package import MusterAgent
+package import MusterHTTP
 import MusterModel
 import MusterViews
 import Synchronization
 
 /// Counts the work of an agent since its start, for metrics.
-final class AgentCounts: Sendable {
+package final class AgentCounts: Sendable {
     private struct Key: Hashable {
         let action: String
         let outcome: String
@@ -20,7 +20,10 @@ final class AgentCounts: Sendable {
 
     private let state = Mutex(State())
 
-    func write(to page: inout MetricsPage) {
+    package init() {}
+
+    /// Adds the counts to the page.
+    package func write(to page: inout MetricsPage) {
         let state = state.withLock { $0 }
         if let sees = state.sees {
             page.add(
@@ -39,9 +42,11 @@ final class AgentCounts: Sendable {
 }
 
 extension AgentCounts: AgentWitness {
-    func observed(_ isSeen: Bool) { state.withLock { $0.sees = isSeen } }
+    /// Notes whether the last observation succeeded.
+    package func observed(_ isSeen: Bool) { state.withLock { $0.sees = isSeen } }
 
-    func ended(_ work: Work, _ outcome: CommandOutcome) {
+    /// Counts a command that has ended.
+    package func ended(_ work: Work, _ outcome: CommandOutcome) {
         let word =
             switch outcome {
             case .succeeded: "succeeded"

@@ -1,3 +1,4 @@
+import MusterCommandLine
 import MusterHTTP
 
 /// A cache of answers to queries. Clients that send the same query at the same time share one
@@ -15,6 +16,7 @@ actor AnswerCache {
         var size: Int { if case .whole(let body) = answer.content { body.count } else { 0 } }
     }
 
+    private let program: Program
     private let log: SharedLog
     private var entries: [APICall: Entry] = [:]
     private var bytes = 0
@@ -25,7 +27,10 @@ actor AnswerCache {
     /// The maximum number of different queries that are answered at the same time.
     private static let runningMax = 64
 
-    init(_ log: SharedLog) { self.log = log }
+    init(_ program: Program, _ log: SharedLog) {
+        self.program = program
+        self.log = log
+    }
 
     /// - Returns: nil if too many other queries are being answered.
     func answer(_ call: APICall) async -> HTTPResponse? {
@@ -44,7 +49,7 @@ actor AnswerCache {
 
     private func make(_ call: APICall) async -> HTTPResponse {
         let version = await log.version(of: call.cluster)
-        let answer = await call.answer(on: log)
+        let answer = await call.answer(by: program, on: log)
         running[call] = nil
         // Server errors are not kept, because the next attempt may succeed.
         if answer.status < 500 {

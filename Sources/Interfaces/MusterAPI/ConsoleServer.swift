@@ -1,13 +1,13 @@
-import MusterCommandLine
-import MusterEngines
-import MusterHTTP
+package import MusterCommandLine
+package import MusterHTTP
 import MusterJournal
+import MusterLogChoice
 import MusterModel
-import MusterRuntime
+package import MusterRuntime
 import MusterViews
 
 /// Serves the console, the API and the metrics of one log.
-struct ConsoleServer: Sendable {
+package struct ConsoleServer: Sendable {
     let router: ServeRouter
     let log: SharedLog
     /// The persons who may send requests; nil if the server accepts none.
@@ -19,21 +19,22 @@ struct ConsoleServer: Sendable {
     /// The description of the API. It never changes while the server runs.
     private let description: HTTPResponse
 
-    init(_ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?) {
+    package init(_ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?) {
         self.call = call
         self.router = router
         self.log = log
         self.tokens = tokens
-        cache = AnswerCache(log)
+        cache = AnswerCache(call.program, log)
         process = ProcessMetrics(call: call)
-        let document = OpenAPIDocument(version: call.program.version, base: router.base)
+        let document = OpenAPIDocument(
+            version: call.program.version, base: router.base, commands: router.commands)
         description = .json(document.value)
     }
 
     /// The services of a running server, in the order of dependency.
     ///
     /// - Parameter begin: called when the services run, and signals stop them.
-    func services(
+    package func services(
         _ server: HTTPServer, begin: @escaping @Sendable () -> Void = {}
     ) -> [Service] {
         [
@@ -57,7 +58,7 @@ struct ConsoleServer: Sendable {
     }
 
     /// Answers a request and counts the response by its route.
-    func reply(to request: HTTPRequest) -> HTTPServer.Reply {
+    package func reply(to request: HTTPRequest) -> HTTPServer.Reply {
         let route = router.route(request)
         switch reply(to: route) {
         case .prompt(let response):
@@ -94,7 +95,7 @@ struct ConsoleServer: Sendable {
 
     /// Sends a request for a change in the name of the owner of the token.
     private func ask(
-        _ command: Command, _ arguments: [String], _ request: HTTPRequest
+        _ command: MusterCommandLine.Command, _ arguments: [String], _ request: HTTPRequest
     ) async -> HTTPResponse {
         let words = (request.header("authorization") ?? "").split(separator: " ")
         guard words.count == 2, words[0].lowercased() == "bearer" else {
@@ -117,7 +118,7 @@ struct ConsoleServer: Sendable {
             call.logger.info(
                 "a request",
                 ["by": .text(owner.text), "what": .text(asked.words.joined(separator: " "))])
-            return await asked.answer(on: log)
+            return await asked.answer(by: call.program, on: log)
         } catch {
             return .problem(error)
         }
@@ -127,7 +128,7 @@ struct ConsoleServer: Sendable {
         var page = MetricsPage()
         process.write(to: &page)
         counts.write(to: &page)
-        await log.write(to: &page)
+        await log.write(to: &page, by: call.program)
         return HTTPResponse(200, "text/plain; version=0.0.4", page.text)
     }
 

@@ -1,6 +1,7 @@
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterWire
 
 /// Finds the decisions between two marks of the journal, for a client that reconnects late.

@@ -5,6 +5,7 @@ import MusterJournal
 import MusterLog
 import MusterModel
 import MusterRuntime
+import MusterViews
 import MusterWire
 import Synchronization
 
@@ -166,7 +167,9 @@ extension DecisionFeed {
     private static func text(
         _ entry: HistoryEntry, _ mark: JournalMark, _ inputs: InputReader
     ) -> String {
-        let rows = LogCommand.rows(entry, LogCommand.Filter(), inputs).map(JSONRendering.line)
+        let rows = LogRow.all(of: entry, inputs).map {
+            JSONRendering.line(LogRow.form.value(of: $0))
+        }
         return "id: \(mark.text)\ndata: [\(rows.joined(separator: ","))]\n\n"
     }
 }

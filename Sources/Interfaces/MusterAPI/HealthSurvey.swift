@@ -1,10 +1,11 @@
 import MusterCore
-import MusterEngines
 import MusterJournal
 import MusterLog
-import MusterModel
+import MusterLogChoice
+package import MusterModel
+import MusterReading
 import MusterRuntime
-import MusterViews
+package import MusterViews
 
 /// The problems of each cluster, for logs with many clusters.
 ///
@@ -12,7 +13,7 @@ import MusterViews
 /// uses the results that were found since the last decision of each cluster. Some problems depend
 /// only on time, so all clusters are checked again in turn. This is slow enough to leave processor
 /// time for other work.
-actor HealthSurvey {
+package actor HealthSurvey {
     private struct Finding {
         let head: Hash
         let made: ContinuousClock.Instant
@@ -22,20 +23,21 @@ actor HealthSurvey {
     private var findings: [ClusterID: Finding] = [:]
 
     /// With fewer clusters, every query finds all problems itself.
-    static let clustersMin = 50
+    package static let clustersMin = 50
     private static let ageMin: Duration = .seconds(10)
     /// The pause after each check, as a multiple of its duration.
     private static let pauseFactor = 20
 
     /// Returns the known problems of the clusters that have had no decision since the last check.
-    func problems(of states: [ClusterState]) -> [ClusterID: ClusterProblems] {
+    package func problems(of states: [ClusterState]) -> [ClusterID: ClusterProblems] {
         states.reduce(into: [:]) { found, state in
             guard let finding = findings[state.id], finding.head == state.head.hash else { return }
             found[state.id] = finding.problems
         }
     }
 
-    func keep(_ problems: ClusterProblems, of state: ClusterState) {
+    /// Keeps the problems of a cluster until its next decision.
+    package func keep(_ problems: ClusterProblems, of state: ClusterState) {
         findings[state.id] = Finding(head: state.head.hash, made: .now, problems: problems)
     }
 

@@ -1,28 +1,29 @@
-import MusterCommandLine
-import MusterHTTP
+package import MusterCommandLine
+package import MusterHTTP
 import MusterRuntime
 
 /// The options of all commands that can serve HTTP.
-enum ListenOptions {
+package enum ListenOptions {
     static let standard = "127.0.0.1:6878"
 
     /// The options of a manager or an agent. A configuration file cannot set the address, because
     /// processes that share the file would all use the same port.
-    static let monitoring =
+    package static let monitoring =
         [
             CommandOption(
                 "listen", value: "HOST:PORT", .text,
                 "the address for health checks and metrics over HTTP; default: none")
         ] + further
 
-    static func console(isSetting: Bool) -> CommandOption {
+    /// The option for the address of the console.
+    package static func console(isSetting: Bool) -> CommandOption {
         CommandOption(
             "listen", value: "HOST:PORT", .text, "the address of the web console",
             default: standard,
             isSetting: isSetting)
     }
 
-    static let further: [CommandOption] = [
+    package static let further: [CommandOption] = [
         CommandOption(
             "listen-name", value: "NAME", .text,
             "a host name that clients may use; IP addresses are always accepted", repeats: true),
@@ -44,7 +45,7 @@ enum ListenOptions {
     ].map(\.asSetting)
 
     /// Returns the settings of the server; nil if no address was given.
-    static func settings(_ call: Invocation) throws -> HTTPSettings? {
+    package static func settings(_ call: Invocation) throws -> HTTPSettings? {
         guard let text = call.text("listen") else { return nil }
         guard let address = ListenAddress(text) else {
             throw CommandError.usage(
@@ -76,7 +77,9 @@ enum ListenOptions {
             authorities: try read("listen-authority"))
     }
 
-    static func router(_ call: Invocation, _ scope: ServeRouter.Scope) throws -> ServeRouter {
+    /// Returns the router that the options describe.
+    package static func router(_ call: Invocation, _ scope: ServeRouter.Scope) throws -> ServeRouter
+    {
         let path = call.text("listen-path") ?? "/"
         guard let base = HTTPTarget(path), base.query.isEmpty else {
             throw CommandError.usage("--listen-path needs a path such as /muster, not \"\(path)\"")

@@ -1,13 +1,19 @@
-import MusterHTTP
-import MusterManager
+package import MusterHTTP
+package import MusterManager
 
 /// Counts the work of a manager since its start, for metrics.
-struct ManagerCounts {
-    var loop = LoopCounts()
+package struct ManagerCounts: Sendable {
+    let loop: LoopCounts
     /// The number of partitions that the manager works on.
-    var partitions = 0
+    let partitions: Int
 
-    func write(to page: inout MetricsPage) {
+    package init(loop: LoopCounts = LoopCounts(), partitions: Int = 0) {
+        self.loop = loop
+        self.partitions = partitions
+    }
+
+    /// Adds the counts to the page.
+    package func write(to page: inout MetricsPage) {
         page.add(
             "muster_manager_partitions", .gauge, "Partitions of this manager.",
             Double(partitions))

@@ -1,11 +1,11 @@
-import MusterCommandLine
-import MusterHTTP
-import MusterLog
-import MusterRuntime
+package import MusterCommandLine
+package import MusterHTTP
+package import MusterLog
+package import MusterRuntime
 import Synchronization
 
 /// Serves health checks and metrics of a manager or an agent.
-final class MonitoringServer: Sendable {
+package final class MonitoringServer: Sendable {
     private let call: Invocation
     private let router: ServeRouter
     private let process: ProcessMetrics
@@ -20,7 +20,8 @@ final class MonitoringServer: Sendable {
     /// From now on, a signal ends the process with exit code 0, whether it works already or not.
     ///
     /// - Parameter write: adds the metrics of the work of this process.
-    init(_ call: Invocation, write: @escaping @Sendable (inout MetricsPage) -> Void) throws {
+    package init(_ call: Invocation, write: @escaping @Sendable (inout MetricsPage) -> Void) throws
+    {
         StopSignalWatch.succeedUntilWatched()
         self.call = call
         self.write = write
@@ -32,7 +33,7 @@ final class MonitoringServer: Sendable {
     /// option for it.
     ///
     /// - Parameter log: the process is ready only while this log answers.
-    func run(
+    package func run(
         _ name: String, on log: (any EventLog)? = nil, stopLimit: Duration? = .seconds(30),
         _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
@@ -52,7 +53,7 @@ final class MonitoringServer: Sendable {
     }
 
     /// Reports that the work has begun.
-    func setReady() {
+    package func setReady() {
         isReady.withLock { $0 = true }
         call.supervisor?.tell(.ready)
     }
@@ -90,7 +91,7 @@ final class MonitoringServer: Sendable {
 
 extension HTTPServer {
     /// Starts to listen. An error is converted to an error of a command.
-    static func start(
+    package static func start(
         _ settings: HTTPSettings, _ handler: @escaping Handler
     ) throws -> HTTPServer {
         do throws(HTTPServerError) {
@@ -105,12 +106,12 @@ extension HTTPServer {
 
 extension Invocation {
     /// The service manager that waits until the command is ready; nil if there is none.
-    var supervisor: Supervisor? { Supervisor(environment: context.environment) }
+    package var supervisor: Supervisor? { Supervisor(environment: context.environment) }
 
     /// Runs services until the command is stopped.
     ///
     /// - Throws: `ServiceFailure` for the first service that failed.
-    func run(_ services: [Service], stopLimit: Duration? = .seconds(30)) async throws {
+    package func run(_ services: [Service], stopLimit: Duration? = .seconds(30)) async throws {
         try await ServiceRun(services, stopLimit: stopLimit, logger: logger)
             .run(stoppingOn: StopRequest(telling: supervisor))
     }

@@ -7,10 +7,11 @@ struct OpenAPIDocument {
     let version: String
     /// The segments before the path of the API.
     let base: [String]
+    let commands: APICommands
 
     var value: ResultValue {
-        let queries = APICommands.queries.map { path($0, under: "") }
-        let requests = APICommands.requests.flatMap { [path($0, under: "/dry-run"), change($0)] }
+        let queries = commands.queries.map { path($0, under: "") }
+        let requests = commands.requests.flatMap { [path($0, under: "/dry-run"), change($0)] }
         return [
             "openapi": "3.1.0",
             "info": [

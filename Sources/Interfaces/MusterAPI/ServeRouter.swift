@@ -1,4 +1,4 @@
-import MusterCommandLine
+package import MusterCommandLine
 import MusterConsole
 package import MusterHTTP
 import MusterRuntime
@@ -11,7 +11,7 @@ package struct ServeRouter: Sendable {
         /// Only health checks and metrics.
         case monitoring
         /// Also the console and the API.
-        case console(allowsRequests: Bool)
+        case console(APICommands, allowsRequests: Bool)
     }
 
     /// The purpose of a request.
@@ -59,6 +59,12 @@ package struct ServeRouter: Sendable {
         self.needsCertificate = needsCertificate
     }
 
+    /// The commands of the API; none if it is not served.
+    var commands: APICommands {
+        guard case .console(let commands, _) = scope else { return .init(among: [], requests: []) }
+        return commands
+    }
+
     package var home: String { "/" + base.map { HTTPTarget.encode($0) + "/" }.joined() }
 
     /// Returns the route of a request.
@@ -78,7 +84,7 @@ package struct ServeRouter: Sendable {
         }
         if let refusal = hosts.refusal(of: request) { return .answer(refusal) }
         if path == ["metrics"] { return Self.ifRead(request, .metrics) }
-        guard case .console(let allowsRequests) = scope else {
+        guard case .console(_, let allowsRequests) = scope else {
             return .answer(Self.absent(path, "this process serves /livez, /readyz and /metrics"))
         }
         if path.starts(with: ["api", "v1"]) {
@@ -103,7 +109,7 @@ package struct ServeRouter: Sendable {
     // MARK: API
 
     private func api(_ path: [String], _ request: HTTPRequest, _ allowsRequests: Bool) -> Route {
-        if let command = APICommands.requests.first(where: { $0.name == path.first }) {
+        if let command = commands.requests.first(where: { $0.name == path.first }) {
             guard request.method == "POST" else { return .answer(Self.wrongMethod("POST")) }
             guard allowsRequests else {
                 return .answer(
@@ -130,11 +136,11 @@ package struct ServeRouter: Sendable {
         case "events" where rest.isEmpty:
             return .events(cluster: query.first { $0.name == "cluster" }?.value)
         case "dry-run":
-            return APICommands.requests.first { $0.name == rest.first }.map {
+            return commands.requests.first { $0.name == rest.first }.map {
                 call($0, Array(rest.dropFirst()), query, ["--dry-run"])
             }
         default:
-            return APICommands.queries.first { $0.name == name }.map {
+            return commands.queries.first { $0.name == name }.map {
                 call($0, rest, query, APICommands.defaults(of: $0, query))
             }
         }

@@ -1,16 +1,17 @@
 import MusterCommandLine
-import MusterEngines
 import MusterHTTP
 import MusterJournal
 import MusterLog
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import Synchronization
 
 extension SharedLog {
     /// Adds the metrics of the log. They contain the result of `muster status` as numbers.
-    nonisolated func write(to page: inout MetricsPage) async {
+    nonisolated func write(to page: inout MetricsPage, by program: Program) async {
         let isFollowing = if case .following = condition { true } else { false }
         page.add(
             "muster_log_readable", .gauge,
@@ -22,7 +23,7 @@ extension SharedLog {
             "Decided events since the start of this process, by kind.",
             decided.sorted { $0.key < $1.key }.map { .init(["event": $0.key], Double($0.value)) })
         // Without a projection there are no further metrics.
-        guard let status = try? await APICall("status").results(on: self).values.first,
+        guard let status = try? await APICall("status").results(by: program, on: self).values.first,
             let states = try? await projection().clusters
         else { return }
         await write(status, to: &page)
@@ -56,7 +57,7 @@ extension SharedLog {
                 Double(max(live.managers.count, live.hasCheckpoint ? 1 : 0)))
         }
         // The same applies to the quarantine.
-        if let count = try? await QuarantineCommands.count(reader, withDeleted: true) {
+        if let count = try? await reader.quarantinedCount(withDeleted: true) {
             page.add(
                 "muster_quarantined_inputs_total", .counter, "Inputs that could not be read.",
                 Double(count))

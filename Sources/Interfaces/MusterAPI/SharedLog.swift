@@ -1,9 +1,10 @@
 package import MusterCommandLine
 import MusterCore
-import MusterEngines
-import MusterJournal
+package import MusterJournal
 package import MusterLog
+package import MusterLogChoice
 package import MusterModel
+import MusterReading
 package import MusterRuntime
 import MusterWire
 import Synchronization
@@ -14,7 +15,7 @@ import Synchronization
 /// log themselves.
 package actor SharedLog {
     /// The shared log for the request of the current task; nil outside a server.
-    @TaskLocal static var current: SharedLog?
+    @TaskLocal package static var current: SharedLog?
 
     /// Whether the projection is up to date.
     package enum Condition: Sendable {
@@ -43,14 +44,14 @@ package actor SharedLog {
     /// Whether the evidence contains all inputs that the log had when reading last began.
     private var hasHeard = false
     private let inputs = InputReader()
-    let survey = HealthSurvey()
+    package nonisolated let survey = HealthSurvey()
 
     package init(_ log: any EventLog, takesRequests: Bool = false, logger: Logger) {
         self.init(takesRequests: takesRequests, logger: logger) { log }
     }
 
     /// - Parameter open: opens the log. If it fails, it is called again later.
-    init(
+    package init(
         takesRequests: Bool, logger: Logger,
         open: @escaping @Sendable () async throws -> any EventLog
     ) {
@@ -66,7 +67,9 @@ package actor SharedLog {
 
     // MARK: Queries
 
-    nonisolated func log(for access: LogEngines.Access) throws(CommandError) -> any EventLog {
+    /// Returns the open log, if the server allows this access.
+    package nonisolated func log(for access: LogChoice.Access) throws(CommandError) -> any EventLog
+    {
         guard access == .read || takesRequests else {
             throw CommandError(.notPermitted, "this server takes no requests")
         }
@@ -78,7 +81,7 @@ package actor SharedLog {
 
     /// Opens the log before `run()`, to find errors that waiting does not end. A log that does not
     /// exist yet or does not answer is none: `run()` waits for it.
-    func openNow() async throws {
+    package func openNow() async throws {
         do {
             try await openLog()
         } catch let error as LogError where error.isTransient {
@@ -96,10 +99,10 @@ package actor SharedLog {
     }
 
     /// Closes the log, if it was opened. Called after `run()`.
-    func close() async { await opened.withLock { $0 }?.close() }
+    package func close() async { await opened.withLock { $0 }?.close() }
 
     /// Returns the current projection.
-    func projection() throws -> sending Projection {
+    package func projection() throws -> sending Projection {
         func notYet(_ what: EscapedText) -> CommandError {
             CommandError(
                 .unreachable, what + " still being read", advice: "try again in a moment")
@@ -120,7 +123,7 @@ package actor SharedLog {
     }
 
     /// Returns the evidence that a manager would have about the clusters at this time.
-    func evidence(of clusters: [ClusterID]) -> [ClusterID: Evidence] {
+    package func evidence(of clusters: [ClusterID]) -> [ClusterID: Evidence] {
         clusters.reduce(into: [:]) { $0[$1] = evidence[$1] }
     }
 

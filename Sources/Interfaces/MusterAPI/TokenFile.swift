@@ -1,23 +1,24 @@
-import MusterCommandLine
+package import MusterCommandLine
 import MusterLog
-import MusterModel
+package import MusterModel
+import MusterReading
 import MusterRuntime
 
 /// The persons who may send requests: a file with a name and a token on each line.
 ///
 /// The file is read for each request, so an added or removed token takes effect immediately.
-struct TokenFile: Sendable {
+package struct TokenFile: Sendable {
     /// The owners by the hash of their token. Comparing hashes reveals nothing about a token.
     private let read: @Sendable () throws(CommandError) -> [Hash: Principal]
 
     static let lengthMin = 20
 
-    init(_ path: String, _ context: ProcessContext) {
+    package init(_ path: String, _ context: ProcessContext) {
         read = { () throws(CommandError) in try Self.parse(try context.read(path), path) }
     }
 
     /// Creates a list with one token, without a file.
-    init(_ token: String, of owner: Principal) {
+    package init(_ token: String, of owner: Principal) {
         let known = [SHA256.hash(of: Array(token.utf8)): owner]
         read = { () throws(CommandError) in known }
     }
@@ -25,7 +26,7 @@ struct TokenFile: Sendable {
     /// Reads the file once, to find errors early.
     ///
     /// - Returns: whether the file contains a token.
-    func check() throws(CommandError) -> Bool { try !read().isEmpty }
+    package func check() throws(CommandError) -> Bool { try !read().isEmpty }
 
     func owner(of token: String) throws(CommandError) -> Principal? {
         try read()[SHA256.hash(of: Array(token.utf8))]

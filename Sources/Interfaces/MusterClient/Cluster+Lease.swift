@@ -43,7 +43,7 @@ extension Cluster {
         _ node: Node, _ id: NodeID
     ) async throws -> (folder: NodeFolder, isBlank: Bool) {
         do {
-            return try await EngineThread.run { [cluster = self.id] in
+            return try await BlockingThread.run { [cluster = self.id] in
                 let folder = try NodeFolder(node.data, cluster: cluster, node: id)
                 return (folder, try folder.holdsNoData())
             }

@@ -1,7 +1,7 @@
 internal import MusterCore
-internal import MusterEngines
 internal import MusterJournal
 package import MusterLog
+internal import MusterLogChoice
 package import MusterModel
 package import MusterRuntime
 internal import MusterWire
@@ -40,9 +40,9 @@ public struct Cluster: Sendable {
         let id: ClusterID = try ClientError.name(name, "cluster")
         let log = try await ClientError.translating {
             // A typing error must not create a new log.
-            let existing = try await LogEngines.open(url, for: .read)
+            let existing = try await LogChoice.open(url, for: .read)
             await existing.close()
-            return try await LogEngines.open(url, for: .write)
+            return try await LogChoice.open(url, for: .write)
         }
         self.init(id, log: log, logger: Logger(level: .warning))
     }

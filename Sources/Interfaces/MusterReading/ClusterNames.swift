@@ -1,22 +1,22 @@
-import MusterCommandLine
+package import MusterCommandLine
 import MusterCore
 import MusterJournal
-import MusterLog
-import MusterModel
-import MusterRuntime
+package import MusterLog
+package import MusterModel
+package import MusterRuntime
 import MusterViews
 
 /// Distinguishes the name of a new cluster from a typing error in an existing name.
-struct ClusterNames {
+package struct ClusterNames {
     private var known: [ClusterID]
     /// Whether the names of all clusters are known. Otherwise none is taken for new.
     private var isComplete = true
 
-    init(known: [ClusterID]) { self.known = known }
+    package init(known: [ClusterID]) { self.known = known }
 
     /// The clusters of a log; none before a manager has worked on it. A user with the right to
     /// publish events may have no right to read the journal.
-    init(of log: any EventLog) async throws {
+    package init(of log: any EventLog) async throws {
         do {
             let projection = try await ProjectionLoader().load(log)
             self.init(known: projection.clusters.filter(\.isKept).map(\.id))
@@ -31,14 +31,16 @@ struct ClusterNames {
     /// Warns on standard error if a new cluster would have a name similar to an existing one.
     ///
     /// - Throws: an error for a new name that begins or ends with a space.
-    static func check(_ name: ClusterID, _ call: Invocation, _ log: any EventLog) async throws {
+    package static func check(_ name: ClusterID, _ call: Invocation, _ log: any EventLog)
+        async throws
+    {
         var names = try await ClusterNames(of: log)
         try names.refuseOuterSpace(name)
         if let warning = names.warning(of: name) { call.output.note(warning) }
     }
 
     /// - Throws: an error for a new name that begins or ends with a space.
-    func refuseOuterSpace(_ name: ClusterID) throws(CommandError) {
+    package func refuseOuterSpace(_ name: ClusterID) throws(CommandError) {
         guard isSlip(name) else { return }
         throw .usage(
             "the cluster name \"\(name.text)\" begins or ends with a space",
@@ -46,7 +48,7 @@ struct ClusterNames {
     }
 
     /// Whether a new cluster's name begins or ends with a space.
-    func isSlip(_ name: ClusterID) -> Bool {
+    package func isSlip(_ name: ClusterID) -> Bool {
         let ends = [name.text.unicodeScalars.first, name.text.unicodeScalars.last]
         return isNew(name) && ends.contains { $0?.properties.isWhitespace ?? false }
     }
@@ -54,7 +56,7 @@ struct ClusterNames {
     private func isNew(_ name: ClusterID) -> Bool { isComplete && !known.contains(name) }
 
     /// A warning for a new name that is probably a typing error. It is given once for each name.
-    mutating func warning(of name: ClusterID) -> EscapedText? {
+    package mutating func warning(of name: ClusterID) -> EscapedText? {
         guard isNew(name) else { return nil }
         let near = known.first { Spelling.areSimilar($0.text, name.text) }
         known.append(name)
@@ -70,7 +72,7 @@ struct ClusterNames {
 
 extension ClusterState {
     /// Whether the cluster still has any content. A cluster without nodes and policy is not shown.
-    var isKept: Bool {
+    package var isKept: Bool {
         head.sequence.value > 0
             && !(nodes.isEmpty && groups.isEmpty && sagas.isEmpty && policy == nil)
     }

@@ -1,7 +1,7 @@
 import MusterCore
-import MusterLog
-import MusterModel
-import MusterViews
+package import MusterLog
+package import MusterModel
+package import MusterViews
 
 extension ClusterProblems {
     /// Also finds what only the records of the log show.
@@ -9,7 +9,7 @@ extension ClusterProblems {
     /// - Parameters:
     ///   - now: the current time of the log.
     ///   - isAlone: whether the log contains no other cluster, so that commands need not name it.
-    init(
+    package init(
         of state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool,
         _ log: any EventLog
     ) async throws {

@@ -1,5 +1,5 @@
-import MusterAgent
-import MusterCommandLine
+package import MusterAgent
+package import MusterCommandLine
 import MusterJournal
 import MusterLog
 import MusterManager
@@ -7,7 +7,7 @@ import MusterRuntime
 
 extension CommandError {
     /// The error for an operator if a log throws. Other errors stay as they are.
-    static func of(_ error: any Error) -> any Error {
+    package static func of(_ error: any Error) -> any Error {
         switch error {
         case let failure as ServiceFailure: of(failure.error)
         case let error as LogError: CommandError(error)
@@ -36,7 +36,7 @@ extension CommandError {
 extension CommandError {
     /// The error of an agent that has ended by itself. The exit code is `conflict` only if a
     /// restart would not help. In all other cases, a service manager restarts the agent.
-    init(_ error: AgentError) {
+    package init(_ error: AgentError) {
         switch error {
         case .halted(let reason), .begunAnew(let reason): self.init(.conflict, "\(reason)")
         case .log(let failure): self.init(failure)
@@ -45,7 +45,7 @@ extension CommandError {
     }
 
     /// The error for a problem with a file or folder of the node.
-    init(_ problem: LocalProblem, _ what: String) {
+    package init(_ problem: LocalProblem, _ what: String) {
         let code: ExitCode =
             switch problem.kind {
             case .identity: .conflict

@@ -1,5 +1,5 @@
-import MusterLog
-import MusterModel
+package import MusterLog
+package import MusterModel
 
 /// After this time without records the log counts as unreachable.
 private let silenceMax: Duration = .seconds(10)
@@ -8,7 +8,7 @@ extension EventLog {
     /// Passes on every record of a partition, in order.
     ///
     /// - Parameter moment: only records that were appended since; nil: all.
-    func read(
+    package func read(
         _ partition: TopicPartition, since moment: Timestamp? = nil,
         _ body: (LogRecord) throws -> Void
     ) async throws {
@@ -26,7 +26,7 @@ extension EventLog {
     ///
     /// - Throws: errors of the log, and `unavailable` if expected records do not arrive, because an
     ///   incomplete answer would be wrong.
-    func read(
+    package func read(
         _ partition: TopicPartition, in range: Range<Offset>, _ body: (LogRecord) throws -> Void
     ) async throws {
         if range.isEmpty { return }
@@ -58,7 +58,8 @@ extension EventLog {
     }
 
     /// The available offsets of all partitions of some topics.
-    func ranges(of topics: [Topic]) async throws -> SortedMap<TopicPartition, Range<Offset>> {
+    package func ranges(of topics: [Topic]) async throws -> SortedMap<TopicPartition, Range<Offset>>
+    {
         var ranges = SortedMap<TopicPartition, Range<Offset>>()
         for topic in topics {
             for number in try await partitions(of: topic) {
@@ -67,5 +68,14 @@ extension EventLog {
             }
         }
         return ranges
+    }
+
+    /// The number of inputs in quarantine.
+    ///
+    /// - Parameter withDeleted: whether to include inputs that retention has deleted.
+    package func quarantinedCount(withDeleted: Bool = false) async throws -> UInt64 {
+        try await ranges(of: [.quarantine]).values.reduce(0) { count, range in
+            count + range.upperBound.value - (withDeleted ? 0 : range.lowerBound.value)
+        }
     }
 }

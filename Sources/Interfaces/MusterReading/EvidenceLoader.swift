@@ -1,22 +1,29 @@
 import MusterCore
 import MusterJournal
-import MusterLog
+package import MusterLog
 import MusterManager
-import MusterModel
-import MusterWire
+package import MusterModel
+package import MusterWire
 
 /// Reads the evidence that a manager would have: the recent heartbeats and observations of
 /// clusters.
 ///
 /// Dry runs and the counts of healthy voters are based on it.
-struct EvidenceLoader {
+package struct EvidenceLoader {
     let log: any EventLog
     /// The time of the log, from which the period to read is calculated.
     let now: Timestamp
 
+    package init(log: any EventLog, now: Timestamp) {
+        self.log = log
+        self.now = now
+    }
+
+    /// The evidence about each cluster.
+    ///
     /// - Parameter states: clusters with their partition of the journal. Their inputs lie in the
     ///   same partitions, so each of these is read once for all of them.
-    func load(_ states: [(state: ClusterState, partition: Int32)]) async throws
+    package func load(_ states: [(state: ClusterState, partition: Int32)]) async throws
         -> [ClusterID: Evidence]
     {
         var found: [ClusterID: Evidence] = [:]
@@ -69,7 +76,7 @@ struct EvidenceLoader {
 extension ClusterState {
     /// From where a manager would start to read after a takeover: the start of the oldest running
     /// deadline.
-    func evidenceBegin(_ now: Timestamp) -> Timestamp {
+    package func evidenceBegin(_ now: Timestamp) -> Timestamp {
         let policy = policy ?? Policy()
         let margin = policy.lease * (Policy.downLeases + 1)
         var from = now - margin - policy.stabilization
@@ -80,7 +87,8 @@ extension ClusterState {
     }
 
     /// Adds a heartbeat, a report or a start to the evidence.
-    func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence) {
+    package func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence)
+    {
         let lease = policy?.lease ?? Policy().lease
         evidence.apply(breaks)
         switch message.content {

@@ -1,29 +1,30 @@
 import MusterCore
-import MusterJournal
-import MusterLog
-import MusterModel
+package import MusterJournal
+package import MusterLog
+package import MusterModel
 
 /// Keeps a projection up to date: reads the journal on from its end.
-final class JournalFollower {
+package final class JournalFollower {
     /// An accepted decision with the states before and after it.
     @dynamicMemberLookup
-    struct Entry {
-        let entry: HistoryEntry
-        let before: ClusterState?
-        let after: ClusterState
+    package struct Entry {
+        package let entry: HistoryEntry
+        package let before: ClusterState?
+        package let after: ClusterState
 
-        subscript<Value>(dynamicMember path: KeyPath<HistoryEntry, Value>) -> Value {
+        /// The members of the decision.
+        package subscript<Value>(dynamicMember path: KeyPath<HistoryEntry, Value>) -> Value {
             entry[keyPath: path]
         }
     }
 
-    private(set) var projection: Projection
+    package private(set) var projection: Projection
     private let reader: any LogReader
 
     /// - Parameters:
     ///   - reader: a new reader of the log.
     ///   - withEvents: whether `cause.event` is kept in the decisions.
-    init(_ projection: Projection, _ reader: any LogReader, withEvents: Bool = false) {
+    package init(_ projection: Projection, _ reader: any LogReader, withEvents: Bool = false) {
         self.projection = projection
         self.projection.reader.withEvents = withEvents
         self.reader = reader
@@ -32,10 +33,13 @@ final class JournalFollower {
         }
     }
 
-    func state(of cluster: ClusterID) -> ClusterState? { projection.reader.state(of: cluster) }
+    /// The state after the decisions that were read; nil for an unknown cluster.
+    package func state(of cluster: ClusterID) -> ClusterState? {
+        projection.reader.state(of: cluster)
+    }
 
     /// The new decisions; empty if none arrived in time.
-    func next(waitingUpTo limit: Duration) async throws -> [Entry] {
+    package func next(waitingUpTo limit: Duration) async throws -> [Entry] {
         var entries: [Entry] = []
         for batch in try await reader.next(max: 1024, waitingUpTo: limit) {
             var before: ClusterState?
@@ -49,16 +53,6 @@ final class JournalFollower {
         return entries
     }
 
-    func close() async { await reader.close() }
-}
-
-extension Query {
-    /// Follows the journal from the end of the query, as long as `body` runs.
-    func follow<Result>(
-        withEvents: Bool = false, _ body: (JournalFollower) async throws -> Result
-    ) async throws -> Result {
-        try await log.withReader {
-            try await body(JournalFollower(projection, $0, withEvents: withEvents))
-        }
-    }
+    /// Closes the reader.
+    package func close() async { await reader.close() }
 }

@@ -1,24 +1,25 @@
-import MusterLog
-import MusterModel
-import MusterWire
+package import MusterLog
+package import MusterModel
+package import MusterWire
 
 /// The managers that have recently reported to the log.
-struct LiveManagers {
-    private(set) var managers: [Found] = []
+package struct LiveManagers {
+    package private(set) var managers: [Found] = []
     /// Whether a manager has recently written a checkpoint. Managers of the first release report
     /// only in this way.
-    private(set) var hasCheckpoint = false
+    package private(set) var hasCheckpoint = false
 
-    struct Found {
-        let record: ManagerRecord
-        let heard: Timestamp
+    /// The last report of a manager.
+    package struct Found {
+        package let record: ManagerRecord
+        package let heard: Timestamp
     }
 
     /// Whether any manager has ever reported. The first release does not.
     private(set) var isReported = true
 
     /// Whether no manager runs, according to the log.
-    var isMissing: Bool { managers.isEmpty && !hasCheckpoint && isReported }
+    package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && isReported }
 
     /// Managers write a checkpoint within seconds after an input.
     private static let checkpointAgeMax: Duration = .seconds(30)
@@ -26,7 +27,8 @@ struct LiveManagers {
     /// written while a clock was wrong, and say nothing about now.
     private static let skewMax: Duration = .seconds(60)
 
-    static func find(in log: any EventLog, now: Timestamp) async throws -> LiveManagers {
+    /// Reads the recent reports and checkpoints.
+    package static func find(in log: any EventLog, now: Timestamp) async throws -> LiveManagers {
         var result = LiveManagers()
         result.managers = try await reported(log, now)
         if result.managers.isEmpty {
@@ -67,7 +69,7 @@ struct LiveManagers {
 
     /// The manager that reported last of those that work on a partition. The others may have
     /// crashed.
-    func owner(of partition: Int32, in group: String) -> Identifier? {
+    package func owner(of partition: Int32, in group: String) -> Identifier? {
         managers.filter { $0.record.group == group && $0.record.partitions.contains(partition) }
             .max { $0.heard < $1.heard }?.record.manager
     }

@@ -2,7 +2,7 @@
 ///
 /// UTF-16 is recognised by its byte order mark, or by the zero byte in every ASCII character. Other
 /// text is not changed; its reader reports errors.
-struct SavedText {
+package struct SavedText {
     private enum Encoding {
         case utf8
         case utf16(isBigEndian: Bool)
@@ -12,13 +12,16 @@ struct SavedText {
     /// Bytes before the encoding is known, or an incomplete character.
     private var held: [UInt8] = []
 
-    static func utf8(_ bytes: [UInt8]) -> [UInt8] {
+    package init() {}
+
+    /// Converts a whole file.
+    package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
         var text = SavedText()
         return text.take(bytes) + text.end()
     }
 
     /// Converts the next bytes of the file. An incomplete character is kept for the next call.
-    mutating func take(_ bytes: [UInt8]) -> [UInt8] {
+    package mutating func take(_ bytes: [UInt8]) -> [UInt8] {
         let all = held.isEmpty ? bytes : held + bytes
         held = []
         if encoding == nil, all.count < 4 {
@@ -29,7 +32,7 @@ struct SavedText {
     }
 
     /// The remaining bytes at the end of the file.
-    mutating func end() -> [UInt8] {
+    package mutating func end() -> [UInt8] {
         let rest = held
         held = []
         return rest.isEmpty ? [] : decode(rest) + held

@@ -1,4 +1,6 @@
+package import MusterAPI
 package import MusterCommandLine
+import MusterDemos
 import MusterModel
 import MusterWire
 
@@ -8,7 +10,7 @@ package typealias Command = MusterCommandLine.Command
 /// All commands of `muster`.
 package enum Table {
     /// The program as parser, help, completion, manual and reference know it.
-    package static let program = Program(
+    package static let program: Program = Program(
         "muster", "manages the membership of clustered services and explains its decisions",
         version: Release.version,
         discussion: """
@@ -53,4 +55,8 @@ package enum Table {
                     RebaseCommand.command,
                 ]),
         ])
+
+    /// The commands that the HTTP API offers.
+    package static let api: APICommands = .init(
+        among: program.commands, requests: RequestCommands.all)
 }

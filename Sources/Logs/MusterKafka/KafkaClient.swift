@@ -111,7 +111,7 @@ final class KafkaClient: @unchecked Sendable {
         // Only this object has the handle.
         nonisolated(unsafe) let handle = handle
         let ended = DispatchSemaphore(value: 0)
-        EngineThread.start { [listener] in
+        BlockingThread.start { [listener] in
             rd_kafka_destroy(handle)
             withExtendedLifetime(listener) {}
             ended.signal()

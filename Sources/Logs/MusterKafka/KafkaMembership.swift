@@ -28,7 +28,7 @@ final class KafkaMembership: Sendable {
         let name = "\(options.prefix).\(group)"
         do throws(LogError) {
             let client = try subscribe(options, group: name)
-            EngineThread.start { [self] in
+            BlockingThread.start { [self] in
                 var last = ContinuousClock.now
                 while !leaving.isOpen {
                     if let error = producer.refusal ?? waiting(for: name, since: &last, options) {

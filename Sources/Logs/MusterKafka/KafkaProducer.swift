@@ -70,7 +70,7 @@ final class KafkaProducer: Sendable {
             state.isStarted = true
             return true
         }
-        if isFirst { EngineThread.start { [self] in run() } }
+        if isFirst { BlockingThread.start { [self] in run() } }
     }
 
     /// The permanent error that prevents writing, if it is known: invalid properties or missing

@@ -6,7 +6,7 @@ import MusterModel
 import MusterRuntime
 import Synchronization
 
-/// Requests to the brokers. Each blocks its thread, so call them on a thread of the engine or with
+/// Requests to the brokers. Each blocks its thread, so call them on a thread of the backend or with
 /// `ask`.
 final class KafkaQuery: Sendable {
     let client: KafkaClient

@@ -3,13 +3,13 @@ package import MusterModel
 /// The log in which Muster stores all data: topics with partitions. Each partition is an ordered
 /// sequence of records.
 ///
-/// This is the only interface between Muster and its storage. The engines are memory, SQLite and
+/// This is the only interface between Muster and its storage. The backends are memory, SQLite and
 /// Kafka, and a wrapper that injects faults. One set of contract tests runs against all of them.
-/// Every engine guarantees:
+/// Every backend guarantees:
 ///
 /// - The order of a partition is the same for every reader in every process, and never changes.
 /// - An offset is never assigned twice in a partition. Offsets may have gaps.
-/// - A completed append is as durable as the engine promises (SQLite: survives a power cut) and
+/// - A completed append is as durable as the backend promises (SQLite: survives a power cut) and
 ///   visible to every read that starts later.
 ///
 /// In memory and in SQLite, append times do not decrease within a partition. Kafka does not
@@ -20,14 +20,14 @@ package protocol EventLog: AnyObject, Sendable {
     /// The URL by which the log was opened, for messages.
     var url: String { get }
 
-    /// The library of the engine and its version, for display.
+    /// The library of the backend and its version, for display.
     var library: String { get }
 
     /// Appends a record without waiting for it.
     ///
     /// Appends are pipelined: there may be any number in flight. Records that are submitted through
     /// one `EventLog` to one partition, one after another, are written and completed in that order.
-    /// Each submission completes exactly once, on a thread of the engine and never inside `submit`.
+    /// Each submission completes exactly once, on a backend's thread and never inside `submit`.
     /// The completion must not block.
     ///
     /// After a failure the record may be in the log, or may still arrive later (a produce request
@@ -79,10 +79,10 @@ package protocol EventLog: AnyObject, Sendable {
     /// This is advice: two members may own a partition for a moment. The member belongs to the
     /// group while the stream is read. Ending the stream (by cancelling the task or dropping it) or
     /// closing the log releases the partitions at once. If a member dies, the others get its
-    /// partitions after the lease of the engine. Members must have different names.
+    /// partitions after the lease of the backend. Members must have different names.
     func assignments(group: String, member: String) -> AsyncStream<Set<Int32>>
 
-    /// Gets an element each time the engine has replaced its producer. The records of appends in
+    /// Gets an element each time the backend has replaced its producer. The records of appends in
     /// flight may then be in the log, arrive later, or be lost. SQLite and memory have no producer,
     /// so their stream may end at once.
     var producerReplacements: AsyncStream<Void> { get }
@@ -93,7 +93,7 @@ package protocol EventLog: AnyObject, Sendable {
 }
 
 extension EventLog {
-    /// The default for engines without open transactions of other clients.
+    /// The default for backends without open transactions of other clients.
     package func heldBack(_ partition: TopicPartition, since moment: Timestamp)
         async throws(LogError) -> Range<Offset>?
     {
@@ -102,7 +102,7 @@ extension EventLog {
 
     package var producerReplacements: AsyncStream<Void> { AsyncStream { $0.finish() } }
 
-    /// The default for engines whose topics always have correct settings.
+    /// The default for backends whose topics always have correct settings.
     package func inspect() async throws(LogError) -> LogReport {
         let topics = try await describeTopics().map { settings in
             LogReport.Detail(
@@ -112,7 +112,7 @@ extension EventLog {
         return LogReport(topics: topics, findings: LogReport.missing(of: topics))
     }
 
-    /// The default for engines that have no cheaper request than `describeTopics`.
+    /// The default for backends that have no cheaper request than `describeTopics`.
     package func partitionCounts() async throws(LogError) -> [Topic: Int32] {
         var counts: [Topic: Int32] = [:]
         for settings in try await describeTopics() { counts[settings.topic] = settings.partitions }

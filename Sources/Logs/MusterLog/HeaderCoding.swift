@@ -1,7 +1,7 @@
 package import MusterModel
 internal import MusterWire
 
-/// The headers of a record as one sequence of bytes, for engines that cannot store headers.
+/// The headers of a record as one sequence of bytes, for backends that cannot store headers.
 ///
 /// If every name and value is UTF-8, the bytes are a JSON object on one line:
 /// `{"ce_type":"muster.Started.v1","ce_id":"7"}`. It keeps the order of the headers and repeated

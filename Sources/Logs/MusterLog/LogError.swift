@@ -3,7 +3,7 @@ package import MusterModel
 /// An operating error of a log. It is neither the refusal of a request nor a bug.
 ///
 /// `description` is a sentence for the user: the log, the problem and the solution. It contains the
-/// URL and the engine's text without changes. The code that prints the sentence must escape it.
+/// URL and the backend's text without changes. The code that prints the sentence must escape it.
 package enum LogError: Error, Hashable, Sendable {
     /// The log does not answer: it is busy for longer than the time-out, reading or writing failed,
     /// or no broker is available. Try again after a pause. An append may have succeeded.
@@ -34,7 +34,7 @@ package enum LogError: Error, Hashable, Sendable {
     case damaged(log: String, reason: String)
     /// The process lacks the permission to read or write the log. Stop.
     case permission(log: String, reason: String)
-    /// The engine cannot keep its promises on this file system (no shared memory for WAL, no full
+    /// The backend cannot keep its promises on this file system (no shared memory for WAL, no full
     /// synchronisation). Stop.
     case unsafePlace(log: String, reason: String)
     /// The brokers reject a request permanently, for example because of a setting. Stop.

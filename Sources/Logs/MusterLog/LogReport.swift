@@ -2,7 +2,7 @@ package import MusterModel
 
 /// The brokers and topics of a log, and the problems that Muster has found.
 package struct LogReport: Sendable {
-    /// The brokers, `host:port (id)`, in the order of their ids; empty for other engines.
+    /// The brokers, `host:port (id)`, in the order of their ids; empty for other backends.
     package var brokers: [String] = []
     /// The topics that exist, in the order of `Topic`.
     package var topics: [Detail]
@@ -15,10 +15,10 @@ package struct LogReport: Sendable {
         /// The name in the log, with the prefix.
         package var name: String
         package var partitions: Int32
-        /// The number of brokers that store each record; nil for engines without brokers.
+        /// The number of brokers that store each record; nil for backends without brokers.
         package var replication: Int?
         /// The settings that matter to Muster and can differ between topics, with the names of the
-        /// engine.
+        /// backend.
         package var settings: [(name: String, value: String)]
 
         package init(

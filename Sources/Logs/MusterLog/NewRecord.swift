@@ -27,7 +27,7 @@ package struct NewRecord: Hashable, Sendable {
             value: message.value)
     }
 
-    /// The maximum size of a record that every engine accepts: key, headers and value together.
+    /// The maximum size of a record that every backend accepts: key, headers and value together.
     ///
     /// Kafka services allow 8 MiB for a record with its overhead: 61 bytes for its batch, and a few
     /// for each header.

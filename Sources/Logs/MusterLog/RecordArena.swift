@@ -1,7 +1,7 @@
 package import MusterModel
 internal import MusterWire
 
-/// Builds a batch in a single allocation, for engines that copy records out of their store.
+/// Builds a batch in a single allocation, for backends that copy records out of their store.
 ///
 /// Owner of the allocation: the arena, until `finish` passes it to the batch. An arena that is
 /// dropped frees it. Thread: only the one that builds. The bytes are valid as long as the batch

@@ -1,9 +1,9 @@
 package import MusterModel
 package import MusterWire
 
-/// Consecutive records of one partition, borrowed from the engine.
+/// Consecutive records of one partition, borrowed from the backend.
 ///
-/// Owner of the bytes: the engine's object `owner`, which frees them after the last reference to
+/// Owner of the bytes: the backend's object `owner`, which frees them after the last reference to
 /// the batch is gone. The pointers in a `RecordView` are valid only as long as the batch exists.
 /// Keep the batch (`withExtendedLifetime`) while you use a view, or copy the record with
 /// `record(at:)`. Thread: any. Nothing changes after `init`, so `@unchecked Sendable` is correct
@@ -12,7 +12,7 @@ package final class RecordBatch: @unchecked Sendable {
     package let partition: TopicPartition
     /// The position at which reading began. The batch contains every record from here to `next`.
     package let start: Offset
-    /// The position at which reading continues: after the last record, or later if the engine knows
+    /// Where reading continues: after the last record, or later if the backend knows
     /// of a gap.
     package let next: Offset
 
@@ -28,7 +28,7 @@ package final class RecordBatch: @unchecked Sendable {
             (UnsafeRawBufferPointer, UnsafeRawBufferPointer?) -> Void
         ) -> Void
 
-    /// Creates a batch from data of the engine.
+    /// Creates a batch from data of the backend.
     ///
     /// - Parameters:
     ///   - start: the position at which reading began.
@@ -36,7 +36,7 @@ package final class RecordBatch: @unchecked Sendable {
     ///     as `owner` exists.
     ///   - bytes: the size of all keys, headers and values.
     ///   - owner: frees the bytes of the views in its `deinit`.
-    ///   - walkHeaders: reads the `headerBytes` of a view, whose format depends on the engine.
+    ///   - walkHeaders: reads the `headerBytes` of a view, whose format depends on the backend.
     package init(
         partition: TopicPartition, start: Offset, next: Offset, views: [RecordView], bytes: Int,
         owner: any AnyObject & Sendable, walkHeaders: @escaping HeaderWalk
@@ -127,7 +127,7 @@ package struct RecordView {
     package let key: UnsafeRawBufferPointer?
     /// nil: a tombstone.
     package let value: UnsafeRawBufferPointer?
-    /// The headers in the format of the engine; nil if there are none. See
+    /// The headers in the format of the backend; nil if there are none. See
     /// `RecordBatch.headers(at:)`.
     package let headerBytes: UnsafeRawBufferPointer?
 

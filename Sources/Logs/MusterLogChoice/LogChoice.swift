@@ -5,8 +5,8 @@ import MusterModel
 import MusterRuntime
 import MusterSQLite
 
-/// Opens a log of any engine by its URL.
-package enum LogEngines {
+/// Opens a log of any backend by its URL.
+package enum LogChoice {
     /// The purpose for which a log is opened.
     package enum Access: Sendable {
         /// Appending and reading. A missing log is created, without topics.
@@ -23,7 +23,7 @@ package enum LogEngines {
     ///     or is the name of an existing file.
     ///   - properties: librdkafka's properties for a log on Kafka; nil: those of the environment
     ///     variables `MUSTER_KAFKA_…`.
-    /// - Throws: `badURL`, `badProperty`, or an error of the engine: `missing`, `notALog`,
+    /// - Throws: `badURL`, `badProperty`, or an error of the backend: `missing`, `notALog`,
     ///   `permission`, …
     package static func open(
         _ url: String, for access: Access, properties: [(name: String, value: String)]? = nil
@@ -31,12 +31,12 @@ package enum LogEngines {
         if isPath(url) {
             return try await open("sqlite:" + url, for: access, properties: properties)
         }
-        let engine = url.prefix { $0 != ":" }
-        let rest = url.dropFirst(engine.count + 1)
-        guard engine.count < url.count else {
-            throw .badURL(url, reason: "it does not say which engine; \(advice)")
+        let backend = url.prefix { $0 != ":" }
+        let rest = url.dropFirst(backend.count + 1)
+        guard backend.count < url.count else {
+            throw .badURL(url, reason: "it does not say which kind of log; \(advice)")
         }
-        switch engine {
+        switch backend {
         case "sqlite":
             var options = SQLiteLog.Options()
             options.isReadOnly = access == .read
@@ -51,7 +51,7 @@ package enum LogEngines {
             return try await KafkaLog.open(
                 url, properties: properties, mustExist: access == .read)
         default:
-            throw .badURL(url, reason: "there is no engine \"\(engine)\"; \(advice)")
+            throw .badURL(url, reason: "there is no kind of log \"\(backend)\"; \(advice)")
         }
     }
 

@@ -34,7 +34,7 @@ final class LeaseThread: Sendable {
 
     func start() {
         stream.onTermination = { [self] _ in leave() }
-        EngineThread.start { [self] in run() }
+        BlockingThread.start { [self] in run() }
     }
 
     var hasEnded: Bool { ended.isOpen }

@@ -1,7 +1,7 @@
 import Glibc
 import MusterLog
 
-/// The file of a log. Opens connections that keep the promises of the engine, or throws the reason
+/// The file of a log. Opens connections that keep the promises of the backend, or throws the reason
 /// why this is impossible.
 struct LogFile: Sendable {
     let path: String

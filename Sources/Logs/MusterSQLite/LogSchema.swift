@@ -29,7 +29,7 @@
 
 import MusterLog
 
-/// The tables of a log, and the settings that the engine's promises depend on.
+/// The tables of a log, and the settings that the backend's promises depend on.
 enum LogSchema {
     /// "Must" in ASCII. `file` and other programs show it.
     static let applicationID: UInt32 = 0x4D75_7374

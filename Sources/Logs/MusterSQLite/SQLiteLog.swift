@@ -4,7 +4,7 @@ package import MusterModel
 import MusterRuntime
 import Synchronization
 
-/// The embedded engine: a log in one SQLite file. Each acknowledged append is durable. Several
+/// The embedded backend: a log in one SQLite file. Each acknowledged append is durable. Several
 /// processes on one machine can use the file. `LogSchema` describes the tables for `sqlite3`.
 ///
 /// One queue writes, with one transaction for all waiting appends. Every reader has its own thread
@@ -40,7 +40,7 @@ package final class SQLiteLog: EventLog {
         package var checkpointPages = 1_000
         /// The SQLite file layer (VFS); nil: the system's. For tests that record the written data.
         package var fileLayer: String?
-        /// Called after every transaction with its number of records, on the thread of the engine.
+        /// Called after every transaction with its number of records, on the thread of the backend.
         /// For measurements.
         package var onCommit: (@Sendable (Int) -> Void)?
 

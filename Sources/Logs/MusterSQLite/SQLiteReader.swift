@@ -23,7 +23,7 @@ final class SQLiteReader: LogReader {
     /// Opens the file and starts the thread.
     func start() async throws(LogError) {
         let result: Result<Void, LogError> = await withCheckedContinuation { waiting in
-            EngineThread.start { [self] in
+            BlockingThread.start { [self] in
                 do throws(LogError) {
                     let table = LogTable(try file.openForReading())
                     waiting.resume(returning: .success(()))

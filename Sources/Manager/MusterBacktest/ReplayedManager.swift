@@ -1,6 +1,7 @@
 internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
+internal import MusterManager
 internal import MusterModel
 internal import MusterWire
 
@@ -101,7 +102,7 @@ struct ReplayedManager {
         let state = loop.ahead(index)
         for group in groups where state.groups[group]?.configuration != nil {
             let health = state.health(
-                of: group, evidence: loop.pipelines[index].evidence, at: moment)
+                of: group, evidence: loop.evidence(of: index), at: moment)
             if health.unusable == nil, !health.voters.isEmpty {
                 outcome.note(health.spare, of: group, at: moment)
             }

@@ -1,12 +1,12 @@
-import MusterCommandLine
+package import MusterCommandLine
 import MusterFleet
 import MusterLog
 import MusterRuntime
 import MusterViews
 
 /// The command `demo`: manages real software.
-enum DemoCommand {
-    static let command = Command(
+package enum DemoCommand {
+    package static let command = Command(
         "demo", "run a demonstration with a real service", commands: [etcd, kafka, rabbitmq])
 
     private static let etcd = Command(

@@ -82,29 +82,3 @@ struct DemoPrograms: Sendable {
         try RealPath.of(program: "etcdctl", package: "etcd-client", environment)
     }
 }
-
-enum RealPath {
-    /// - Parameter package: the Debian package with the program.
-    static func of(
-        program: String, package: String, _ environment: [String: String]
-    ) throws(CommandError) -> String {
-        let folders = (environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
-        let paths = folders.map { "\($0)/\(program)" }
-        guard let path = paths.first(where: { access($0, X_OK) == 0 }) else {
-            throw CommandError(
-                .failed, "there is no program \(program)",
-                advice: "install it, on Debian with: apt-get install \(package)")
-        }
-        return try of(path)
-    }
-
-    /// The path without symbolic links.
-    static func of(_ path: String) throws(CommandError) -> String {
-        // The C library allocates the path. It is freed here.
-        guard let real = realpath(path, nil) else {
-            throw FileProblem.failed(String(cString: strerror(errno))).commandError(path)
-        }
-        defer { free(real) }
-        return String(cString: real)
-    }
-}

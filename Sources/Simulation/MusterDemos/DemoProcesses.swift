@@ -4,6 +4,7 @@ import MusterCommandLine
 import MusterFleet
 import MusterHTTP
 import MusterModel
+import MusterReading
 import MusterRuntime
 import Synchronization
 

@@ -2,6 +2,7 @@ import Glibc
 import MusterAgent
 import MusterCommandLine
 import MusterCore
+import MusterEtcd
 import MusterFleet
 import MusterModel
 

@@ -1,6 +1,7 @@
 import Glibc
 import MusterAgent
 import MusterCore
+import MusterEtcd
 import MusterFleet
 import MusterModel
 

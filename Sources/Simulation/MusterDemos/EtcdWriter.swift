@@ -1,4 +1,5 @@
 import MusterAgent
+import MusterEtcd
 import MusterViews
 
 /// Writes keys to etcd.

@@ -1,5 +1,5 @@
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterModel
 
 /// Appends numbers to a topic of Kafka.
@@ -11,7 +11,7 @@ final class KafkaWriter: DemoWriter {
 
     /// - Parameter url: a log of its own, on the same Kafka as that of the demonstration.
     init(_ url: String) async throws {
-        log = try await LogEngines.open(url, for: .write)
+        log = try await LogChoice.open(url, for: .write)
         try await log.createTopics([
             TopicSettings(.events, partitions: 1, cleanup: .delete(retention: nil))
         ])

@@ -1,19 +1,20 @@
 import Glibc
-import MusterCommandLine
-import MusterEngines
-import MusterFleet
-import MusterLog
+package import MusterCommandLine
+package import MusterFleet
+package import MusterLog
+import MusterLogChoice
 import MusterManager
 import MusterModel
-import MusterRuntime
-import MusterViews
+import MusterReading
+package import MusterRuntime
+package import MusterViews
 import Synchronization
 
 /// Runs a demonstration: a new log with a manager, lines about events as they happen, and the state
 /// at the end.
-struct StoryStage: Sendable {
+package struct StoryStage: Sendable {
     /// The manager has its own connection.
-    let log: any EventLog
+    package let log: any EventLog
     private let call: Invocation
     /// The start of the demonstration, in milliseconds since 1970.
     private let start: Int64
@@ -21,27 +22,27 @@ struct StoryStage: Sendable {
     private let manager: [Service]
 
     /// - Parameter isManaged: whether a manager runs in this process.
-    init(_ call: Invocation, url: String, isManaged: Bool = true) async throws {
+    package init(_ call: Invocation, url: String, isManaged: Bool = true) async throws {
         var options = ManagerOptions()
         options.allowsShortRemovalDelay = true
         options.version = call.program.version
-        let managed = try await LogEngines.open(url, for: .write)
+        let managed = try await LogChoice.open(url, for: .write)
         try await JournalFounder(log: managed, partitions: options.partitions).found()
-        log = isManaged ? try await LogEngines.open(url, for: .write) : managed
+        log = isManaged ? try await LogChoice.open(url, for: .write) : managed
         let own = Manager(log: managed, options: options, logger: call.logger)
         manager = isManaged ? [Service("manager") { try await own.run() }] : []
         start = call.context.now()
         self.call = call
     }
 
-    static let stay = CommandOption(
+    package static let stay = CommandOption(
         flag: "stay", summary: "keep everything running after the demonstration")
 
     /// Whether everything continues to run after the demonstration.
     var stays: Bool { call.flag(Self.stay.name) }
 
     /// Runs a demonstration and converts its errors.
-    static func run(_ body: () async throws -> Void) async throws -> ExitCode {
+    package static func run(_ body: () async throws -> Void) async throws -> ExitCode {
         do {
             try await body()
         } catch {
@@ -57,7 +58,7 @@ struct StoryStage: Sendable {
     ///   - staying: the note for `--stay`.
     ///   - onStop: is called first when the command is stopped.
     /// - Throws: errors of the story, and an error if it was stopped before its end.
-    func play(
+    package func play(
         beside services: [Service] = [], staying: EscapedText,
         onStop: @escaping @Sendable () -> Void = {},
         _ story: @escaping @Sendable () async throws -> Void
@@ -116,7 +117,7 @@ struct StoryStage: Sendable {
 
     /// Prints a line of the story: on standard output for people, and on standard error if programs
     /// read the result.
-    func tell(_ line: StoryLine) {
+    package func tell(_ line: StoryLine) {
         let tenths = max(0, line.at.milliseconds - start) / 100
         let time = "\(tenths / 10).\(tenths % 10)"
         let padding = EscapedText(trusted: String(repeating: " ", count: max(0, 5 - time.count)))
@@ -133,7 +134,7 @@ struct StoryStage: Sendable {
     }
 
     /// Prints the result after the lines of the story.
-    func show(_ result: some ResultObject) throws {
+    package func show(_ result: some ResultObject) throws {
         if call.output.form == .table || call.output.form == .wide {
             try call.output.print("")
         }
@@ -141,9 +142,14 @@ struct StoryStage: Sendable {
     }
 }
 
-enum DevFolder {
+/// The folder for the log and the data of a demonstration.
+package enum DevFolder {
+    /// Creates the folder and returns its path.
+    ///
     /// - Parameter path: the folder; nil for a new temporary folder.
-    static func make(_ path: String?, _ context: ProcessContext) throws(CommandError) -> String {
+    package static func make(_ path: String?, _ context: ProcessContext) throws(CommandError)
+        -> String
+    {
         guard let path else {
             let base = context.environment["TMPDIR"].flatMap { $0.isEmpty ? nil : $0 } ?? "/tmp"
             let folder = base + "/muster-dev-" + String(UInt64.random(in: 0...(.max)), radix: 36)

@@ -38,7 +38,7 @@ package struct SimulatedLog {
     }
 
     /// Copies the journal and the snapshots to a log in memory, for tests that load a projection.
-    package func engine() async throws -> MemoryLog {
+    package func memoryLog() async throws -> MemoryLog {
         let clock = ManualClock()
         let log = MemoryLog(MemoryStore(clock: { clock.now }))
         try await log.createTopics(TopicSettings.standard(partitions: width))

@@ -171,7 +171,7 @@ extension Agent {
     /// Whether there is nothing to clear, so that no program is needed for it.
     private func isBlank() async -> Bool {
         // What cannot be read may hold data.
-        if folder.disk != nil, (try? await EngineThread.run(folder.holdsNoData)) != true {
+        if folder.disk != nil, (try? await BlockingThread.run(folder.holdsNoData)) != true {
             return false
         }
         // So may a server that cannot be observed.
@@ -192,7 +192,7 @@ extension Agent {
             }
             let atStart = await startCheck.problems(of: executor, after: seen)
             seen.problems = atStart + seen.problems.filter { !atStart.contains($0.preventingStart) }
-            let complete = await EngineThread.run { [folder, mark, seen] in
+            let complete = await BlockingThread.run { [folder, mark, seen] in
                 var seen = seen
                 seen.store = mark.identity.store
                 folder.tidy(&seen, of: mark)
@@ -214,7 +214,7 @@ extension Agent {
     }
 
     private func look() async throws(ExecutorProblem) -> NodeObservation {
-        if await EngineThread.run({ [folder] in folder.isDisplaced }) {
+        if await BlockingThread.run({ [folder] in folder.isDisplaced }) {
             // It is not created again, because a restore may be about to do that.
             guard LocalFile.exists(folder.path) else {
                 throw .blocked(
@@ -247,7 +247,7 @@ extension Agent {
     /// data.
     private func bindAnew(to engine: String) async {
         do throws(LocalProblem) {
-            try await EngineThread.run { [folder] () throws(LocalProblem) in
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
                 try folder.bindAnew(to: engine)
             }
         } catch {
@@ -260,7 +260,7 @@ extension Agent {
         let mark = folder.mark
         if mark.member == member ?? mark.member, mark.engine == engine ?? mark.engine { return }
         do throws(LocalProblem) {
-            try await EngineThread.run { [folder] () throws(LocalProblem) in
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
                 try folder.bind(member: member, engine: engine, since: mark)
             }
         } catch {
@@ -274,7 +274,7 @@ extension Agent {
         do throws(LocalProblem) {
             // The report of the hook is not enough. In a folder that the store shares with others,
             // only `observe` knows what is data.
-            if folder.disk?.stores == nil, try await !EngineThread.run(folder.holdsNoData),
+            if folder.disk?.stores == nil, try await !BlockingThread.run(folder.holdsNoData),
                 await !isBlank()
             {
                 throw LocalProblem("\(folder.path) still holds data after prepareNode")
@@ -283,7 +283,7 @@ extension Agent {
             return mailbox.send(.storeKept(id, reason: error.description))
         }
         do throws(LocalProblem) {
-            mailbox.send(.storeRenewed(id, try await EngineThread.run(folder.renew)))
+            mailbox.send(.storeRenewed(id, try await BlockingThread.run(folder.renew)))
         } catch {
             mailbox.send(
                 .failed(.disk("the disk is empty, and no new store can be written", error)))

@@ -1,5 +1,5 @@
-internal import MusterEngines
 package import MusterLog
+internal import MusterLogChoice
 internal import MusterModel
 package import MusterRuntime
 
@@ -61,11 +61,11 @@ public struct Agent: Sendable {
         let programs = try HookFolder(hooks)
         // Opened for reading first: a typing error in the URL must not create a log or count a
         // start.
-        let existing = try await LogEngines.open(url, for: .read)
+        let existing = try await LogChoice.open(url, for: .read)
         await existing.close()
         let folder = try NodeFolder(data, cluster: settings.cluster, node: id)
         self.init(
-            log: try await LogEngines.open(url, for: .write), settings: settings, folder: folder,
+            log: try await LogChoice.open(url, for: .write), settings: settings, folder: folder,
             executor: HookExecutor(folder: programs, data: folder.path)
                 .beside(id, of: settings.cluster),
             logger: Logger(), leaves: leaves, closesLog: true)

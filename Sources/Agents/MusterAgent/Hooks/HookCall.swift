@@ -3,13 +3,13 @@ internal import MusterRuntime
 internal import MusterWire
 
 /// What a program gets for a command: its environment and its standard input.
-struct HookCall: Sendable {
+package struct HookCall: Sendable {
     let program: String
     /// All variables, as `NAME=VALUE`.
     let variables: [String]
     let input: [UInt8]
 
-    static let path = "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
+    package static let path = "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
 
     /// - Parameters:
     ///   - data: the data directory of the agent's node.

@@ -13,11 +13,11 @@ extension HookExecutor {
         (stopping.command.action, clearing.command.action) = (.stopMember, .prepareNode)
         let told: String?
         do throws(LocalProblem) {
-            if try await EngineThread.run(folder.holdsNoData) == false, await isRunning() {
+            if try await BlockingThread.run(folder.holdsNoData) == false, await isRunning() {
                 let outcome = await carryOut(stopping) { _ in }
                 guard case .succeeded = outcome else { return outcome }
             }
-            told = try await EngineThread.run { () throws(LocalProblem) in
+            told = try await BlockingThread.run { () throws(LocalProblem) in
                 try Self.empty(folder, wipes: work.command.wipes)
             }
         } catch {
@@ -31,7 +31,7 @@ extension HookExecutor {
         }
         if let told { return .succeeded(detail: told) }
         // The driver reports a directory that cannot be read.
-        let doubt = try? await EngineThread.run(folder.serverData).doubts.first
+        let doubt = try? await BlockingThread.run(folder.serverData).doubts.first
         return doubt.map { .failed(.failed, "the data cannot be cleared: \(Self.advised($0))") }
             ?? outcome
     }

@@ -1,6 +1,6 @@
 package import MusterModel
 internal import MusterRuntime
-internal import MusterWire
+package import MusterWire
 internal import Synchronization
 
 /// Carries out commands with programs on this machine, one for each kind of command.
@@ -55,7 +55,7 @@ package struct HookExecutor: Executor {
 
     /// A problem that names those of these programs that do not exist or may not be run; nothing if
     /// all can be run.
-    func missing(_ names: [String]) -> [NodeProblem] {
+    package func missing(_ names: [String]) -> [NodeProblem] {
         var (absent, found): ([String], [NodeProblem]) = ([], [])
         for name in names {
             do throws(LocalProblem) {
@@ -251,7 +251,7 @@ package struct HookExecutor: Executor {
             input: input, timeMax: timeMax, isCopy: isCopy, copyMax: copyMax,
             isAbandoned: { isCancelled.isOpen }, onLine: onLine)
         return await withTaskCancellationHandler {
-            await EngineThread.run(work.run)
+            await BlockingThread.run(work.run)
         } onCancel: {
             isCancelled.open()
         }
@@ -260,7 +260,7 @@ package struct HookExecutor: Executor {
 
 extension NodeObservation {
     /// The output of the program `observe`.
-    init(reading value: JSONValue) throws(JSONReadError) {
+    package init(reading value: JSONValue) throws(JSONReadError) {
         var object = try value.object()
         let blank = try object.required("blank").bool()
         let engine = try object.member("engine").map(EngineIdentity.init(reading:))

@@ -4,10 +4,10 @@ internal import Synchronization
 
 /// One run of a program: without a shell, in its own process group, with limits.
 ///
-/// Blocks its thread until the program has ended, so it must run on an `EngineThread`. Processes
+/// Blocks its thread until the program has ended, so it must run on a `BlockingThread`. Processes
 /// that the program leaves behind are not waited for. If a limit is exceeded, the whole group
 /// receives SIGTERM and soon after SIGKILL.
-struct HookRun: Sendable {
+package struct HookRun: Sendable {
     var program: String
     /// All environment variables, `NAME=VALUE`.
     var environment: [String]
@@ -28,7 +28,8 @@ struct HookRun: Sendable {
     /// of a copy.
     var onLine: @Sendable (String) -> Bool
 
-    enum End: Hashable {
+    /// How a program has ended.
+    package enum End: Hashable, Sendable {
         case exited(Int32)
         case signalled(Int32)
         case timedOut
@@ -56,7 +57,7 @@ struct HookRun: Sendable {
     /// Runs the program.
     ///
     /// - Returns: how it ended, and the last part of its standard error.
-    func run() -> (end: End, said: String) {
+    package func run() -> (end: End, said: String) {
         // One at a time, so that the pipes of one program are not inherited by another one.
         var (started, code) = Self.starting.withLock { _ in start() }
         // Somebody is writing the program, or a process that just starts has inherited the file.
@@ -244,5 +245,17 @@ struct HookRun: Sendable {
         Glibc.kill(-state.process, SIGKILL)
         while waitpid(state.process, &status, 0) < 0, errno == EINTR {}
         return end
+    }
+}
+
+extension HookRun {
+    /// A run that is no copy and is never abandoned.
+    package init(
+        program: String, environment: [String], input: [UInt8], timeMax: Duration,
+        copyMax: Duration, onLine: @escaping @Sendable (String) -> Bool
+    ) {
+        self.init(
+            program: program, environment: environment, input: input, timeMax: timeMax,
+            isCopy: false, copyMax: copyMax, onLine: onLine)
     }
 }

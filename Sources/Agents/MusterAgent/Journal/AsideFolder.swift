@@ -6,7 +6,7 @@ internal import MusterWire
 /// The file `muster-moved` lists what the agent has moved here, and is durable before the first move.
 /// Only these names are deleted later. Anything else may belong to other programs: earlier releases
 /// moved whole directories and wrote no list, and people put files where they find space.
-struct AsideFolder: Sendable {
+package struct AsideFolder: Sendable {
     let path: String
     /// Nil if the folder has no list that can be read.
     let list: List?
@@ -18,7 +18,7 @@ struct AsideFolder: Sendable {
         var names: [String]
     }
 
-    static let name = "muster-aside"
+    package static let name = "muster-aside"
     private static let listName = "muster-moved"
 
     /// The folders in `muster-aside` of a directory. Links are left out.

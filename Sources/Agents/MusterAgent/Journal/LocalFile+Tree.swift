@@ -54,7 +54,7 @@ extension LocalFile {
     }
 
     /// Whether a process holds a lock of `fcntl` on the file. The question takes no lock.
-    static func isLocked(_ path: String) -> Bool {
+    package static func isLocked(_ path: String) -> Bool {
         let descriptor = Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { return false }
         defer { close(descriptor) }
@@ -65,7 +65,7 @@ extension LocalFile {
 
     /// Whether a process holds an exclusive lock of `flock` on the file. The question takes a shared
     /// lock for a moment.
-    static func isLockedAsWhole(_ path: String) -> Bool {
+    package static func isLockedAsWhole(_ path: String) -> Bool {
         let descriptor = Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { return false }
         defer { close(descriptor) }

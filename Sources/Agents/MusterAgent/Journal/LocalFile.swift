@@ -67,7 +67,8 @@ package final class LocalFile: Sendable {
         return descriptor
     }
 
-    static func read(_ path: String, max: Int) throws(LocalProblem) -> [UInt8]? {
+    /// The content of a file of at most `max` bytes; nil if it does not exist.
+    package static func read(_ path: String, max: Int) throws(LocalProblem) -> [UInt8]? {
         let descriptor = Glibc.open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else {
             if errno == ENOENT { return nil }
@@ -77,7 +78,7 @@ package final class LocalFile: Sendable {
     }
 
     /// The first bytes of a file, at most `count`. Does not wait for a writer if it is a pipe.
-    static func read(_ path: String, first count: Int) throws(LocalProblem) -> [UInt8] {
+    package static func read(_ path: String, first count: Int) throws(LocalProblem) -> [UInt8] {
         let descriptor = Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw .last(path) }
         defer { close(descriptor) }

@@ -1,19 +1,20 @@
 internal import MusterLog
 internal import MusterModel
-internal import MusterWire
+package import MusterWire
 
 /// A line of a local file with a checksum: the first 16 hex digits of the SHA-256 of the following
 /// document, a space, a JSON document without line breaks, a line feed.
-enum SummedLine {
+package enum SummedLine {
     private static let sumLength = 16
 
-    static func encode(_ content: some WireForm) -> [UInt8] {
+    /// The line with the content and its checksum.
+    package static func encode(_ content: some WireForm) -> [UInt8] {
         let json = content.json(capacity: 256)
         return Array(sum(of: json).utf8) + [UInt8(ascii: " ")] + json + [UInt8(ascii: "\n")]
     }
 
     /// The content of a line; nil if it is incomplete, damaged or of an unknown kind.
-    static func decode<Content: WireForm>(
+    package static func decode<Content: WireForm>(
         _ line: ArraySlice<UInt8>, _ reader: JSONReader = JSONReader()
     ) -> Content? {
         guard line.count > sumLength + 2, line.last == UInt8(ascii: "\n") else { return nil }

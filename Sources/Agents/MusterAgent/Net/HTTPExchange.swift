@@ -43,11 +43,11 @@ package struct HTTPExchange: Sendable {
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
         /// Whether nothing listens there.
-        var wasRefused = false
+        package var wasRefused = false
     }
 
     /// Runs the request on its own thread.
-    package func run() async throws(Failure) -> Answer { try await EngineThread.run(exchange) }
+    package func run() async throws(Failure) -> Answer { try await BlockingThread.run(exchange) }
 
     private func exchange() throws(Failure) -> Answer {
         guard let handle = curl_easy_init() else {

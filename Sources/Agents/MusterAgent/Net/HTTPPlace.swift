@@ -5,12 +5,12 @@ internal import Glibc
 package struct HTTPPlace: Hashable, Sendable {
     /// What libcurl is asked for, which does not know `tcp`.
     let url: String
-    let scheme: String
+    package let scheme: String
     /// An IPv6 address has no brackets.
-    let host: String
-    let port: String
+    package let host: String
+    package let port: String
     /// Host and port.
-    let authority: String
+    package let authority: String
 
     /// nil if the URL is invalid. User names and passwords are refused, because they would appear
     /// in logs.
@@ -37,7 +37,7 @@ package struct HTTPPlace: Hashable, Sendable {
     }
 
     /// The URL of a peer with the IPv4 address in its IPv6 form; nil for other hosts.
-    var mapped: String? {
+    package var mapped: String? {
         var address = in_addr()
         guard inet_pton(AF_INET, host, &address) == 1 else { return nil }
         return "\(scheme)://[::ffff:\(host)]\(authority.dropFirst(host.count))"

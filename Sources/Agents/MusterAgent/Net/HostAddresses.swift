@@ -5,16 +5,16 @@ internal import MusterRuntime
 internal import Synchronization
 
 /// The addresses of hosts, to compare them.
-enum HostAddresses {
+package enum HostAddresses {
     /// The addresses of all these hosts in their IPv6 form, as far as they are found in time.
     ///
     /// `getaddrinfo` has no time limit and takes many seconds if no name server answers. It
     /// therefore runs on its own thread, which may end later than this call.
-    static func find(_ hosts: [String], within limit: Duration) async -> Set<[UInt8]> {
-        await EngineThread.run {
+    package static func find(_ hosts: [String], within limit: Duration) async -> Set<[UInt8]> {
+        await BlockingThread.run {
             let found = Mutex<Set<[UInt8]>>([])
             let end = DispatchSemaphore(value: 0)
-            EngineThread.start {
+            BlockingThread.start {
                 for host in hosts {
                     let addresses = ask(host)
                     found.withLock { $0.formUnion(addresses) }

@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// Whether a server on this machine could listen at an address.
-enum ListenAddress {
+package enum ListenAddress {
     case usable
     /// The name of the host was not found in time.
     case unknown
@@ -12,7 +12,7 @@ enum ListenAddress {
 
     /// Binds a socket for a moment. It never listens, so it accepts no connection, and a server that
     /// starts at the same time is not disturbed.
-    init(host: String, port: UInt16, within limit: Duration) async {
+    package init(host: String, port: UInt16, within limit: Duration) async {
         let errors = await HostAddresses.find([host], within: limit).map { Self.bind($0, port) }
         if errors.isEmpty {
             self = .unknown

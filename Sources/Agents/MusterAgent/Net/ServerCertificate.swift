@@ -3,12 +3,12 @@ internal import MusterModel
 internal import MusterRuntime
 
 /// The certificate that an `https` server shows.
-enum ServerCertificate {
+package enum ServerCertificate {
     /// The certificate as a PEM text; nil if there is no connection. Other calls report why.
-    static func find(
+    package static func find(
         at place: HTTPPlace, limit: Duration, security: TLSFiles
     ) async -> [UInt8]? {
-        await EngineThread.run { ask(place, limit, security) }
+        await BlockingThread.run { ask(place, limit, security) }
     }
 
     /// Only connects.

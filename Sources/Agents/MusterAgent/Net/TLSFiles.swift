@@ -3,7 +3,7 @@ internal import CLibcurl
 /// The files for `https`. They are read for each connection, so renewed ones are used at once.
 package struct TLSFiles: Sendable {
     private(set) var authority: String?
-    private(set) var certificate: String?
+    package private(set) var certificate: String?
     private(set) var key: String?
 
     /// The authorities of the system, and no certificate of our own.

@@ -16,7 +16,7 @@ struct KraftClient: Sendable {
         _ body: @escaping @Sendable (KafkaConnection) throws(KafkaProblem) -> Answer
     ) async throws(KafkaProblem) -> Answer {
         do throws(KafkaProblem) {
-            return try await EngineThread.run { [self] () throws(KafkaProblem) -> Answer in
+            return try await BlockingThread.run { [self] () throws(KafkaProblem) -> Answer in
                 try body(try KafkaConnection(to: address, security, limit: limit))
             }
         } catch {
@@ -30,7 +30,7 @@ struct KraftClient: Sendable {
         _ body: @escaping @Sendable (KafkaConnection) throws(KafkaProblem) -> Void
     ) async throws(KafkaProblem) {
         do throws(KafkaProblem) {
-            try await EngineThread.run { [self] () throws(KafkaProblem) in
+            try await BlockingThread.run { [self] () throws(KafkaProblem) in
                 let connection: KafkaConnection
                 do throws(KafkaProblem) {
                     connection = try KafkaConnection(to: address, security, limit: limit)

@@ -23,7 +23,7 @@ extension KraftExecutor {
     /// Renames the file if it would prevent the start. The controller must not run.
     func setOwnVoteAside(_ disk: KraftDisk) async throws(LocalProblem) {
         guard await hasLeftWithOwnVote(disk) else { return }
-        try await EngineThread.run { [folder] () throws(LocalProblem) in
+        try await BlockingThread.run { [folder] () throws(LocalProblem) in
             try folder.setAside(only: Self.stateName)
         }
     }

@@ -79,7 +79,7 @@ package final class KraftExecutor: Executor {
         _ body: @escaping @Sendable () throws(LocalProblem) -> Void
     ) async -> [NodeProblem] {
         do throws(LocalProblem) {
-            try await EngineThread.run(body)
+            try await BlockingThread.run(body)
             return []
         } catch {
             return [NodeProblem(.other, "the agent cannot mark the controller's disk: \(error)")]

@@ -45,7 +45,7 @@ package final class ErlangProcess: Sendable {
         self.process = process
         input = Mutex(toIt)
         output = fromIt
-        EngineThread.start { self.read() }
+        BlockingThread.start { self.read() }
     }
 
     private static func start(
@@ -98,7 +98,7 @@ package final class ErlangProcess: Sendable {
             }
             let bytes = request(number).bytes
             // A write waits while the pipe is full. If the process has ended, the reader answers.
-            EngineThread.start { self.write(bytes) }
+            BlockingThread.start { self.write(bytes) }
         }
     }
 

@@ -33,7 +33,7 @@ extension RabbitExecutor {
         let mark = folder.mark
         guard mark.engine != nil, !mark.hasData else { return }
         do throws(LocalProblem) {
-            try await EngineThread.run { [folder] () throws(LocalProblem) in
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
                 if try folder.serverData().proved.isEmpty { return }
                 var new = mark
                 new.hasData = true
@@ -54,7 +54,7 @@ extension RabbitExecutor {
     func problemOfStrangers() async -> NodeProblem? {
         let found: [String]
         do throws(LocalProblem) {
-            found = try await EngineThread.run(options.disk.strangers)
+            found = try await BlockingThread.run(options.disk.strangers)
         } catch {
             return NodeProblem(.other, "the folder of the broker cannot be read: \(error)")
         }
@@ -65,7 +65,7 @@ extension RabbitExecutor {
     }
 
     func problemsOfFolder() async -> [NodeProblem] {
-        guard await EngineThread.run({ [options] in options.disk.isShared }) else { return [] }
+        guard await BlockingThread.run({ [options] in options.disk.isShared }) else { return [] }
         return [
             NodeProblem(
                 .other,
@@ -131,7 +131,7 @@ extension RabbitExecutor {
     var holdsNoData: Bool {
         get async {
             // What cannot be read may be data.
-            (try? await EngineThread.run(folder.holdsNoData)) ?? false
+            (try? await BlockingThread.run(folder.holdsNoData)) ?? false
         }
     }
 }

@@ -114,7 +114,7 @@ package final class HTTPServer: Sendable {
         let isStopped = Latch()
         let daemons = daemons
         // This call blocks until the thread of the library has ended.
-        EngineThread.start {
+        BlockingThread.start {
             for daemon in daemons { MHD_stop_daemon(daemon.pointer) }
             isStopped.open()
         }

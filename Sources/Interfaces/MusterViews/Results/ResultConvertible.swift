@@ -2,7 +2,6 @@ package import MusterCommandLine
 internal import MusterCore
 package import MusterJournal
 package import MusterLog
-package import MusterManager
 package import MusterModel
 package import MusterWire
 
@@ -135,8 +134,6 @@ extension Tombstone.Reason: ResultConvertible {}
 extension LogReport.Severity: ResultConvertible {}
 extension AuditFinding.Kind: ResultConvertible {}
 extension VoidKind: ResultConvertible {}
-extension BacktestReport.Verdict: ResultConvertible {}
-extension BacktestReport.Judgement: ResultConvertible {}
 
 // MARK: The name of a case with values
 

@@ -1,13 +1,15 @@
+import MusterAPI
 import MusterCommandLine
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterRuntime
 
 extension Invocation {
     /// Opens the log named by `--log`, and closes it after `body`.
     func withLog<Result>(
-        for access: LogEngines.Access,
+        for access: LogChoice.Access,
         _ body: (any EventLog) async throws -> Result
     ) async throws -> Result {
         do {
@@ -27,7 +29,7 @@ extension Invocation {
     }
 
     /// Opens the log named by `--log`. The caller must close it.
-    func openLog(for access: LogEngines.Access) async throws -> any EventLog {
+    func openLog(for access: LogChoice.Access) async throws -> any EventLog {
         let url = text(CommonOptions.log.name) ?? ""
         let kafka = CommonOptions.kafka.name
         if case .line = configuration[kafka].origin, !url.hasPrefix("kafka:") {
@@ -35,7 +37,7 @@ extension Invocation {
                 "--kafka is only for logs on Kafka, not for \(url)",
                 advice: "omit the option, or use --log kafka://HOST:PORT/PREFIX")
         }
-        return try await LogEngines.open(
+        return try await LogChoice.open(
             url, for: access, properties: pairs(kafka).map { ($0.key, $0.value) })
     }
 

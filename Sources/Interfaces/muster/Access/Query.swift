@@ -1,8 +1,10 @@
+import MusterAPI
 import MusterCommandLine
 import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 

@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterCore
 import MusterModel
+import MusterReading
 import MusterViews
 
 /// `--watch`: a table that is updated continuously.

@@ -1,9 +1,11 @@
+import MusterBacktest
 import MusterCommandLine
 import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire

@@ -1,3 +1,4 @@
+import MusterBacktest
 import MusterCommandLine
 import MusterCore
 import MusterManager
@@ -217,3 +218,6 @@ private struct ComparedSpare: ResultObject {
         .init("otherAt", "the time of that minimum", title: "at") { $0.other?.at },
     ])
 }
+
+extension BacktestReport.Verdict: ResultConvertible {}
+extension BacktestReport.Judgement: ResultConvertible {}

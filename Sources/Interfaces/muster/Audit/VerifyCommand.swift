@@ -1,9 +1,10 @@
 import MusterCommandLine
 import MusterCore
-import MusterEngines
 import MusterJournal
 import MusterLog
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire

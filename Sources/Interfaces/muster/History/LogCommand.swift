@@ -3,6 +3,7 @@ import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire
@@ -116,15 +117,10 @@ enum LogCommand {
     }
 
     /// A row for each wanted event of a decision.
-    static func rows(
+    private static func rows(
         _ entry: HistoryEntry, _ filter: Filter, _ inputs: InputReader
     ) -> [ResultValue] {
-        let cause = CauseView(entry.decision, inputs)
-        var events: [Event?] = entry.decision.events.filter { filter.admits($0, cause) }
-        // Changes to the journal itself have no events, but belong to the history.
-        let isChange = entry.decision.events.isEmpty && filter.node == nil
-        if isChange, let word = cause.managerWord, filter.admits(word) { events = [nil] }
-        return events.map { LogRow.form.value(of: LogRow(entry: entry, cause: cause, event: $0)) }
+        LogRow.all(of: entry, inputs).filter(filter.admits).map { LogRow.form.value(of: $0) }
     }
 
     struct Filter {
@@ -135,8 +131,6 @@ enum LogCommand {
         fileprivate var node: NodeID?
         /// Empty: every kind.
         private var kinds: Set<String> = []
-
-        init() {}
 
         init(_ call: Invocation) throws {
             cluster = try call.name(option: CommonOptions.cluster.name)
@@ -155,50 +149,15 @@ enum LogCommand {
         func admits(_ kind: String) -> Bool { kinds.isEmpty || kinds.contains(kind) }
 
         /// The answer to a request concerns the node of the request.
-        func admits(_ event: Event, _ cause: CauseView) -> Bool {
+        func admits(_ row: LogRow) -> Bool {
+            let cause = row.cause
+            guard let event = row.event else {
+                return node == nil && admits(cause.managerWord ?? "")
+            }
             guard admits("\(event.kind)") else { return false }
             guard let node else { return true }
             if let subject = event.subject.node { return subject == node }
             return event.subject.group == nil && cause.kind == .request && cause.node == node
         }
     }
-}
-
-private struct LogRow: ResultObject {
-    let entry: HistoryEntry
-    let cause: CauseView
-    /// Nil for a change to the journal itself.
-    let event: Event?
-
-    /// The kinds of event in the journal, and the changes to the journal itself.
-    static let events = Event.cases.all + Decision.ManagerCause.cases.all
-
-    static let form = ResultForm<LogRow>([
-        .init("time", "the time of the decision (RFC 3339)", width: 24) {
-            Messages.moment($0.entry.decision.at)
-        },
-        .init("seq", "the number of the decision", width: 5) { $0.entry.sequence },
-        .init("cluster", "the cluster's name", width: 8, minor: 2) { $0.entry.cluster },
-        .init("event", "the kind of event", width: 20, minor: 1) { row in
-            row.event.map { "\($0.kind)" } ?? row.cause.managerWord ?? ""
-        },
-        .init("node", "the node that the event concerns", .hidden) { $0.event?.subject.node },
-        .init("group", "the group that the event concerns", .hidden) { $0.event?.subject.group },
-        .init("principal", "the requester", title: "requested by", width: 8) {
-            $0.entry.decision.principal
-        },
-        .init("sentence", "the description of the event", title: "description") { row in
-            row.event.map(Messages.sentence) ?? row.cause.sentence
-        },
-        .init("correlation", "an id that all consequences of one input share", .wide) {
-            $0.entry.decision.correlation.unlessEmpty
-        },
-        .init("partition", "the journal partition", .wide) {
-            $0.entry.position.partition.partition
-        },
-        .init("offset", "the offset of the decision's record", .wide) { $0.entry.position.offset },
-        // It may be long, so it is the last column.
-        .init("cause", "the input or timer that led to the decision", .wide) { $0.cause.sentence },
-        .init("hash", "the hash of the decision's record", .hidden) { $0.entry.hash },
-    ])
 }

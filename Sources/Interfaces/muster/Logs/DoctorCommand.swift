@@ -1,8 +1,9 @@
 import MusterCommandLine
-import MusterEngines
 import MusterJournal
 import MusterLog
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 
@@ -269,7 +270,7 @@ struct Checkup: ResultObject {
     }
 
     private mutating func lookAtQuarantine(_ log: any EventLog) async throws {
-        let count = try await QuarantineCommands.count(log)
+        let count = try await log.quarantinedCount()
         if count == 0 { return note("quarantine", .ok, "the quarantine is empty") }
         note(
             "quarantine", .warning,

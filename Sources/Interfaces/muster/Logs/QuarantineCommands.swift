@@ -1,7 +1,8 @@
 import MusterCommandLine
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire
@@ -49,15 +50,6 @@ enum QuarantineCommands {
             try call.show(QuarantinePage(input: found))
         }
         return .ok
-    }
-
-    /// The number of inputs in quarantine.
-    ///
-    /// - Parameter withDeleted: whether to include inputs that retention has deleted.
-    static func count(_ log: any EventLog, withDeleted: Bool = false) async throws -> UInt64 {
-        try await log.ranges(of: [.quarantine]).values.reduce(0) { count, range in
-            count + range.upperBound.value - (withDeleted ? 0 : range.lowerBound.value)
-        }
     }
 
     private static func inputs(_ log: any EventLog) async throws -> [QuarantinedInput] {

@@ -1,8 +1,9 @@
 import MusterCommandLine
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterManager
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 
@@ -131,7 +132,7 @@ private struct LogPage: ResultObject {
     let report: LogReport
 
     static let form = ResultForm<LogPage>([
-        .init("library", "the engine of the log and its version", title: "log engine") {
+        .init("library", "the library of the log and its version", title: "log library") {
             $0.library
         },
         .init("brokers", "the brokers: HOST:PORT (ID)") { $0.report.brokers },

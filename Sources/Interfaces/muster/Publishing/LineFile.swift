@@ -1,6 +1,7 @@
 import Dispatch
 import Glibc
 import MusterCommandLine
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire

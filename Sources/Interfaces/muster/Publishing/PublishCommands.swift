@@ -2,6 +2,7 @@ import MusterCommandLine
 import MusterCore
 import MusterJournal
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire

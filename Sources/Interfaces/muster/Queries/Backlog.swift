@@ -3,6 +3,7 @@ import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterViews
 import MusterWire
 

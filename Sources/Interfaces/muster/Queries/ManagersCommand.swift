@@ -1,7 +1,9 @@
+import MusterAPI
 import MusterCommandLine
-import MusterEngines
 import MusterJournal
+import MusterLogChoice
 import MusterModel
+import MusterReading
 import MusterViews
 import MusterWire
 

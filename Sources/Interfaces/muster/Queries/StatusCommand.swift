@@ -1,8 +1,10 @@
+import MusterAPI
 import MusterCommandLine
 import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 
@@ -43,7 +45,7 @@ enum StatusCommand {
     /// Nil if the user may read the journal and the inputs, but not the quarantine.
     private static func quarantined(_ log: any EventLog) async throws -> UInt64? {
         do {
-            return try await QuarantineCommands.count(log)
+            return try await log.quarantinedCount()
         } catch LogError.permission {
             return nil
         }

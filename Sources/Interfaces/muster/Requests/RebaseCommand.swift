@@ -1,8 +1,8 @@
 import MusterCommandLine
 import MusterCore
-import MusterEngines
 import MusterJournal
 import MusterLog
+import MusterLogChoice
 import MusterModel
 import MusterRuntime
 import MusterViews

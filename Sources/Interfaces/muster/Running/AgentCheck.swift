@@ -1,6 +1,7 @@
 import MusterAgent
 import MusterCommandLine
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 import Synchronization

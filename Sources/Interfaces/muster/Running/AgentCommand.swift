@@ -1,7 +1,9 @@
+import MusterAPI
 import MusterAgent
 import MusterCommandLine
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterWire
 

@@ -1,3 +1,4 @@
+import MusterAPI
 import MusterCommandLine
 import MusterHTTP
 import MusterLog
@@ -20,7 +21,7 @@ struct DemoConsole {
             preconditionFailure("--listen has a default")
         }
         self.call = call
-        router = try ListenOptions.router(call, .console(allowsRequests: true))
+        router = try ListenOptions.router(call, .console(Table.api, allowsRequests: true))
         var random = SystemRandomNumberGenerator()
         let token = (0..<4).map { _ in String(random.next() as UInt64, radix: 36) }.joined()
         tokens = TokenFile(token, of: try RequestOptions.user(call))

@@ -1,9 +1,11 @@
+import MusterAPI
 import MusterCommandLine
 import MusterCore
-import MusterEngines
+import MusterDemos
 import MusterFleet
 import MusterJournal
 import MusterLog
+import MusterLogChoice
 import MusterManager
 import MusterModel
 import MusterRuntime

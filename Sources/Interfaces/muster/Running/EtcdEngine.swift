@@ -1,6 +1,7 @@
 import MusterAgent
 import MusterCommandLine
 import MusterCore
+import MusterEtcd
 import MusterJournal
 import MusterLog
 import MusterModel

@@ -3,6 +3,7 @@ import MusterCommandLine
 import MusterKraft
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 
 /// One of Kafka's controllers with its disk, as far as the options and the disk name them.

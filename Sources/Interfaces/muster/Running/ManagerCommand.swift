@@ -1,7 +1,8 @@
 import Glibc
+import MusterAPI
 import MusterCommandLine
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterManager
 import MusterRuntime
 import Synchronization

@@ -1,7 +1,9 @@
+import MusterAPI
 import MusterCommandLine
-import MusterEngines
 import MusterHTTP
 import MusterLog
+import MusterLogChoice
+import MusterReading
 import MusterRuntime
 
 /// The command `serve`: the console and the HTTP API.
@@ -34,9 +36,10 @@ enum ServeCommand {
     ) { call in
         StopSignalWatch.succeedUntilWatched()
         let tokens = try tokens(call)
-        let router = try ListenOptions.router(call, .console(allowsRequests: tokens != nil))
+        let router = try ListenOptions.router(
+            call, .console(Table.api, allowsRequests: tokens != nil))
         guard let settings = try ListenOptions.settings(call) else { return .ok }
-        let access: LogEngines.Access = tokens == nil ? .read : .write
+        let access: LogChoice.Access = tokens == nil ? .read : .write
         let log = SharedLog(takesRequests: tokens != nil, logger: call.logger) {
             try await open(call, for: access)
         }
@@ -52,7 +55,7 @@ enum ServeCommand {
     }
 
     private static func open(
-        _ call: Invocation, for access: LogEngines.Access
+        _ call: Invocation, for access: LogChoice.Access
     ) async throws -> any EventLog {
         // Opening for requests would create a missing log.
         let log = try await call.openLog(for: .read)

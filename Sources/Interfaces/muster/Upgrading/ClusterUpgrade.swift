@@ -1,8 +1,8 @@
 import Glibc
 import MusterCommandLine
 import MusterCore
-import MusterEngines
 import MusterLog
+import MusterLogChoice
 import MusterModel
 import MusterRuntime
 import MusterViews

@@ -229,9 +229,12 @@ package struct ManagerLoop {
         agenda.append(index)
     }
 
+    /// What was heard about a cluster.
+    package func evidence(of index: Int) -> Evidence { pipelines[index].evidence }
+
     /// The state that decisions are based on.
     @inline(__always)
-    func ahead(_ index: Int) -> ClusterState {
+    package func ahead(_ index: Int) -> ClusterState {
         let ahead = reader.clusters.span[index].ahead
         return ahead.isEmpty ? reader.clusters.span[index].state : ahead.span[0]
     }

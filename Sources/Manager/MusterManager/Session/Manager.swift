@@ -1,5 +1,5 @@
-internal import MusterEngines
 package import MusterLog
+internal import MusterLogChoice
 internal import MusterModel
 package import MusterRuntime
 internal import MusterWire
@@ -23,7 +23,7 @@ public struct Manager: Sendable {
     /// - Parameter log: a URL, for example `sqlite:muster.db`.
     /// - Throws: an error that describes what is wrong with the log.
     public init(log url: String) async throws {
-        let log = try await LogEngines.open(url, for: .write)
+        let log = try await LogChoice.open(url, for: .write)
         self.init(log: log, options: ManagerOptions(), logger: Logger())
     }
 

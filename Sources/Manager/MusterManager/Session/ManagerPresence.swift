@@ -7,7 +7,7 @@ import Synchronization
 
 /// Regularly writes to the log that this manager is running, and which partitions it works on.
 ///
-/// No decision depends on this. It lets people list their managers on every engine.
+/// No decision depends on this. It lets people list their managers on every backend.
 final class ManagerPresence: Sendable {
     private let log: any EventLog
     private let record: Mutex<ManagerRecord>

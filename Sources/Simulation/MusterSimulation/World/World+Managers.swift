@@ -43,7 +43,7 @@ extension World {
         guard managers[index].loop == nil else { return }
         let away = max(logAwayUntil, managers[index].cutUntil)
         if away > now { return queue.add(.beginManager(index), at: away + .milliseconds(50)) }
-        let projection = try await ProjectionLoader().load(log.engine())
+        let projection = try await ProjectionLoader().load(log.memoryLog())
         managers[index].epoch += 1
         let epoch = managers[index].epoch
         let identity = ManagerIdentity(

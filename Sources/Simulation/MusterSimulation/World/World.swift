@@ -321,11 +321,11 @@ package struct World {
     /// Checks that loaders with and without snapshots get the same states as the record-by-record
     /// fold.
     private func compareLoads() async throws {
-        let engine = try await log.engine()
+        let copy = try await log.memoryLog()
         var loader = ProjectionLoader()
         for (usesSnapshots, promise) in [(false, Promise.readersAgree), (true, .snapshotsAgree)] {
             loader.usesSnapshots = usesSnapshots
-            let reader = try await loader.load(engine).reader
+            let reader = try await loader.load(copy).reader
             for known in [reference, neighbour].compactMap({ $0 }) {
                 let state = known.count == 0 ? nil : known.state
                 if reader.state(of: known.cluster) == state { continue }

@@ -34,7 +34,7 @@ package struct Supervisor: Sendable {
     @discardableResult
     package func tell(_ word: Word) -> Bool {
         let error = send(word, Int32(MSG_DONTWAIT))
-        if error == EAGAIN, word == .ready { EngineThread.start { _ = send(word, 0) } }
+        if error == EAGAIN, word == .ready { BlockingThread.start { _ = send(word, 0) } }
         return error == 0 || error == EAGAIN
     }
 

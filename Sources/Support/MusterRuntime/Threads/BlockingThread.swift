@@ -1,7 +1,7 @@
 import Glibc
 
 /// Threads for blocking C calls, which must never run on the cooperative pool.
-package enum EngineThread {
+package enum BlockingThread {
     /// Runs `body` on a new thread. The thread ends when `body` returns.
     ///
     /// SIGPIPE is blocked on these threads, because it would end a program that embeds this

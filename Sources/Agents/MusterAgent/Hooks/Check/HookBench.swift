@@ -93,7 +93,7 @@ struct HookBench: Sendable {
                 return progress.withLock { $0.take(line) } != nil
             })
         let result = await withTaskCancellationHandler {
-            await EngineThread.run(run.run)
+            await BlockingThread.run(run.run)
         } onCancel: {
             isCancelled.open()
         }

@@ -1,0 +1,55 @@
+import MusterCommandLine
+import MusterCore
+package import MusterJournal
+package import MusterModel
+import MusterRuntime
+package import MusterWire
+
+/// One event of a decision, as `muster log` and the feed of the HTTP API show it.
+package struct LogRow: ResultObject {
+    let entry: HistoryEntry
+    package let cause: CauseView
+    /// Nil for a change to the journal itself.
+    package let event: Event?
+
+    /// The kinds of event in the journal, and the changes to the journal itself.
+    package static let events = Event.cases.all + Decision.ManagerCause.cases.all
+
+    /// A row for each event of a decision.
+    package static func all(of entry: HistoryEntry, _ inputs: InputReader) -> [LogRow] {
+        let cause = CauseView(entry.decision, inputs)
+        // Changes to the journal itself have no events, but belong to the history.
+        let isChange = entry.decision.events.isEmpty && cause.managerWord != nil
+        let events: [Event?] = isChange ? [nil] : entry.decision.events
+        return events.map { LogRow(entry: entry, cause: cause, event: $0) }
+    }
+
+    package static let form = ResultForm<LogRow>([
+        .init("time", "the time of the decision (RFC 3339)", width: 24) {
+            Messages.moment($0.entry.decision.at)
+        },
+        .init("seq", "the number of the decision", width: 5) { $0.entry.sequence },
+        .init("cluster", "the cluster's name", width: 8, minor: 2) { $0.entry.cluster },
+        .init("event", "the kind of event", width: 20, minor: 1) { row in
+            row.event.map { "\($0.kind)" } ?? row.cause.managerWord ?? ""
+        },
+        .init("node", "the node that the event concerns", .hidden) { $0.event?.subject.node },
+        .init("group", "the group that the event concerns", .hidden) { $0.event?.subject.group },
+        .init("principal", "the requester", title: "requested by", width: 8) {
+            $0.entry.decision.principal
+        },
+        .init("sentence", "the description of the event", title: "description") { row in
+            row.event.map(Messages.sentence) ?? row.cause.sentence
+        },
+        .init("correlation", "an id that all consequences of one input share", .wide) {
+            $0.entry.decision.correlation.unlessEmpty
+        },
+        .init("partition", "the journal partition", .wide) {
+            $0.entry.position.partition.partition
+        },
+        .init("offset", "the offset of the decision's record", .wide) { $0.entry.position.offset },
+        // It may be long, so it is the last column.
+        .init("cause", "the input or timer that led to the decision", .wide) { $0.cause.sentence },
+        .init("hash", "the hash of the decision's record", .hidden) { $0.entry.hash },
+    ])
+}
