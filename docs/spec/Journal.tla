@@ -6,7 +6,7 @@
    This model contains the topics for inputs, the journal, snapshots and commands; any number of
    managers, each with the state of `ManagerLoop`, its `ClusterPipeline`s and its
    `JournalReader`; the messages between them; and one agent. Actions have the names of the
-   functions in Sources/MusterManager and Sources/MusterJournal.
+   functions in Sources/Manager/MusterManager and Sources/Domain/MusterJournal.
 
    Budget limits how often each fault occurs. These faults are possible:
 

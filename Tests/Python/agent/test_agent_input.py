@@ -484,8 +484,8 @@ class OutsideTests(unittest.TestCase):
     def test_what_the_examples_use_is_public(self):
         """The examples are compiled outside the package, where only the public interface is visible."""
         build = test_etcd.MUSTER.parent
-        maps = [*build.glob("*.build/module.modulemap"), *(test_etcd.ROOT / "Sources/SystemLibraries").glob("*/module.modulemap")]
-        clang = ["-I", test_etcd.ROOT / "Sources/CSimdJSON/include", *(f"-fmodule-map-file={path}" for path in maps)]
+        maps = [*build.glob("*.build/module.modulemap"), *(test_etcd.ROOT / "Sources/Support/SystemLibraries").glob("*/module.modulemap")]
+        clang = ["-I", test_etcd.ROOT / "Sources/Support/CSimdJSON/include", *(f"-fmodule-map-file={path}" for path in maps)]
         for example in ("client", "embedded", "embedded-agent"):
             done = subprocess.run(["swiftc", "-typecheck", "-swift-version", "6", "-I", build / "Modules",
                                    *(word for each in clang for word in ("-Xcc", each)),

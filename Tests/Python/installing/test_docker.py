@@ -45,7 +45,7 @@ class DockerTests(unittest.TestCase):
         for path in copied:
             self.assertTrue((ROOT / path).exists(), path)
         package = (ROOT / "Package.swift").read_text()
-        tops = {path.split("/")[0] for path in re.findall(r'path: "([^"]+)"', package)} | {"Sources", "Tests"}
+        tops = {path.split("/")[0] for path in re.findall(r'(?:path|in|under): "(\w[^"]*)"', package)} | {"Sources", "Tests"}
         self.assertEqual(set(), tops - copied)
 
     def test_the_copied_files_are_enough_to_install_the_package(self):

@@ -27,7 +27,7 @@ class File:
         self.path, self.text = path, text
         self.name = path.rsplit("/", 1)[-1]
         self.is_swift, self.is_test = path.endswith(".swift"), path.startswith("Tests/")
-        self.module = path.split("/")[1] if re.match("Sources/[^/]+/", path) else None
+        self.module = path.split("/")[2] if re.match("Sources/[^/]+/[^/]+/", path) else None
         self.lines = text.splitlines()
 
     @functools.cached_property
@@ -148,40 +148,40 @@ ASKED = set("hash next makeIterator appendInterpolation appendLiteral write visi
 HURRY = re.compile(r"""\b(timeout|seconds)=\d{1,2}\b(?![ ]\*)|\.(wait|join|settimeout|result|poll)\(\d{2}\)|monotonic\(\) \+ \d{1,2}\b
     |"--timeout", "\d+s\"|(?<!\.)\bwait_for\(.*,[ ]\d+\)$""", re.X)
 UNCHECKED_LIMITS = {"console_figures.py"}
-# Files that may use pointers: storage engines, the JSON reader, and code for C libraries.
-MEMORY = re.compile(r"""Sources/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal
+# Files that may use pointers: the backends of the log, the JSON reader, and code for C libraries.
+MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
     |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/DeliberateBug
-    |muster/(Simulating/SimulatorProgram|Running/DevFolder)|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
-PRINTERS = re.compile("Sources/(muster|muster-simulate|MusterCommandLine/Shell)/|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
+    |muster/Simulating/SimulatorProgram|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
+PRINTERS = re.compile(r"Sources/\w+/(muster|muster-simulate|MusterCommandLine/Shell)/|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.
 RULES = [
-    ("a file is short", lambda file: file.is_swift, long_files, ("Sources/MusterLog/Sample.swift", "\n" * 401)),
+    ("a file is short", lambda file: file.is_swift, long_files, ("Sources/Logs/MusterLog/Sample.swift", "\n" * 401)),
     ("a function is short", lambda file: file.is_swift and file.name != "AuditingGuideTests.swift", long_functions,
-     ("Sources/MusterLog/Sample.swift", "struct Sample {\n    func long(\n        x: Int\n    ) {\n" + "        x()\n" * 48 + "    }\n}\n")),
+     ("Sources/Logs/MusterLog/Sample.swift", "struct Sample {\n    func long(\n        x: Int\n    ) {\n" + "        x()\n" * 48 + "    }\n}\n")),
     ("modules use only what stands below them", lambda file: file.module and file.is_swift, imports,
-     ("Sources/MusterLog/Sample.swift", "internal import MusterManager\n")),
+     ("Sources/Logs/MusterLog/Sample.swift", "internal import MusterManager\n")),
     ("a file is named after a type",
      lambda file: file.is_swift and file.name not in ("main.swift", "Package.swift", "XCTMain.swift", "Numbers.swift", "Report.swift",
                                                       "WireForm+Lists.swift", "WireWord+Core.swift", "TemporaryDirectory.swift",
                                                       "JSONReading.swift", "WireSamples.swift", "WireSamples+State.swift"), misnamed,
-     ("Sources/MusterLog/Sample.swift", "struct Other {}\n")),
+     ("Sources/Logs/MusterLog/Sample.swift", "struct Other {}\n")),
     ("what a module offers is documented", lambda file: file.module and file.is_swift, undocumented,
-     ("Sources/MusterLog/Sample.swift", "package struct Sample {}\n")),
+     ("Sources/Logs/MusterLog/Sample.swift", "package struct Sample {}\n")),
     ("pointers stay in few places", lambda file: file.is_swift and not MEMORY.match(file.path),
      lambda file: file.matches(r"\bUnsafe\w*(Pointer|Buffer)|withUnsafe|\bunsafe\b|unsafe(Bit|Down)[cC]ast|\bUnmanaged\b|@unchecked"),
-     ("Sources/MusterManager/Sample.swift", "let sample: UnsafeRawPointer\n")),
+     ("Sources/Manager/MusterManager/Sample.swift", "let sample: UnsafeRawPointer\n")),
     ("what the compiler cannot check has a comment", lambda file: file.is_swift and not file.is_test,
      lambda file: [found for found in file.matches(UNCHECKED) if not file.comments_above(found[0], 4)],
-     ("Sources/MusterSQLite/Sample.swift", "final class Sample: @unchecked Sendable {}\n")),
+     ("Sources/Logs/MusterSQLite/Sample.swift", "final class Sample: @unchecked Sendable {}\n")),
     ("a dropped error has a comment", lambda file: file.is_swift and not file.is_test,
      lambda file: [found for found in file.matches(r"\btry\?") if not file.comments_above(found[0], 3)],
-     ("Sources/MusterLog/Sample.swift", "let x = try? f()\n")),
+     ("Sources/Logs/MusterLog/Sample.swift", "let x = try? f()\n")),
     ("only programs print", lambda file: file.is_swift and not PRINTERS.match(file.path),
-     lambda file: file.matches(r"\b(print|debugPrint|dump)\("), ("Sources/MusterLog/Sample.swift", "print(x)\n")),
+     lambda file: file.matches(r"\b(print|debugPrint|dump)\("), ("Sources/Logs/MusterLog/Sample.swift", "print(x)\n")),
     ("tests use package access", lambda file: file.is_swift, lambda file: file.matches("@testable"),
      ("Tests/SampleTests/Sample.swift", "@testable import MusterCore\n")),
     ("a test waits for a fact", lambda file: file.is_swift and file.is_test and file.name != "KillTests.swift",
@@ -196,7 +196,7 @@ RULES = [
      lambda file: file.matches(r"@Test.*\bfunc [^`]|@Suite.*\bclass\b"), ("Tests/SampleTests/Sample.swift", "@Test func works() {}\n")),
     ("the core has no hashed collection, floating point, clock or task", lambda file: file.module in ("MusterModel", "MusterCore"),
      lambda file: file.matches(r"\b(Dictionary|Set|Double|Float|async|await|ContinuousClock|SuspendingClock|random|Task)\b"
-                               r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
+                               r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/Domain/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
     ("nothing is left to do later", lambda file: file.name != "test_rules.py",
      lambda file: [(number, line) for number, line in enumerate(file.lines, 1) if re.search(r"\b(TODO|FIXME|XXX)\b", line)],
      ("scripts/sample", "# FIXME\n")),
@@ -301,7 +301,7 @@ class PagesTests(unittest.TestCase):
         self.assertEqual([file.path for file in files if re.search("initial-cluster|--peers|CLUSTER_NODES", file.text)], [])
 
     def test_every_invariant_of_the_specification_is_a_promise_that_simulations_check(self):
-        world = ROOT / "Sources/MusterSimulation"
+        world = ROOT / "Sources/Simulation/MusterSimulation"
         cases = re.findall(r'case (\w+) = "(\w+)"', (world / "Checks/Promise.swift").read_text())
         specified = {name for path in (ROOT / "docs/spec/worlds").iterdir() if "INVARIANTS" in path.read_text()
                      for name in re.findall(r"(?m)^    +(\w+)", path.read_text().split("INVARIANTS", 1)[1])}
@@ -311,9 +311,8 @@ class PagesTests(unittest.TestCase):
         self.assertEqual([name for name, _ in cases if f".{name}" not in code], [])
 
     def test_agents_and_logs_link_no_membership_rules(self):
-        text = (ROOT / "Package.swift").read_text()
-        links = {name: set(re.findall(r'"(Muster\w+)"', needs)) for name, needs in re.findall(r'module\(\s*"(\w+)",\s*\[(.*?)\]\)', text, re.DOTALL)}
-        for name in "MusterAgent", "MusterKraft", "MusterRabbit", "MusterSQLite", "MusterKafka":
+        links = dependencies()
+        for name in "MusterAgent", "MusterEtcd", "MusterKraft", "MusterRabbit", "MusterSQLite", "MusterKafka":
             found, new = set(), {name}
             while new:
                 found |= new
@@ -322,8 +321,8 @@ class PagesTests(unittest.TestCase):
             self.assertNotIn("MusterCore", found, name)
 
     def test_every_kind_of_event_can_be_read_and_so_is_counted_by_the_simulator(self):
-        code = "".join(path.read_text() for path in (ROOT / "Sources/MusterModel/Decisions").glob("*.swift"))
-        wire = "".join(path.read_text() for path in (ROOT / "Sources/MusterWire/Journal").glob("*.swift"))
+        code = "".join(path.read_text() for path in (ROOT / "Sources/Domain/MusterModel/Decisions").glob("*.swift"))
+        wire = "".join(path.read_text() for path in (ROOT / "Sources/Domain/MusterWire/Journal").glob("*.swift"))
         kinds = 0
         for name, body in re.findall(r"(?ms)^package enum (\w+Event): .*?{(.*?)^}", code):
             cases = set(re.findall(r"(?m)^    (?:indirect )?case (\w+)", body))
