@@ -153,7 +153,8 @@ MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|Must
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
     |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/DeliberateBug
     |muster/Simulating/SimulatorProgram|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
-PRINTERS = re.compile(r"Sources/\w+/(muster|muster-simulate|MusterCommandLine/Shell)/|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
+PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemos/StoryStage)"
+                      r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
