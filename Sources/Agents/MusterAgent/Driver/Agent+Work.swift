@@ -1,0 +1,341 @@
+internal import MusterLog
+internal import MusterModel
+internal import MusterRuntime
+internal import MusterWire
+
+// Performs the effects of an `AgentLoop` and returns the results to it.
+
+extension Agent {
+    private static var now: Duration { .nanoseconds(SystemClock.bootNanoseconds()) }
+
+    /// One start of the node, until the loop has ended.
+    ///
+    /// - Parameter tokens: as `AgentLoop` has it.
+    func work(until request: StopRequest, after tokens: UInt64) async throws {
+        if let reason = folder.reasonForNewStore {
+            logger.notice("\(reason), so the node starts with a new store")
+        }
+        let journal: LocalJournal
+        do throws(LocalProblem) {
+            journal = try LocalJournal(folder.journalPath)
+        } catch {
+            throw AgentError.disk("the local journal cannot be used", error)
+        }
+        if journal.damaged > 0 {
+            logger.warning(
+                "the local journal contains damaged lines, which are ignored",
+                ["lines": .number(Int64(journal.damaged))])
+        }
+        let leftovers = await HookLeftovers.end(in: folder.path)
+        if leftovers.found > 0 {
+            logger.warning(
+                "an earlier agent of this node left running programs, which were ended",
+                [
+                    "processes": .number(Int64(leftovers.found)),
+                    "left": .number(Int64(leftovers.left)),
+                ])
+        }
+        guard let (reader, partition) = try await begin(request) else { return }
+        onReady()
+        let notes = JournalWriter(journal, telling: mailbox)
+        let loop = AgentLoop(
+            settings: settings, identity: folder.mark.identity,
+            boot: Identifier(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max)),
+            memory: journal.memory, now: Self.now, after: tokens)
+        let result = await Self.result { try await drive(loop, reader, partition, notes) }
+        await notes.end()
+        await reader.close()
+        try result.get()
+    }
+
+    /// Creates a reader for new commands of the cluster and for its complete members view.
+    ///
+    /// Older commands belong to an earlier start. Reading therefore begins at the current end,
+    /// before this start is announced.
+    ///
+    /// - Returns: nil if the agent is to stop.
+    private func begin(_ request: StopRequest) async throws -> (any LogReader, Int32)? {
+        var pause = Duration.milliseconds(100)
+        var isSaid = false
+        // At least once: messages that the service sent before the stop must be published.
+        repeat {
+            do {
+                let count = try await log.partitions(of: .journal).count
+                let commands = try await log.partitions(of: .commands)
+                let members = try await log.partitions(of: .members)
+                if count > 0, !commands.isEmpty, !members.isEmpty {
+                    let partition = Partitioner.partition(
+                        of: settings.cluster, count: UInt32(count))
+                    return (try await read(partition), partition)
+                }
+                if !isSaid { logger.notice("the log has no topics yet; a manager creates them") }
+                isSaid = true
+            } catch let error as LogError where error.isTransient {
+                logger.warning("the log does not answer; the agent tries again: \(error)")
+            }
+            // Nobody cancels this task.
+            try await Task.sleep(for: pause)
+            pause = min(pause * 2, .seconds(5))
+        } while request.cause == nil
+        return nil
+    }
+
+    private func read(_ partition: Int32) async throws -> any LogReader {
+        let reader = try await log.makeReader()
+        let commands = TopicPartition(.commands, partition)
+        let members = TopicPartition(.members, partition)
+        reader.assign(commands, from: try await log.range(of: commands).upperBound)
+        reader.assign(members, from: try await log.range(of: members).lowerBound)
+        return reader
+    }
+
+    // MARK: The loop
+
+    private func drive(
+        _ start: AgentLoop, _ reader: any LogReader, _ partition: Int32, _ notes: JournalWriter
+    ) async throws {
+        var loop = start
+        try await withThrowingDiscardingTaskGroup { tasks in
+            defer { tasks.cancelAll() }
+            tasks.addTask { await self.hear(reader) }
+            while loop.phase != .ended {
+                let deadline = loop.wakeUp.map {
+                    ContinuousClock.now + max(.milliseconds(1), $0 - Self.now)
+                }
+                let inputs = await mailbox.next(until: deadline)
+                for effect in loop.handle(inputs, now: Self.now) {
+                    switch effect {
+                    case .append(let token, let message, let causation):
+                        let origin = EventOrigin(
+                            id: "\(loop.boot)-\(token)", source: "/muster/agent",
+                            time: Timestamp(milliseconds: SystemClock.wallMilliseconds()),
+                            causation: causation)
+                        append(token, NewRecord(message.outgoing(origin), partition))
+                    case .note(let token, let note): notes.write(token, note)
+                    case .carryOut(let work): tasks.addTask { await self.carryOut(work) }
+                    case .observe: tasks.addTask { await self.observe() }
+                    case .renewStore(let id): tasks.addTask { await self.renew(id) }
+                    case .say(let level, let text): logger.log(level, text)
+                    case .bindAnew(let engine): tasks.addTask { await self.bindAnew(to: engine) }
+                    case .halt(let error): throw error
+                    case .ended: break
+                    }
+                }
+            }
+        }
+    }
+
+    // MARK: What is done
+
+    private func append(_ token: UInt64, _ record: NewRecord) {
+        let limit = CloudEvent.inputBytesMax
+        if record.bytes > limit {
+            // The log would accept it, but no manager would read it.
+            let error = LogError.tooLarge(log: log.url, bytes: record.bytes, limit: limit)
+            return mailbox.send(.appendFailed(token: token, error))
+        }
+        log.submit(record) { [mailbox] result in
+            switch result {
+            case .success(let place): mailbox.send(.appended(token: token, at: place.appended))
+            case .failure(let error): mailbox.send(.appendFailed(token: token, error))
+            }
+        }
+    }
+
+    private func carryOut(_ work: Work) async {
+        logger.info(
+            "the agent carries out \(work.command.action.name)",
+            [
+                "command": .of(work.id), "node": .of(work.command.node),
+                "group": .text(work.command.group?.text ?? ""),
+            ])
+        var outcome = await executor.carryOut(work) { [mailbox] progress in
+            mailbox.send(.progress(work.id, progress))
+        }
+        if case .prepareNode = work.command.action, case .failed(let failure, _) = outcome,
+            failure.code == .unsupported, await isBlank()
+        {
+            outcome = .succeeded(detail: "the disk was blank already")
+        }
+        let values: Logger.Values = ["command": .of(work.id), "detail": .text(outcome.detail)]
+        switch outcome {
+        case .succeeded: logger.info("the agent carried out \(work.command.action.name)", values)
+        case .failed: logger.warning("\(work.command.action.name) failed without effect", values)
+        case .unknown:
+            logger.warning("the outcome of \(work.command.action.name) is unknown", values)
+        }
+        witness?.ended(work, outcome)
+        mailbox.send(.finished(work.id, outcome))
+    }
+
+    /// Whether there is nothing to clear, so that no program is needed for it.
+    private func isBlank() async -> Bool {
+        // What cannot be read may hold data.
+        if folder.disk != nil, (try? await BlockingThread.run(folder.holdsNoData)) != true {
+            return false
+        }
+        // So may a server that cannot be observed.
+        return (try? await executor.observe().blank) ?? false
+    }
+
+    private func observe() async {
+        do throws(ExecutorProblem) {
+            var (mark, seen) = (folder.mark, try await look())
+            // A command has cleared the disk meanwhile, so this is about the earlier data.
+            while mark != folder.mark { (mark, seen) = (folder.mark, try await look()) }
+            if let engine = seen.engine?.cluster, let known = folder.mark.engine, engine != known {
+                seen.isForeign = true
+                seen.groups = []
+                seen.problems = [strange(engine, known)]
+            } else if !seen.blank {
+                try await bind(seen)
+            }
+            let atStart = await startCheck.problems(of: executor, after: seen)
+            seen.problems = atStart + seen.problems.filter { !atStart.contains($0.preventingStart) }
+            let complete = await BlockingThread.run { [folder, mark, seen] in
+                var seen = seen
+                seen.store = mark.identity.store
+                folder.tidy(&seen, of: mark)
+                if let problem = FreeSpace(of: folder.path)?.problem(in: folder.path) {
+                    seen.problems.append(problem)
+                }
+                return seen
+            }
+            mailbox.send(.observed(complete))
+        } catch {
+            switch error {
+            case .unavailable(let reason):
+                mailbox.send(.notObserved(startCheck.rated(NodeProblem(.unobserved, reason))))
+            case .blocked(let problem): mailbox.send(.notObserved(startCheck.rated(problem)))
+            case .replaced(let reason): mailbox.send(.diskReplaced(reason: reason))
+            case .foreign(let reason): mailbox.send(.failed(.halted(reason)))
+            }
+        }
+    }
+
+    private func look() async throws(ExecutorProblem) -> NodeObservation {
+        if await BlockingThread.run({ [folder] in folder.isDisplaced }) {
+            // It is not created again, because a restore may be about to do that.
+            guard LocalFile.exists(folder.path) else {
+                throw .blocked(
+                    NodeProblem(
+                        .unobserved, "the data directory \(folder.path) does not exist",
+                        advice: "put it back; if its data is lost, create it empty"))
+            }
+            throw .replaced("the files of the agent in \(folder.path) are gone")
+        }
+        do throws(ExecutorProblem) {
+            let seen = try await executor.observe()
+            witness?.observed(true)
+            return seen
+        } catch {
+            witness?.observed(false)
+            throw error
+        }
+    }
+
+    private func strange(_ engine: String, _ known: String) -> NodeProblem {
+        NodeProblem(
+            .wrongServer,
+            "the server of this node belongs to the cluster \(engine), but the store of this node is "
+                + "bound to \(known), so the agent does not change it",
+            advice: "if the cluster was restored from a backup, `muster status` shows the request "
+                + "that accepts the data")
+    }
+
+    /// Binds the store to another cluster of the engine, because Muster's cluster has accepted its
+    /// data.
+    private func bindAnew(to engine: String) async {
+        do throws(LocalProblem) {
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
+                try folder.bindAnew(to: engine)
+            }
+        } catch {
+            mailbox.send(.failed(.disk("the store cannot be bound to the new cluster", error)))
+        }
+    }
+
+    private func bind(_ seen: NodeObservation) async throws(ExecutorProblem) {
+        let (member, engine) = (seen.member, seen.engine?.cluster)
+        let mark = folder.mark
+        if mark.member == member ?? mark.member, mark.engine == engine ?? mark.engine { return }
+        do throws(LocalProblem) {
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
+                try folder.bind(member: member, engine: engine, since: mark)
+            }
+        } catch {
+            // A disk with a temporary error says nothing about the owner of the data.
+            if error.kind == .identity { throw .foreign(error.description) }
+            throw .unavailable(error.description)
+        }
+    }
+
+    private func renew(_ id: CommandID) async {
+        do throws(LocalProblem) {
+            // The report of the hook is not enough. In a folder that the store shares with others,
+            // only `observe` knows what is data.
+            if folder.disk?.stores == nil, try await !BlockingThread.run(folder.holdsNoData),
+                await !isBlank()
+            {
+                throw LocalProblem("\(folder.path) still holds data after prepareNode")
+            }
+        } catch {
+            return mailbox.send(.storeKept(id, reason: error.description))
+        }
+        do throws(LocalProblem) {
+            mailbox.send(.storeRenewed(id, try await BlockingThread.run(folder.renew)))
+        } catch {
+            mailbox.send(
+                .failed(.disk("the disk is empty, and no new store can be written", error)))
+        }
+    }
+
+    // MARK: What comes in
+
+    private func hear(_ reader: any LogReader) async {
+        let events = CloudEventReader()
+        var pause = Duration.milliseconds(50)
+        while !Task.isCancelled {
+            do {
+                let batches = try await reader.next(max: 512, waitingUpTo: .seconds(1))
+                for batch in batches {
+                    let records = batch.indices.map { batch.record(at: $0) }
+                    mailbox.send(contentsOf: records.compactMap { read($0, events) })
+                }
+                pause = .milliseconds(50)
+            } catch LogError.closed {
+                return
+            } catch LogError.offsetOutOfRange(let position, let kept) {
+                // Old commands are void, and the members view is written again.
+                reader.assign(position.partition, from: min(position.offset, kept.upperBound))
+                if position.offset < kept.lowerBound {
+                    reader.assign(position.partition, from: kept.lowerBound)
+                }
+            } catch  where error.isTransient {
+                logger.warning("reading failed and will be repeated: \(error)")
+                // A cancellation ends the loop.
+                try? await Task.sleep(for: pause)
+                pause = min(pause * 2, .seconds(5))
+            } catch {
+                // Sent through the mailbox, because an error of this task would be noticed only at
+                // the end.
+                return mailbox.send(.failed(.log(error)))
+            }
+        }
+    }
+
+    /// The content of a record for this agent; nil for unreadable and deleted records.
+    private func read(_ record: LogRecord, _ events: CloudEventReader) -> AgentInput? {
+        do throws(JSONReadError) {
+            return try AgentInput(record, events)
+        } catch {
+            logger.warning(
+                "a record cannot be read and is skipped: \(error)",
+                [
+                    "topic": .text(record.position.partition.topic.name),
+                    "offset": .of(record.position.offset),
+                ])
+            return nil
+        }
+    }
+}

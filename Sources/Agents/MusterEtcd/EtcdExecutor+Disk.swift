@@ -1,0 +1,60 @@
+internal import MusterAgent
+internal import MusterModel
+internal import MusterRuntime
+
+// What an agent says of its node while the server gives no answer, and what happens to old data.
+
+extension EtcdExecutor {
+    /// The observation if no server listens: an empty disk, or a stopped member.
+    func observeStopped() async throws(ExecutorProblem) -> NodeObservation {
+        var seen = try await observe()
+        if !seen.blank, await isUseless() {
+            seen = NodeObservation(blank: true)
+            seen.remarks = [
+                "no etcd answers at \(options.endpoint), and the disk has no data of a member: the "
+                    + "node can be added"
+            ]
+        }
+        seen.isOfDisk = true
+        return seen
+    }
+
+    /// Whether the disk has no data that the member could continue with: it was emptied or replaced,
+    /// or etcd was started on an empty disk.
+    private func isUseless() async -> Bool {
+        let mark = folder.mark
+        return await BlockingThread.run { [folder] in
+            // Without `hasData`, the data of the member is in another place.
+            if mark.member != nil && !mark.hasData { return false }
+            // What cannot be read may be data.
+            guard let disk = try? EtcdDisk(in: folder.path, of: mark) else { return false }
+            return disk.data.isBlank || disk.isUnused
+        }
+    }
+
+    /// What the disk has of the node's etcd.
+    func disk() async throws(LocalProblem) -> EtcdDisk {
+        try await BlockingThread.run { [folder] () throws(LocalProblem) in
+            try EtcdDisk(in: folder.path, of: folder.mark)
+        }
+    }
+
+    /// The hooks, with etcd's data directory in `MUSTER_ETCD_DATA_DIR`; nil if there are none.
+    func localHooks() async -> HookExecutor? {
+        // If the directory cannot be read, the hook fails with a better message.
+        let path = (try? await disk())?.directory(in: folder.path) ?? folder.path
+        return hooks?.with(["MUSTER_ETCD_DATA_DIR=" + path])
+    }
+
+    /// Takes the data of the node's etcd away. The server's next start uses the same directory.
+    func clear(_ work: Work, _ hooks: HookExecutor) async -> CommandOutcome {
+        do throws(LocalProblem) {
+            try await BlockingThread.run { [folder] () throws(LocalProblem) in
+                try EtcdDisk(in: folder.path, of: folder.mark).place?.note(in: folder.path)
+            }
+        } catch {
+            return .failed(.failed, "the data cannot be cleared: \(error)")
+        }
+        return await hooks.clear(folder, work) { await isRunning() }
+    }
+}

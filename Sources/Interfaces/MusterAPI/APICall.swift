@@ -1,0 +1,139 @@
+import MusterCommandLine
+import MusterHTTP
+import MusterModel
+import MusterRuntime
+import MusterWire
+import Synchronization
+
+/// One run of a command for an HTTP request.
+package struct APICall: Hashable, Sendable {
+    /// The requested part of the rows.
+    package struct Page: Hashable, Sendable {
+        var from = 0
+        var count: Int?
+    }
+
+    /// The command line, without the program.
+    package let words: [String]
+    /// The query parameters of the client.
+    private(set) var query: [HTTPRequest.Field] = []
+    private(set) var page = Page()
+
+    /// The cluster in the query; nil if the query names none.
+    var cluster: ClusterID? {
+        query.last { $0.name == "cluster" }.map { ClusterID(unchecked: $0.value) }
+    }
+
+    var isDry: Bool { words.contains("--dry-run") }
+
+    /// Whether the answer never changes, because it is about decisions that are given by number.
+    var isSettled: Bool {
+        guard let first = words.first, ["at", "diff"].contains(first) else { return false }
+        return words.drop { $0 != "--" }.dropFirst().allSatisfy { UInt64($0) != nil }
+    }
+
+    /// The number of the first decision after the requested part of the history; nil for other
+    /// queries.
+    var following: UInt64? {
+        func number(_ option: String) -> UInt64? {
+            words.last { $0.hasPrefix("--\(option)=") }
+                .flatMap { UInt64($0.dropFirst(option.utf8.count + 3)) }
+        }
+        guard words.first == "log", let count = number("limit") else { return nil }
+        return max(1, number("from") ?? 1).addingReportingOverflow(count).partialValue
+    }
+
+    /// - Parameters:
+    ///   - arguments: the segments of the path after the command.
+    ///   - fields: the options with their values.
+    ///   - fixed: options that the server sets.
+    /// - Throws: a usage error for an unknown name or an invalid value.
+    init(
+        _ command: MusterCommandLine.Command, arguments: [String], _ fields: [HTTPRequest.Field],
+        fixed: [String]
+    ) throws(CommandError) {
+        var options: [String] = []
+        for field in fields {
+            if command.hasPages, try page.take(field) { continue }
+            guard let option = command.parameters.first(where: { $0.name == field.name }) else {
+                let names = command.parameters.map { EscapedText($0.name) }
+                throw .usage(
+                    "\"\(command.name)\" has no parameter \"\(field.name)\"",
+                    advice: "it has " + EscapedText.joined(names, by: ", "))
+            }
+            if option.isFlag {
+                switch field.value {
+                case "", "true": options.append("--" + option.name)
+                case "false": continue
+                default: throw .usage("\(field.name) is true or false, not \"\(field.value)\"")
+                }
+            } else {
+                options.append("--\(option.name)=\(field.value)")
+            }
+        }
+        query = fields
+        words = [command.name] + options + fixed + ["--"] + arguments
+    }
+
+    /// Creates a call of a command without arguments and options.
+    init(_ word: String) { words = [word] }
+
+    /// Runs the command, and returns its exit code and its results.
+    func results(
+        by program: Program, on log: SharedLog
+    ) async throws -> (code: ExitCode, values: [ResultValue]) {
+        let results = Mutex<[ResultValue]>([])
+        var context = ProcessContext(words: words)
+        context.takeResult = { value in results.withLock { $0.append(value) } }
+        let prepared = context
+        let code = try await SharedLog.$current.withValue(log) {
+            try await program.perform(prepared)
+        }
+        return (code, results.withLock { $0 })
+    }
+}
+
+extension APICall.Page {
+    static let parameters = ["skip", "limit"]
+
+    /// - Returns: false if the field does not describe a page.
+    fileprivate mutating func take(_ field: HTTPRequest.Field) throws(CommandError) -> Bool {
+        guard Self.parameters.contains(field.name) else { return false }
+        guard let number = Int(field.value), number >= 0 else {
+            throw .usage("\(field.name) needs a whole number, not \"\(field.value)\"")
+        }
+        if field.name == "limit" { count = number } else { from = number }
+        return true
+    }
+}
+
+/// The parameters of a request for a change: a JSON object whose members are named like the options
+/// of the command.
+enum RequestBody {
+    /// - Throws: a usage error for an invalid body.
+    static func fields(_ bytes: [UInt8]) throws(CommandError) -> [HTTPRequest.Field] {
+        if bytes.isEmpty { return [] }
+        do {
+            return try JSONReader().read(bytes, .input) {
+                root throws(JSONReadError) -> [HTTPRequest.Field] in
+                var fields: [HTTPRequest.Field] = []
+                for (name, value) in try root.object().members {
+                    for text in try texts(value) { fields.append(.init(name.string, text)) }
+                }
+                return fields
+            }
+        } catch {
+            throw .usage("the body is no JSON object of options: \(error.sentence)")
+        }
+    }
+
+    /// Returns a value in the form of the command line; several for an array.
+    private static func texts(_ value: JSONValue) throws(JSONReadError) -> [String] {
+        if value.isNull { return [] }
+        // A value that is not a text is a flag, a number or a list.
+        if let text = try? value.string() { return [text] }
+        if let flag = try? value.bool() { return [String(flag)] }
+        if let number = try? value.integer(UInt64.self) { return [String(number)] }
+        return try value.array().read { element throws(JSONReadError) in try element.string() }
+    }
+}

@@ -1,0 +1,208 @@
+package import MusterCommandLine
+package import MusterHTTP
+import MusterJournal
+import MusterLogChoice
+import MusterModel
+package import MusterRuntime
+import MusterViews
+
+/// Serves the console, the API and the metrics of one log.
+package struct ConsoleServer: Sendable {
+    let router: ServeRouter
+    let log: SharedLog
+    /// The persons who may send requests; nil if the server accepts none.
+    let tokens: TokenFile?
+    private let call: Invocation
+    private let cache: AnswerCache
+    private let process: ProcessMetrics
+    private let counts = RequestCounts()
+    /// The description of the API. It never changes while the server runs.
+    private let description: HTTPResponse
+
+    package init(_ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?) {
+        self.call = call
+        self.router = router
+        self.log = log
+        self.tokens = tokens
+        cache = AnswerCache(call.program, log)
+        process = ProcessMetrics(call: call)
+        let document = OpenAPIDocument(
+            version: call.program.version, base: router.base, commands: router.commands)
+        description = .json(document.value)
+    }
+
+    /// The services of a running server, in the order of dependency.
+    ///
+    /// - Parameter begin: called when the services run, and signals stop them.
+    package func services(
+        _ server: HTTPServer, begin: @escaping @Sendable () -> Void = {}
+    ) -> [Service] {
+        [
+            Service("log") { await log.run() },
+            Service("server") {
+                begin()
+                await server.run()
+            },
+            Service("beat") { await beat() },
+            Service("survey") { await log.survey.run(on: log) },
+        ]
+    }
+
+    /// Sends comments regularly, so that idle streams stay open.
+    private func beat() async {
+        while !Task.isCancelled {
+            // A cancellation ends the wait, and the condition of the loop sees it.
+            try? await Task.sleep(for: .seconds(15))
+            log.feed.beat()
+        }
+    }
+
+    /// Answers a request and counts the response by its route.
+    package func reply(to request: HTTPRequest) -> HTTPServer.Reply {
+        let route = router.route(request)
+        switch reply(to: route) {
+        case .prompt(let response):
+            counts.note(route.name, status: response.status, after: .zero)
+            return .prompt(response.secured)
+        case .later(let answer):
+            return .later { request in
+                let begin = ContinuousClock.now
+                let response = await answer(request)
+                counts.note(route.name, status: response.status, after: .now - begin)
+                return response.secured
+            }
+        }
+    }
+
+    private func reply(to route: ServeRouter.Route) -> HTTPServer.Reply {
+        switch route {
+        case .answer(let response): .prompt(response)
+        case .readiness(let isVerbose): .prompt(readiness(isVerbose: isVerbose))
+        case .server: .prompt(server)
+        case .openAPI: .prompt(description)
+        case .metrics: .later { _ in await metrics() }
+        case .query(let call):
+            .later { _ in
+                await cache.answer(call)
+                    ?? .problem(503, "too many queries at a time").with("Retry-After", "1")
+            }
+        case .request(let command, let arguments): .later { await ask(command, arguments, $0) }
+        case .events(let cluster): .later { await events(of: cluster, $0) }
+        }
+    }
+
+    // MARK: Answers
+
+    /// Sends a request for a change in the name of the owner of the token.
+    private func ask(
+        _ command: MusterCommandLine.Command, _ arguments: [String], _ request: HTTPRequest
+    ) async -> HTTPResponse {
+        let words = (request.header("authorization") ?? "").split(separator: " ")
+        guard words.count == 2, words[0].lowercased() == "bearer" else {
+            return .problem(401, "requests need a bearer token").with("WWW-Authenticate", "Bearer")
+        }
+        let type = (request.header("content-type") ?? "").lowercased().prefix { $0 != ";" }
+        guard type == "application/json" else {
+            return .problem(415, "the body of a request is application/json")
+        }
+        do throws(CommandError) {
+            guard let owner = try tokens?.owner(of: String(words[1])) else {
+                call.logger.warning(
+                    "a request with an unknown token", ["from": .text(request.peer)])
+                return .problem(401, "the token is not known")
+                    .with("WWW-Authenticate", "Bearer error=\"invalid_token\"")
+            }
+            let asked = try APICall(
+                command, arguments: arguments, try RequestBody.fields(request.body),
+                fixed: ["--as=\(owner.text)"])
+            call.logger.info(
+                "a request",
+                ["by": .text(owner.text), "what": .text(asked.words.joined(separator: " "))])
+            return await asked.answer(by: call.program, on: log)
+        } catch {
+            return .problem(error)
+        }
+    }
+
+    private func metrics() async -> HTTPResponse {
+        var page = MetricsPage()
+        process.write(to: &page)
+        counts.write(to: &page)
+        await log.write(to: &page, by: call.program)
+        return HTTPResponse(200, "text/plain; version=0.0.4", page.text)
+    }
+
+    private var server: HTTPResponse {
+        .json([
+            "version": .text(call.program.version), "now": .time(SystemClock.wallMilliseconds()),
+            "allowsRequests": .flag(tokens != nil),
+        ])
+    }
+
+    /// Sends the events after the last one that the client received, and then new events as they
+    /// happen.
+    private func events(of cluster: String?, _ request: HTTPRequest) async -> HTTPResponse {
+        let cluster = cluster.map { ClusterID(unchecked: $0) }
+        let after = request.query.first { $0.name == "after" && !$0.value.isEmpty }?.value
+        let last = request.header("last-event-id") ?? after
+        guard let start = log.feed.start else {
+            return .problem(503, "the journal is still being read").with("Retry-After", "1")
+        }
+        var head = "retry: 1000\n\n"
+        var mark = last.flatMap { JournalMark($0) }
+        if let begin = mark {
+            do {
+                if let entries = try await start.missed(since: begin, in: log.log(for: .read)) {
+                    head += DecisionFeed.text(
+                        entries.filter { cluster == nil || $0.cluster == cluster }, after: begin)
+                } else {
+                    mark = nil
+                }
+            } catch {
+                return .problem(503, "the log does not answer").with("Retry-After", "1")
+            }
+        }
+        // The client missed too many events. It must read the complete state again.
+        if last != nil, mark == nil { head += "event: reset\ndata: {}\n\n" }
+        let headers: [HTTPRequest.Field] = [
+            .init("Content-Type", "text/event-stream"),
+            // nginx would otherwise collect events before it forwards them.
+            .init("X-Accel-Buffering", "no"),
+        ]
+        let stream = log.feed.stream(of: cluster, after: mark, head: Array(head.utf8))
+        return HTTPResponse(200, headers: headers, .stream(stream))
+    }
+
+    private func readiness(isVerbose: Bool) -> HTTPResponse {
+        switch log.condition {
+        case .loading(let done, let total):
+            .readiness(false, isVerbose, "the journal is being read: \(done) of \(total) records")
+        case .listening: .readiness(false, isVerbose, "the newest heartbeats are being read")
+        case .following: .readiness(true, isVerbose, "the projection is up to date")
+        case .failing(let error, let since):
+            .readiness(false, isVerbose, "since \(Messages.moment(since)): \(error.message.text)")
+        }
+    }
+}
+
+extension HTTPResponse {
+    static func json(_ value: ResultValue, status: Int = 200) -> HTTPResponse {
+        HTTPResponse(
+            status, headers: [.init("Content-Type", "application/json")],
+            .whole(HTTPBody(Array((JSONRendering.line(value) + "\n").utf8))))
+    }
+
+    static func readiness(_ isReady: Bool, _ isVerbose: Bool, _ detail: String) -> HTTPResponse {
+        let word = isReady ? "ok" : "not ready"
+        return HTTPResponse(
+            isReady ? 200 : 503, "text/plain", (isVerbose ? "\(word): \(detail)" : word) + "\n")
+    }
+
+    /// Returns the response with the security headers that every response needs.
+    var secured: HTTPResponse {
+        let isKept = headers.contains { $0.name == "Cache-Control" }
+        return (isKept ? self : with("Cache-Control", "no-store"))
+            .with("X-Content-Type-Options", "nosniff").with("Referrer-Policy", "no-referrer")
+            .with("Cross-Origin-Resource-Policy", "same-origin")
+    }
+}

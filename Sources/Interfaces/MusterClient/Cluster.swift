@@ -1,0 +1,134 @@
+internal import MusterCore
+internal import MusterJournal
+package import MusterLog
+internal import MusterLogChoice
+package import MusterModel
+package import MusterRuntime
+internal import MusterWire
+
+/// A cluster on a log, for services and tools.
+///
+/// ```swift
+/// let orders = try await Cluster("orders", log: "kafka://broker:9092/muster")
+/// try await orders.withLease(of: Node("n1", data: "/var/lib/orders")) { lease in
+///     try lease.report([GroupReport("g1", .follower, term: 7, leader: "n2", applied: 88_120)])
+///     for try await membership in orders.memberships() {
+///         print(membership)
+///     }
+/// }
+/// await orders.close()
+/// ```
+///
+/// May be used from any task. Every method throws `ClientError`, or `CancellationError` if its task
+/// was cancelled.
+public struct Cluster: Sendable {
+    /// The cluster's name.
+    public let name: String
+    let id: ClusterID
+    let log: any EventLog
+    let readers: ReaderPool
+    let logger: Logger
+
+    /// Opens an existing log. Close the cluster when done.
+    ///
+    /// The cluster need not exist. It is created by the first message about it.
+    ///
+    /// - Parameter url: `kafka://HOST:PORT[,HOST:PORT]/PREFIX` (librdkafka's properties in the
+    ///   environment, as `MUSTER_KAFKA_…`), or `sqlite:PATH`.
+    /// - Throws: `ClientError`: `invalid` for an invalid name, or an error of the log.
+    public init(_ name: String, log url: String) async throws {
+        let id: ClusterID = try ClientError.name(name, "cluster")
+        let log = try await ClientError.translating {
+            // A typing error must not create a new log.
+            let existing = try await LogChoice.open(url, for: .read)
+            await existing.close()
+            return try await LogChoice.open(url, for: .write)
+        }
+        self.init(id, log: log, logger: Logger(level: .warning))
+    }
+
+    /// A cluster on an open log, which `close` closes.
+    package init(_ id: ClusterID, log: any EventLog, logger: Logger) {
+        name = id.text
+        self.id = id
+        self.log = log
+        self.logger = logger
+        readers = ReaderPool(log)
+    }
+
+    /// Completes all appends and closes the log. Later calls fail.
+    public func close() async { await log.close() }
+
+    /// The current membership.
+    public func membership() async throws -> Membership {
+        try await ClientError.translating {
+            let follower = try await ClusterFollower(id, log, readers)
+            return Membership(follower.state, id)
+        }
+    }
+
+    /// The current membership, and each new one.
+    ///
+    /// Several changes may be combined. The sequence ends only with its task. It waits while the
+    /// log does not answer.
+    public func memberships() -> Memberships { Memberships(self) }
+
+    /// Reports as an observer that a node answers. This counts as a sign of life only.
+    ///
+    /// - Parameters:
+    /// - observer: the observer's name.
+    /// - reason: the observation, for readers of the journal.
+    public func reportUp(
+        _ node: String, by observer: String, because reason: String = "it answers"
+    ) async throws {
+        let opinion = try Self.opinion(node, observer, reason)
+        try await append(.fact(.nodeReportedUp(opinion)), id: Self.random())
+    }
+
+    /// Reports as an observer that a node does not answer. At most, the node becomes suspect.
+    public func reportDown(
+        _ node: String, by observer: String, because reason: String
+    ) async throws {
+        let opinion = try Self.opinion(node, observer, reason)
+        try await append(.fact(.nodeReportedDown(opinion)), id: Self.random())
+    }
+
+    private static func opinion(
+        _ node: String, _ observer: String, _ reason: String
+    ) throws(ClientError) -> NodeOpinion {
+        NodeOpinion(
+            node: try ClientError.name(node, "node"),
+            observer: try ClientError.name(observer, "observer"), reason: reason)
+    }
+
+    /// Appends a message to the cluster's partition and waits until it is stored.
+    func append(
+        _ content: InputMessage.Content, id eventID: String, correlation: String? = nil
+    ) async throws {
+        try await ClientError.translating {
+            guard let count = try await log.partitionCounts()[.journal] else {
+                throw ProjectionError.empty(log: log.url)
+            }
+            let origin = EventOrigin(
+                id: eventID, source: "/muster/client",
+                time: Timestamp(milliseconds: SystemClock.wallMilliseconds()),
+                correlation: correlation)
+            let record = NewRecord(
+                InputMessage(id, content).outgoing(origin),
+                Partitioner.partition(of: id, count: UInt32(count)))
+            // Managers do not read larger messages.
+            guard record.bytes <= CloudEvent.inputBytesMax else {
+                throw ClientError.invalid(
+                    "what is said has \(record.bytes) bytes, and at most "
+                        + "\(CloudEvent.inputBytesMax) are read: say less, for instance as the "
+                        + "reason")
+            }
+            _ = try await log.append(record)
+        }
+    }
+
+    static func random() -> String {
+        var random = SystemRandomNumberGenerator()
+        return "\(Identifier(high: random.next(), low: random.next()))"
+    }
+}

@@ -1,0 +1,58 @@
+import MusterCore
+package import MusterJournal
+package import MusterLog
+package import MusterModel
+
+/// Keeps a projection up to date: reads the journal on from its end.
+package final class JournalFollower {
+    /// An accepted decision with the states before and after it.
+    @dynamicMemberLookup
+    package struct Entry {
+        package let entry: HistoryEntry
+        package let before: ClusterState?
+        package let after: ClusterState
+
+        /// The members of the decision.
+        package subscript<Value>(dynamicMember path: KeyPath<HistoryEntry, Value>) -> Value {
+            entry[keyPath: path]
+        }
+    }
+
+    package private(set) var projection: Projection
+    private let reader: any LogReader
+
+    /// - Parameters:
+    ///   - reader: a new reader of the log.
+    ///   - withEvents: whether `cause.event` is kept in the decisions.
+    package init(_ projection: Projection, _ reader: any LogReader, withEvents: Bool = false) {
+        self.projection = projection
+        self.projection.reader.withEvents = withEvents
+        self.reader = reader
+        for (partition, offset) in projection.reader.positions.sorted(by: { $0.key < $1.key }) {
+            reader.assign(TopicPartition(.journal, partition), from: offset)
+        }
+    }
+
+    /// The state after the decisions that were read; nil for an unknown cluster.
+    package func state(of cluster: ClusterID) -> ClusterState? {
+        projection.reader.state(of: cluster)
+    }
+
+    /// The new decisions; empty if none arrived in time.
+    package func next(waitingUpTo limit: Duration) async throws -> [Entry] {
+        var entries: [Entry] = []
+        for batch in try await reader.next(max: 1024, waitingUpTo: limit) {
+            var before: ClusterState?
+            try projection.read(batch) { state, _ in
+                // A cluster begins with its first decision.
+                before = state.head.sequence.value > 0 ? state : nil
+            } onAccepted: { entry, after in
+                entries.append(Entry(entry: entry, before: before, after: after))
+            }
+        }
+        return entries
+    }
+
+    /// Closes the reader.
+    package func close() async { await reader.close() }
+}

@@ -1,0 +1,76 @@
+package import MusterLog
+package import MusterModel
+package import MusterWire
+
+/// The managers that have recently reported to the log.
+package struct LiveManagers {
+    package private(set) var managers: [Found] = []
+    /// Whether a manager has recently written a checkpoint. Managers of the first release report
+    /// only in this way.
+    package private(set) var hasCheckpoint = false
+
+    /// The last report of a manager.
+    package struct Found {
+        package let record: ManagerRecord
+        package let heard: Timestamp
+    }
+
+    /// Whether any manager has ever reported. The first release does not.
+    private(set) var isReported = true
+
+    /// Whether no manager runs, according to the log.
+    package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && isReported }
+
+    /// Managers write a checkpoint within seconds after an input.
+    private static let checkpointAgeMax: Duration = .seconds(30)
+    /// How far the log's clock may be ahead of this machine's. Records that are further ahead were
+    /// written while a clock was wrong, and say nothing about now.
+    private static let skewMax: Duration = .seconds(60)
+
+    /// Reads the recent reports and checkpoints.
+    package static func find(in log: any EventLog, now: Timestamp) async throws -> LiveManagers {
+        var result = LiveManagers()
+        result.managers = try await reported(log, now)
+        if result.managers.isEmpty {
+            for number in try await log.partitions(of: .snapshots) {
+                let place = TopicPartition(.snapshots, number)
+                try await log.read(place, since: now - checkpointAgeMax) { record in
+                    if record.key == Checkpoint.key(of: number), record.appended - now <= skewMax {
+                        result.hasCheckpoint = true
+                    }
+                }
+            }
+            result.isReported = false
+            try await log.read(TopicPartition(.snapshots, 0)) { record in
+                if isReport(record) { result.isReported = true }
+            }
+        }
+        return result
+    }
+
+    private static func reported(_ log: any EventLog, _ now: Timestamp) async throws -> [Found] {
+        let json = JSONReader()
+        var found: [[UInt8]: Found] = [:]
+        let place = TopicPartition(.snapshots, 0)
+        try await log.read(place, since: now - ManagerRecord.ageMax) { record in
+            guard let key = record.key, isReport(record), record.appended - now <= skewMax else {
+                return
+            }
+            // Records that only a later version can read are not listed.
+            let said = record.value.flatMap { try? ManagerRecord($0, reader: json) }
+            found[key] = said.map { Found(record: $0, heard: record.appended) }
+        }
+        return found.values.filter { now - $0.heard <= $0.record.interval * 3 }
+    }
+
+    private static func isReport(_ record: LogRecord) -> Bool {
+        record.key?.starts(with: ManagerRecord.keyStart.utf8) ?? false
+    }
+
+    /// The manager that reported last of those that work on a partition. The others may have
+    /// crashed.
+    package func owner(of partition: Int32, in group: String) -> Identifier? {
+        managers.filter { $0.record.group == group && $0.record.partitions.contains(partition) }
+            .max { $0.heard < $1.heard }?.record.manager
+    }
+}

@@ -1,0 +1,119 @@
+import MusterAPI
+import MusterCommandLine
+import MusterLog
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRuntime
+
+extension Invocation {
+    /// Opens the log named by `--log`, and closes it after `body`.
+    func withLog<Result>(
+        for access: LogChoice.Access,
+        _ body: (any EventLog) async throws -> Result
+    ) async throws -> Result {
+        do {
+            if let shared = SharedLog.current { return try await body(try shared.log(for: access)) }
+            let log = try await openLog(for: access)
+            do {
+                let result = try await body(log)
+                await log.close()
+                return result
+            } catch {
+                await log.close()
+                throw error
+            }
+        } catch {
+            throw CommandError.of(error)
+        }
+    }
+
+    /// Opens the log named by `--log`. The caller must close it.
+    func openLog(for access: LogChoice.Access) async throws -> any EventLog {
+        let url = text(CommonOptions.log.name) ?? ""
+        let kafka = CommonOptions.kafka.name
+        if case .line = configuration[kafka].origin, !url.hasPrefix("kafka:") {
+            throw CommandError.usage(
+                "--kafka is only for logs on Kafka, not for \(url)",
+                advice: "omit the option, or use --log kafka://HOST:PORT/PREFIX")
+        }
+        return try await LogChoice.open(
+            url, for: access, properties: pairs(kafka).map { ($0.key, $0.value) })
+    }
+
+    /// Opens the copies that `CommonOptions.copies` names. Without any, or for a command without
+    /// that option, opens the log.
+    func withHistory<Result>(_ body: (any EventLog) async throws -> Result) async throws -> Result {
+        let copies = configuration[CommonOptions.copies.name].values
+        if copies.isEmpty { return try await withLog(for: .read, body) }
+        do {
+            // The log is in memory and need not be closed.
+            return try await body(try await ExportedJournal.open(copies, self))
+        } catch {
+            throw CommandError.of(error)
+        }
+    }
+
+    /// How many brokers store each record; nil leaves this to the brokers.
+    ///
+    /// - Throws: an error if it was given for a log without brokers.
+    func replication() throws(CommandError) -> Int32? {
+        let name = CommonOptions.replication.name
+        let url = text(CommonOptions.log.name) ?? ""
+        if case .line = configuration[name].origin, !url.hasPrefix("kafka:") {
+            throw .usage(
+                "--replication is only for logs on Kafka, not for \(url)",
+                advice: "omit the option, or use --log kafka://HOST:PORT/PREFIX")
+        }
+        return number(name).map { Int32(clamping: $0) }
+    }
+
+    /// Opens an existing log for appending, so that a typing error does not create a new log.
+    func withExistingLog<Result>(
+        _ body: (any EventLog) async throws -> Result
+    ) async throws -> Result {
+        try await withLog(for: .read) { _ in }
+        return try await withLog(for: .write, body)
+    }
+
+    /// A name from the command line.
+    ///
+    /// - Parameter what: the kind of object, for the error message.
+    func name<Value: Name>(
+        _ text: String, _ what: EscapedText, as type: Value.Type = Value.self
+    ) throws(CommandError) -> Value {
+        do {
+            return try Value(text)
+        } catch {
+            let start = text.count <= 60 ? text : text.prefix(60) + "…"
+            throw .usage("the \(what) \"\(start)\" \(error.description)")
+        }
+    }
+
+    func name<Value: Name>(argument: String, _ what: EscapedText) throws(CommandError) -> Value {
+        try name(self.argument(argument) ?? "", what)
+    }
+
+    func name<Value: Name>(option: String) throws(CommandError) -> Value? {
+        guard let text = text(option) else { return nil }
+        return try name(text, "--\(option)")
+    }
+
+    /// The number of an option in its own type; nil if the option is not set.
+    func count<Value: Number>(option: String) -> Value? {
+        number(option).map { Value(UInt64(clamping: $0)) }
+    }
+
+    func timestamp(_ option: String) -> Timestamp? {
+        time(option).map { Timestamp(milliseconds: $0) }
+    }
+
+    /// The store id or boot id of an option.
+    func identifier(_ option: String) throws(CommandError) -> Identifier? {
+        guard let text = text(option) else { return nil }
+        guard let identifier = Identifier(hex: text) else {
+            throw .usage("--\(option) needs 32 hex digits in lower case, not \"\(text)\"")
+        }
+        return identifier
+    }
+}

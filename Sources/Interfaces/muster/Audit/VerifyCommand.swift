@@ -1,0 +1,222 @@
+import MusterCommandLine
+import MusterCore
+import MusterJournal
+import MusterLog
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+import MusterWire
+
+enum VerifyCommand {
+    static let command = Command(
+        "verify", "check that the journal is complete, unchanged and consistent",
+        discussion: """
+            Reads the journal from its start, checks the chain of each cluster from the header of \
+            its partition, and repeats each decision with the recorded input, state and evidence. \
+            If the inputs are still in their topics, the command compares them with the decisions \
+            and checks that no input was skipped. Void records, which lost a race between \
+            managers, are counted and listed, but they are no error. A decision of an earlier \
+            version that this version would make differently is also no error. It is listed with \
+            both versions.
+
+            A log itself does not show that its end was cut off or that its last record was \
+            changed. Therefore save the heads that this command prints (-o name) at another place, \
+            and pass them with --expect or --expect-from. The command ends with exit code 9 if it \
+            finds an error.
+            """,
+        examples: [
+            .init("verify", "check the log and its inputs"),
+            .init("verify -o name > heads.txt", "save the heads of all clusters"),
+            .init("verify --expect-from heads.txt", "check later that these heads still exist"),
+            .init(
+                "verify --file journal-0.txt --file journal-1.txt",
+                "check a copy of the journal, with one file for each partition"),
+        ],
+        options: [
+            CommonOptions.onlyCluster,
+            CommandOption(
+                "file", value: "FILE", .text,
+                "a copy of a journal partition, one value per line; PARTITION=FILE if the "
+                    + "partition cannot be determined",
+                repeats: true),
+            CommandOption(
+                "expect", value: "HEAD", .text,
+                "a head that must exist: SEQ:HASH, or CLUSTER=SEQ:HASH", repeats: true),
+            CommandOption(
+                "expect-from", value: "FILE", .file,
+                "a file with heads that must exist, one per line"),
+            CommandOption(flag: "journal-only", summary: "do not read the input topics"),
+            CommandOption(
+                flag: "strict",
+                summary:
+                    "also fail for duplicate records, and for decisions of an earlier version that "
+                    + "this one would make differently"),
+        ],
+        exitCodes: [.altered, .notFound, .notPermitted],
+        result: .page(AuditView.self, rows: "clusters", name: "head", isOfPast: true)
+    ) { call in
+        let wanted = try ExpectedHeads(call)
+        let files = call.texts("file")
+        let clock = ContinuousClock()
+        let start = clock.now
+        var view: AuditView
+        if files.isEmpty {
+            view = try await call.withLog(for: .read) { log in
+                try await AuditRun(call: call, log: log).view(wanted)
+            }
+        } else {
+            view = try await CopyAudit.view(call, files, wanted)
+        }
+        view.elapsed = clock.now - start
+        try call.show(view)
+        return view.exitCode(call)
+    }
+}
+
+struct AuditRun {
+    let call: Invocation
+    let log: any EventLog
+
+    func view(_ wanted: ExpectedHeads) async throws -> AuditView {
+        let only = try await Query.partition(call, log)
+        let topics: [Topic] = call.flag("journal-only") ? [] : [.events, .requests]
+        // A checkpoint says what was decided before it, and the journal contains the decisions about
+        // the inputs that exist now. So they are read in this order.
+        let passed = topics.isEmpty ? SortedMap() : try await passed()
+        let inputs = try await log.ranges(of: topics)
+        let journal = try await log.ranges(of: [.journal])
+        var spans = journal.filter { $0.key.partition == only ?? $0.key.partition }
+        if spans.allSatisfy(\.value.isEmpty) { throw ProjectionError.empty(log: log.url) }
+        let expected = try await wanted.resolved { try await Query(call, log).cluster().id }
+        var audit = JournalAudit(expectations: expected)
+        audit.partitions = Set(spans.map(\.key.partition))
+        if !topics.isEmpty {
+            // Other partitions can also contain inputs of the cluster, but normally contain none.
+            var kept = inputs
+            let count = Int32(clamping: journal.count)
+            for place in inputs.keys where only.map({ place.partition % count != $0 }) ?? false {
+                kept[place] = nil
+            }
+            audit.checkInputs(
+                kept: kept, passed: passed, compacted: try await compacted(topics),
+                leftOut: inputs.keys.filter { kept[$0] == nil })
+            spans += kept
+        }
+        try await read(spans, &audit)
+        var starts = SortedMap<TopicPartition, Offset>()
+        for (place, range) in try await log.ranges(of: topics) { starts[place] = range.lowerBound }
+        audit.finish(starts: starts)
+        return try AuditView(audit, call, place: \.description)
+    }
+
+    /// The input partitions whose settings let the log delete records between others.
+    private func compacted(_ topics: [Topic]) async throws -> Set<TopicPartition> {
+        let settings = try await log.describeTopics().filter {
+            topics.contains($0.topic) && $0.cleanup == .compact
+        }
+        return Set(
+            settings.flatMap { topic in
+                (0..<topic.partitions).map { TopicPartition(topic.topic, $0) }
+            })
+    }
+
+    /// The offsets up to which all inputs were processed, according to the checkpoints.
+    private func passed() async throws -> SortedMap<TopicPartition, Offset> {
+        var passed = SortedMap<TopicPartition, Offset>()
+        for checkpoint in try await ProjectionLoader().checkpoints(of: log) {
+            for (place, offset) in checkpoint.positions {
+                passed[place] = max(passed[place] ?? .zero, offset)
+            }
+        }
+        return passed
+    }
+
+    private func read(
+        _ spans: [(key: TopicPartition, value: Range<Offset>)], _ audit: inout JournalAudit
+    ) async throws {
+        let total = spans.reduce(0) { $0 + $1.value.upperBound.value - $1.value.lowerBound.value }
+        let progress = ProgressBar("verifying", total: Int64(clamping: total), call.context)
+        defer { progress.end() }
+        var done: Int64 = 0
+        try await TimelineReader.read(log, spans) { run in
+            for index in run.indices {
+                if run.partition.topic == .journal {
+                    audit.read(run.batch[index], of: run.partition.partition)
+                } else {
+                    audit.hear(run.batch, index)
+                }
+            }
+            done += Int64(run.indices.count)
+            progress.update(done)
+        }
+    }
+}
+
+/// The heads that an operator stored outside of the log: `--expect` and `--expect-from`.
+struct ExpectedHeads {
+    private var heads: [(cluster: ClusterID?, head: Head)] = []
+
+    /// - Throws: an error for an invalid head, with its file and line.
+    init(_ call: Invocation) throws {
+        let chosen: ClusterID? = try call.name(option: CommonOptions.cluster.name)
+        for text in call.texts("expect") {
+            guard let head = Self.head(text) else { throw Self.problem("--expect", text) }
+            heads.append((head.cluster ?? chosen, head.head))
+        }
+        guard let path = call.text("expect-from") else { return }
+        let bytes = try call.context.read(path)
+        for (index, line) in String(decoding: SavedText.utf8(bytes), as: UTF8.self)
+            .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated()
+        where !line.isEmpty {
+            guard let head = Self.head(String(line)) else {
+                throw Self.problem("\(path), line \(index + 1):", String(line))
+            }
+            heads.append((head.cluster ?? chosen, head.head))
+        }
+    }
+
+    /// Adds the missing clusters.
+    ///
+    /// - Parameter only: returns the cluster for heads without one.
+    func resolved(
+        _ only: () async throws -> ClusterID
+    ) async throws -> [JournalAudit.Expectation] {
+        var result: [JournalAudit.Expectation] = []
+        for (cluster, head) in heads {
+            let name = if let cluster { cluster } else { try await only() }
+            result.append(JournalAudit.Expectation(cluster: name, head: head))
+        }
+        return result
+    }
+
+    /// The printed form, to be kept outside of the log.
+    static func text(_ cluster: ClusterID, _ head: Head) -> String {
+        "\(cluster.text)=\(head.sequence):\(head.hash)"
+    }
+
+    /// A cluster name may contain any of the separators, so the head is read from the end.
+    static func head(_ text: String) -> (cluster: ClusterID?, head: Head)? {
+        guard let colon = text.lastIndex(of: ":"),
+            let hash = Hash(hex: String(text[text.index(after: colon)...]))
+        else { return nil }
+        let front = text[..<colon]
+        let digits = front.reversed().prefix { ("0"..."9").contains($0) }.count
+        guard digits > 0, let number = UInt64(front.suffix(digits)), number > 0 else { return nil }
+        let head = Head(sequence: SequenceNumber(number), hash: hash)
+        let name = front.dropLast(digits)
+        if name.isEmpty { return (nil, head) }
+        // An invalid name cannot belong to a cluster.
+        guard name.last == "=", let cluster = try? ClusterID(String(name.dropLast())) else {
+            return nil
+        }
+        return (cluster, head)
+    }
+
+    private static func problem(_ place: EscapedText, _ text: String) -> CommandError {
+        CommandError.usage(
+            "\(place) \"\(String(text.prefix(120)))\" is not a valid head",
+            advice: "use SEQ:HASH or CLUSTER=SEQ:HASH, with a hash of 64 hex digits")
+    }
+}

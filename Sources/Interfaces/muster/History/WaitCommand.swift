@@ -1,0 +1,258 @@
+import MusterCommandLine
+import MusterCore
+import MusterJournal
+import MusterLog
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+
+enum WaitCommand {
+    static let command = Command(
+        "wait", "wait until a node, group, change, request or cluster has a given state",
+        discussion: """
+            The conditions are: node/NAME=joined, or =WORD with a membership (known, joining, \
+            member, leaving, removing, removed) or a status (up, suspect, down); \
+            group/NAME=leader, or =healthy if all voters are healthy; saga/NODE=ended if no change \
+            of the node is in progress; request/ID=answered or =ended; cluster/NAME=configured, \
+            =thawed or =quiet; seq=NUMBER for a decision.
+
+            If there are several conditions, they must be met at the same time. Clusters, nodes \
+            and groups need not exist yet. The command ends with exit code 8 at the time limit.
+            """,
+        examples: [
+            .init("wait --for node/n4=joined --timeout 5m", "wait until n4 has joined"),
+            .init(
+                "wait --for node/n3=removed --for group/g1=healthy",
+                "wait until both conditions are met"),
+            .init("wait --for saga/n4=ended", "wait until the change of n4 has ended or failed"),
+            .init("wait --for seq=41", "wait until decision 41 exists"),
+        ],
+        options: [
+            CommonOptions.cluster,
+            CommandOption(
+                "for", value: "CONDITION", .text, "a condition, for example node/NAME=joined",
+                repeats: true),
+            CommonOptions.timeout,
+        ],
+        exitCodes: [.notFound, .notPermitted, .timedOut],
+        result: .page(WaitResult.self, rows: "wishes", name: "wish")
+    ) { call in
+        let conditions = try call.texts("for").map { try WaitCondition($0, call) }
+        if conditions.isEmpty {
+            throw CommandError.usage(
+                "--for is missing", advice: "name a condition, for example --for node/NAME=joined")
+        }
+        return try await call.withLog(for: .read) { log in
+            let end = ContinuousClock.now + (call.duration("timeout") ?? .seconds(30))
+            let query = try await Query(call, log)
+            let result = try await query.follow {
+                try await wait(conditions, until: end, query, $0)
+            }
+            try call.show(result)
+            return result.isMet ? .ok : .timedOut
+        }
+    }
+
+    private static func wait(
+        _ conditions: [WaitCondition], until end: ContinuousClock.Instant, _ query: Query,
+        _ follower: JournalFollower
+    ) async throws -> WaitResult {
+        let call = query.call
+        let live = LiveLines(call.context)
+        defer { live.end() }
+        let chosen: ClusterID? = try call.name(option: CommonOptions.cluster.name)
+        while true {
+            let states = follower.projection.clusters.filter(\.isKept)
+            if chosen == nil, states.count > 1, conditions.contains(where: { $0.cluster == nil }) {
+                // Explains that the cluster must be named.
+                _ = try query.cluster()
+            }
+            var result = WaitResult(rows: [])
+            for condition in conditions {
+                var snapshot: ClusterSnapshot?
+                if let cluster = condition.cluster ?? chosen ?? states.first?.id {
+                    snapshot = try await query.snapshot(
+                        of: cluster, follower, withEvidence: condition.needsEvidence)
+                }
+                result.rows.append(
+                    .init(condition: condition.text, outcome: condition.outcome(snapshot)))
+            }
+            if result.isMet || ContinuousClock.now >= end { return result }
+            live.show(
+                result.rows.map { row in
+                    let found = row.outcome.found.joined(separator: ", ")
+                    return .init(
+                        "waiting for \(row.condition): \(found)",
+                        row.outcome.isMet ? .good : .plain)
+                })
+            _ = try await follower.next(
+                waitingUpTo: min(end - ContinuousClock.now, .seconds(1)))
+        }
+    }
+}
+
+private struct WaitResult: ResultObject {
+    var rows: [Row]
+
+    var isMet: Bool { rows.allSatisfy(\.outcome.isMet) }
+
+    static let form = ResultForm<WaitResult>([
+        .init("isMet", "whether all conditions are met", .hidden) { $0.isMet },
+        .init("wishes", "the conditions, in the given order", .table(nil)) { $0.rows },
+    ])
+
+    struct Row: ResultObject {
+        let condition: String
+        let outcome: WaitCondition.Outcome
+
+        static let form = ResultForm<Row>([
+            .init("wish", "the condition", title: "condition") { $0.condition },
+            .init(
+                "holds", "whether it is met", title: "met", tones: ["yes": .good, "no": .warning]
+            ) { $0.outcome.isMet },
+            .init("found", "the current values", title: "current") { $0.outcome.found },
+        ])
+    }
+}
+
+/// A condition of `wait`, such as `node/n4=joined`.
+struct WaitCondition {
+    /// Whether it is met, and the current values.
+    typealias Outcome = (isMet: Bool, found: [String])
+
+    let text: String
+    /// The cluster of `cluster/NAME`; nil: the one that `--cluster` selects.
+    private(set) var cluster: ClusterID?
+    /// Whether heartbeats and observations must be read for it.
+    let needsEvidence: Bool
+    private let check: (ClusterSnapshot) -> Outcome
+
+    func outcome(_ snapshot: ClusterSnapshot?) -> Outcome {
+        snapshot.map(check) ?? (false, ["the cluster does not exist yet"])
+    }
+
+    private static let forms: [(form: String, words: [String])] = [
+        (
+            "node/NAME",
+            ["joined"] + Membership.allCases.map(\.rawValue)
+                + NodeState.Liveness.allCases.map(\.rawValue)
+        ),
+        ("group/NAME", ["leader", "healthy"]), ("saga/NODE", ["ended"]),
+        ("request/ID", ["answered", "ended"]),
+        ("cluster/NAME", ["configured", "thawed", "quiet"]),
+    ]
+
+    init(_ text: String, _ call: Invocation) throws {
+        self.text = text
+        let sides = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        let path = sides[0].split(separator: "/", maxSplits: 1).map(String.init)
+        guard sides.count == 2, let kind = path.first else { throw Self.error(text, nil) }
+        let word = String(sides[1])
+        needsEvidence = kind == "group" && word == "healthy"
+        if path == ["seq"] {
+            guard let number = UInt64(word), number > 0 else {
+                throw CommandError.usage(
+                    "--for \"\(text)\": \"\(word)\" is not the number of a decision",
+                    advice: "use for example seq=41")
+            }
+            check = {
+                let newest = $0.state.head.sequence
+                return (newest.value >= number, ["\(newest)"])
+            }
+            return
+        }
+        guard path.count == 2, let form = Self.forms.first(where: { $0.form.hasPrefix(kind + "/") })
+        else { throw Self.error(text, nil) }
+        guard form.words.contains(word) else { throw Self.error(text, form) }
+        switch kind {
+        case "node":
+            let node: NodeID = try call.name(path[1], "node")
+            check = { Self.check(node, word, $0.state) }
+        case "group":
+            let group: GroupID = try call.name(path[1], "group")
+            check = { Self.check(group, word, $0) }
+        case "saga":
+            let node: NodeID = try call.name(path[1], "node")
+            check = { Self.checkSaga(of: node, $0.state) }
+        case "request":
+            let request: RequestID = try call.name(path[1], "request")
+            check = { Self.check(request, word, $0.state) }
+        default:
+            cluster = try call.name(path[1], "cluster")
+            check = { Self.check(word, $0.state) }
+        }
+    }
+
+    private static func error(
+        _ text: String, _ form: (form: String, words: [String])?
+    ) -> CommandError {
+        if let form {
+            let list = EscapedText.joined(form.words.map { "\($0)" }, by: ", ")
+            return .usage(
+                "--for \"\(text)\": this condition does not exist",
+                advice: "\(form.form)= may be followed by \(list)")
+        }
+        let all = forms.map { EscapedText("\($0.form)=WORD") } + ["seq=NUMBER"]
+        return .usage(
+            "--for cannot be \"\(text)\"", advice: "use " + EscapedText.joined(all, by: ", "))
+    }
+
+    private static func check(_ node: NodeID, _ word: String, _ state: ClusterState) -> Outcome {
+        // A forgotten node is only known by the tombstone of its disk.
+        let isOut = state.tombstones.contains { $0.value.node == node }
+        guard let membership = state.membership(of: node) ?? (isOut ? .removed : nil) else {
+            return (false, ["unknown"])
+        }
+        let status = state.nodes[node]?.liveness ?? .unknown
+        let hasJoined = membership == .member && state.sagas[node]?.kind != .join
+        let found = [membership.rawValue, status.rawValue]
+        return (word == "joined" ? hasJoined : found.contains(word), found)
+    }
+
+    private static func check(
+        _ id: GroupID, _ word: String, _ snapshot: ClusterSnapshot
+    ) -> Outcome {
+        guard let group = snapshot.state.groups[id] else { return (false, ["unknown"]) }
+        guard word == "healthy", let health = snapshot.provable(of: id) else {
+            return (group.leader != nil, [group.leader?.text ?? "no leader is known"])
+        }
+        if let refusal = health.unusable { return (false, [Messages.sentence(refusal)]) }
+        let (healthy, voters) = (health.healthy.count, health.voters.count)
+        return (voters > 0 && healthy == voters, ["\(healthy) of \(voters) voters healthy"])
+    }
+
+    private static func checkSaga(of node: NodeID, _ state: ClusterState) -> Outcome {
+        if let saga = state.sagas[node] { return (false, ["\(saga.kind.rawValue) in progress"]) }
+        let isKnown = state.nodes[node] != nil
+        return (isKnown, [isKnown ? "none in progress" : "unknown"])
+    }
+
+    private static func check(_ id: RequestID, _ word: String, _ state: ClusterState) -> Outcome {
+        switch state.requests.last(where: { $0.id == id })?.outcome {
+        case nil: (false, ["no decision yet"])
+        case .accepted: (word == "answered", ["accepted"])
+        case .completed: (true, ["done"])
+        case .rejected(let refusal): (true, ["refused", Messages.sentence(refusal)])
+        case .failed(let refusal): (true, ["failed", Messages.sentence(refusal)])
+        }
+    }
+
+    private static func check(_ word: String, _ state: ClusterState) -> Outcome {
+        switch word {
+        case "configured":
+            return (state.policy != nil, [state.policy == nil ? "standalone" : "configured"])
+        case "thawed":
+            guard let refusal = state.guarded else { return (true, ["thawed"]) }
+            return (false, [refusal.code.rawValue, refusal.sentence])
+        default:
+            let removals = state.nodes.values.count { $0.removal != nil }
+            return (
+                state.sagas.isEmpty && !state.seats.all.contains { $0.owner == nil }
+                    && removals == 0,
+                [counted(state.sagas.count, "change"), counted(removals, "removal")]
+            )
+        }
+    }
+}

@@ -1,0 +1,279 @@
+import MusterCommandLine
+import MusterJournal
+import MusterLog
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+
+enum DoctorCommand {
+    static let command = Command(
+        "doctor", "check the installation: log, topics, permissions, clocks, managers, quarantine",
+        discussion: """
+            The command performs all checks, even if one of them fails. Without --write, it \
+            changes nothing. With --write, it appends a record without a value to the topics \
+            members and snapshots, where the record has no effect. This checks the write access of \
+            the user and compares this machine's clock with the clock of the log.
+            """,
+        examples: [
+            .init("doctor", "check everything"),
+            .init("doctor --write", "also check write access and the clock"),
+        ],
+        options: [
+            CommandOption(
+                flag: "write", summary: "also append two empty records, to check write access")
+        ],
+        exitCodes: [.unhealthy, .unreachable, .notPermitted],
+        result: .page(Checkup.self, rows: "checks", name: "check")
+    ) { call in
+        var checkup = Checkup(call: call)
+        await checkup.run()
+        try call.show(checkup)
+        return checkup.exitCode
+    }
+}
+
+struct Checkup: ResultObject {
+    let call: Invocation
+    private(set) var findings: [Finding] = []
+    fileprivate var failure: ExitCode?
+
+    struct Finding: ResultObject {
+        let check: String
+        let verdict: Verdict
+        let sentence: String
+
+        static let form = ResultForm<Finding>([
+            .init("check", "the subject of the check") { $0.check },
+            .init(
+                "verdict", "the result of the check",
+                tones: ["ok": .good, "warning": .warning, "failed": .bad]
+            ) { $0.verdict },
+            .init("sentence", "details and advice", title: "details") { $0.sentence },
+        ])
+    }
+
+    enum Verdict: String, CaseIterable, ResultConvertible {
+        case ok
+        /// The subject works, but the user should change something.
+        case warning
+        case failed
+        /// The check was not possible.
+        case skipped
+    }
+
+    static let form = ResultForm<Checkup>([
+        .init("isWell", "whether no check failed", .hidden) { $0.isWell },
+        .init("program", "this program and its version", .hidden) { $0.program },
+        .init("checks", "the checks, in order", .table(nil)) { $0.findings },
+    ])
+
+    private var program: String { "\(call.program.name) \(call.program.version)" }
+
+    var isWell: Bool { !findings.contains { $0.verdict == .failed } }
+
+    /// The exit code of the error if the log does not answer; otherwise 3 if a check failed, or 0.
+    var exitCode: ExitCode { failure ?? (isWell ? .ok : .unhealthy) }
+
+    mutating func run() async {
+        let (call, start) = (call, ContinuousClock.now)
+        do {
+            if call.flag("write") {
+                try await call.withExistingLog { await look(at: $0, since: start) }
+            } else {
+                try await call.withLog(for: .read) { await look(at: $0, since: start) }
+            }
+        } catch {
+            fail("log", error)
+            failure = (error as? CommandError)?.exitCode ?? .failed
+            for rest in [
+                "versions", "topics", "rights", "clock", "journal", "managers", "lag", "quarantine",
+            ] {
+                note(rest, .skipped, "the log cannot be used")
+            }
+        }
+    }
+
+    private mutating func look(at log: any EventLog, since start: ContinuousClock.Instant) async {
+        let took = DurationText.text(milliseconds: (.now - start).milliseconds)
+        note("log", .ok, "\(log.url) answers, in \(took)")
+        await lookAtTopics(log)
+        await lookAtRights(log)
+        if call.flag("write") {
+            await lookAtClockByWriting(log)
+        } else {
+            do { try await lookAtClock(log) } catch { fail("clock", error) }
+        }
+        do {
+            try await lookAtJournal(log)
+        } catch {
+            fail("journal", error)
+            note("lag", .skipped, "unknown without a journal")
+        }
+        do { try await lookAtManagers(log) } catch { fail("managers", error) }
+        do { try await lookAtQuarantine(log) } catch { fail("quarantine", error) }
+    }
+
+    private mutating func note(_ check: String, _ verdict: Verdict, _ sentence: String) {
+        findings.append(Finding(check: check, verdict: verdict, sentence: sentence))
+    }
+
+    private mutating func fail(_ check: String, _ error: any Error, topic: Topic? = nil) {
+        let error = CommandError.of(error)
+        let text = (error as? CommandError)?.message.text ?? String(describing: error)
+        note(check, .failed, (topic.map { "\($0.name): " } ?? "") + text)
+    }
+
+    private mutating func lookAtTopics(_ log: any EventLog) async {
+        do {
+            let report = try await log.inspect()
+            let brokers =
+                report.brokers.isEmpty ? "" : ", brokers " + report.brokers.joined(separator: ", ")
+            note("versions", .ok, "\(program), \(log.library)\(brokers)")
+            noteTopics(report)
+            if report.findings.isEmpty {
+                note("topics", .ok, "all eight topics have the required settings")
+            }
+        } catch {
+            note("versions", .ok, "\(program), \(log.library)")
+            fail("topics", error)
+        }
+    }
+
+    private mutating func noteTopics(_ report: LogReport) {
+        if report.topics.isEmpty {
+            note(
+                "topics", .failed,
+                "no topic exists; create them with `muster topics create` or start a manager")
+            return
+        }
+        for finding in report.findings {
+            let topic = finding.topic.name
+            let fault =
+                finding.severity == .missing
+                ? "\(topic) does not exist"
+                : "\(topic) has \(finding.found), wanted is \(finding.wanted)"
+            let verdict: Verdict =
+                switch finding.severity {
+                case .blocking, .missing: .failed
+                case .unchecked: .skipped
+                case .advice: .warning
+                }
+            note("topics", verdict, "\(fault): \(finding.cost)")
+        }
+    }
+
+    /// Reads one record of each topic. Write access is checked elsewhere, and only with `--write`.
+    private mutating func lookAtRights(_ log: any EventLog) async {
+        var readable: [String] = []
+        for topic in Topic.allCases {
+            do {
+                let place = TopicPartition(topic, 0)
+                let range = try await log.range(of: place)
+                if !range.isEmpty {
+                    _ = try await log.readOne(Position(place, range.lowerBound))
+                }
+                readable.append(topic.name)
+            } catch LogError.topicMissing {
+                continue
+            } catch {
+                fail("rights", error, topic: topic)
+            }
+        }
+        if !readable.isEmpty {
+            note("rights", .ok, "may read \(readable.joined(separator: ", "))")
+        }
+        if !call.flag("write") {
+            note("rights", .skipped, "write access is only checked with --write")
+        }
+    }
+
+    private static let clockMax: Duration = .seconds(5)
+
+    private mutating func lookAtClock(_ log: any EventLog) async throws {
+        // Records are written to these topics all the time.
+        let counts = try await log.partitionCounts()
+        let places = [Topic.journal, .heartbeats, .events].flatMap { topic in
+            (0..<(counts[topic] ?? 0)).map { TopicPartition(topic, $0) }
+        }
+        guard let newest = try await log.newestTime(of: places) else {
+            return note("clock", .skipped, "the log contains no record to compare with")
+        }
+        let ahead = newest - Timestamp(milliseconds: call.context.now())
+        if ahead > Self.clockMax {
+            note(
+                "clock", .failed,
+                "the newest record is \(Messages.length(ahead)) ahead of this machine's clock; "
+                    + "set the clocks by NTP")
+        } else {
+            note("clock", .ok, "no record is newer than this machine's clock")
+        }
+    }
+
+    private mutating func lookAtClockByWriting(_ log: any EventLog) async {
+        for topic in [Topic.members, .snapshots] {
+            do {
+                let before = call.context.now()
+                let record = NewRecord(
+                    TopicPartition(topic, 0), key: Array("doctor".utf8), headers: [], value: nil)
+                let place = try await log.append(record)
+                let after = call.context.now()
+                note("rights", .ok, "may write \(topic.name)")
+                // If the time of the log is between `before` and `after`, the clocks do not differ.
+                let stamp = place.appended.milliseconds
+                let off = stamp < before ? before - stamp : max(0, stamp - after)
+                let text = DurationText.text(milliseconds: off)
+                if topic == .snapshots { continue }
+                if .milliseconds(off) > Self.clockMax {
+                    note(
+                        "clock", .failed,
+                        "this machine's clock is \(text) from the log's; set the clocks by NTP")
+                } else {
+                    note("clock", .ok, "this machine's clock is \(text) from the log's, at most")
+                }
+            } catch {
+                fail("rights", error, topic: topic)
+            }
+        }
+    }
+
+    private mutating func lookAtJournal(_ log: any EventLog) async throws {
+        let query = Query(call: call, log: log, projection: try await ProjectionLoader().load(log))
+        let troubles = JournalTrouble.all(in: query.projection)
+        for trouble in troubles { note("journal", .failed, trouble.sentence.text) }
+        if troubles.isEmpty {
+            let clusters = counted(query.projection.clusters.count, "cluster")
+            note("journal", .ok, "\(clusters), each chain unbroken as far as it was read")
+        }
+        let now = Timestamp(milliseconds: call.context.now())
+        let backlog = try await Backlog.measure(query)
+        let problems = backlog.problems(now: now)
+        for problem in problems { note("lag", .failed, problem.sentence) }
+        if problems.isEmpty {
+            note("lag", .ok, "\(counted(backlog.count, "input")) behind the newest checkpoints")
+        }
+    }
+
+    private mutating func lookAtManagers(_ log: any EventLog) async throws {
+        let now = Timestamp(milliseconds: call.context.now())
+        let found = try await LiveManagers.find(in: log, now: now)
+        if found.isMissing {
+            note("managers", .warning, "none runs; start one with `muster manager`")
+        } else if found.managers.isEmpty {
+            note(
+                "managers", .warning,
+                "none is listed; the last one ended a moment ago, or has version 0.1")
+        } else {
+            note("managers", .ok, "`muster managers` lists them")
+        }
+    }
+
+    private mutating func lookAtQuarantine(_ log: any EventLog) async throws {
+        let count = try await log.quarantinedCount()
+        if count == 0 { return note("quarantine", .ok, "the quarantine is empty") }
+        note(
+            "quarantine", .warning,
+            "\(counted(count, "record")); `muster quarantine list` says why each is there")
+    }
+}

@@ -1,0 +1,158 @@
+import MusterCommandLine
+import MusterCore
+import MusterJournal
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+import MusterWire
+
+/// The command `publish`: publishes facts by hand or from JSON lines.
+enum PublishCommands {
+    static let command = Command(
+        "publish", "publish facts about nodes, groups and commands",
+        commands: [PublishLines.command] + aboutNodes + aboutGroups + aboutCommands)
+
+    /// A command that publishes one message about a node.
+    ///
+    /// - Parameters:
+    ///   - isObserved: whether the sender is an observer, which does not know the node's disk.
+    ///   - example: without the options that name the node.
+    static func fact(
+        _ name: String, _ summary: String, isObserved: Bool = false, discussion: String = "",
+        example: (options: String, summary: String), options: [CommandOption] = [],
+        _ content: @escaping @Sendable (Invocation) throws -> InputMessage.Content
+    ) -> Command {
+        let words = [
+            "publish \(name) --cluster orders --node n1",
+            isObserved ? "" : "--store 0123456789abcdef0123456789abcdef", example.options,
+        ]
+        let line = words.filter { !$0.isEmpty }.joined(separator: " ")
+        return Command(
+            name, summary, discussion: discussion, examples: [.init(line, example.summary)],
+            options: (isObserved ? [node] : identity) + options + event,
+            exitCodes: [.notPermitted], result: .page(PublishedMessage.self, name: "id")
+        ) { call in try await publish(call, try content(call)) }
+    }
+
+    private static func publish(
+        _ call: Invocation, _ content: InputMessage.Content
+    ) async throws -> ExitCode {
+        guard let cluster: ClusterID = try call.name(option: CommonOptions.cluster.name) else {
+            throw CommandError.usage(
+                "--cluster is missing",
+                advice: "name the cluster of the fact with --cluster or MUSTER_CLUSTER")
+        }
+        let message = InputMessage(cluster, content)
+        let id = call.text("event-id") ?? "cli-\(Identifier(high: .random(in: 0...(.max)), low: 0))"
+        let record = message.outgoing(
+            EventOrigin(
+                id: id, source: call.text("source") ?? "/muster/cli",
+                time: Timestamp(milliseconds: call.context.now()),
+                correlation: call.text("correlation"), causation: call.text("causation")))
+        try check(record)
+        return try await call.withExistingLog { log in
+            try await ClusterNames.check(cluster, call, log)
+            let publisher = try await Publisher(log)
+            let partition = try await publisher.partition(record.topic, of: cluster)
+            let (position, appended) = try await log.append(record, to: partition.partition)
+            try call.show(
+                PublishedMessage(
+                    id: id, type: message.type, cluster: cluster, position: position,
+                    appended: appended))
+            if case .fact(.nodeStopping(let identity)) = content {
+                var loader = ProjectionLoader()
+                loader.cluster = cluster
+                let reader = try await loader.load(log).reader
+                if let state = reader.state(of: cluster), let home = reader.partition(of: cluster) {
+                    let evidence = try await EvidenceLoader(log: log, now: appended)
+                        .load([(state, home)])[cluster]
+                    let advice = AnnouncedStop.advice(
+                        identity.node, state, evidence ?? Evidence(), at: appended)
+                    if let advice { call.output.note(EscapedText(advice)) }
+                }
+            }
+            return .ok
+        }
+    }
+
+    /// Checks the message with the reader of the managers.
+    private static func check(_ record: OutgoingRecord) throws {
+        do {
+            _ = try InputReader().read(
+                record.topic, key: record.key, headers: record.headers, value: record.value)
+        } catch {
+            throw CommandError.usage(
+                "the message is not valid: \(EscapedText(trusted: error.description))",
+                advice: "nothing was published")
+        }
+    }
+}
+
+private struct PublishedMessage: ResultObject {
+    let id: String
+    let type: MessageType
+    let cluster: ClusterID
+    let position: Position
+    let appended: Timestamp
+
+    static let form = ResultForm<PublishedMessage>([
+        .init("id", "the id of the event") { $0.id },
+        .init("type", "the type of the message", title: "published") { $0.type.name },
+        .init("cluster", "the cluster's name") { $0.cluster },
+        .init("topic", "the topic of the record") { $0.position.partition.topic.name },
+        .init("partition", "the partition of the record") { $0.position.partition.partition },
+        .init("offset", "the offset of the record") { $0.position.offset },
+        .init("appended", "the time of the append, on which all decisions are based", .wide) {
+            $0.appended
+        },
+    ])
+}
+
+extension PublishCommands {
+    static let node = CommandOption("node", "n", value: "NODE", .text, "the name of the node")
+    static let store = CommandOption(
+        "store", value: "STORE", .text, "the identity of the node's disk: 32 hex digits")
+    static let start = CommandOption(
+        "start", value: "NUMBER", .natural,
+        "number of process starts on that disk", default: "1")
+    static let boot = CommandOption(
+        "boot", value: "BOOT", .text,
+        "the identity of the node's process: 32 hex digits; default: zeros")
+    static let group = CommandOption("group", "g", value: "GROUP", .text, "the name of the group")
+    static let reason = CommandOption(
+        "reason", "m", value: "TEXT", .text, "the reason as free text")
+    static let identity = [node, store, start]
+
+    static let event: [CommandOption] = [
+        CommonOptions.reportedCluster,
+        CommandOption("event-id", value: "ID", .text, "the id of the event; default: a random id"),
+        CommandOption(
+            "source", value: "URI", .text, "the source of the event", default: "/muster/cli",
+            isSetting: true),
+        CommandOption("correlation", value: "ID", .text, "an id that related events share"),
+        CommandOption("causation", value: "ID", .text, "the id of the event that caused this one"),
+    ]
+
+    static func required<Value: Name>(_ call: Invocation, _ option: CommandOption) throws -> Value {
+        guard let name: Value = try call.name(option: option.name) else { throw missing(option) }
+        return name
+    }
+
+    static func missing(_ option: CommandOption) -> CommandError {
+        .usage(
+            "--\(option.name) is missing",
+            advice: "give --\(option.name) \(option.placeholder ?? ""): \(option.summary)")
+    }
+
+    static func identity(_ call: Invocation) throws -> NodeIdentity {
+        guard let store = try call.identifier(store.name) else { throw missing(store) }
+        return NodeIdentity(
+            node: try required(call, node), store: store,
+            start: call.count(option: start.name) ?? Incarnation(1))
+    }
+
+    static func boot(_ call: Invocation) throws -> BootID {
+        try call.identifier(boot.name) ?? .unknown
+    }
+}

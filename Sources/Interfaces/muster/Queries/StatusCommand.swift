@@ -1,0 +1,205 @@
+import MusterAPI
+import MusterCommandLine
+import MusterCore
+import MusterJournal
+import MusterLog
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+
+enum StatusCommand {
+    static let command = Command(
+        "status", "show the health of the clusters and their problems",
+        discussion: """
+            Lists the clusters, their problems and notices. The command always reads the current \
+            log. It ends with exit code 3 if there is a problem, so scripts can use it as a check.
+
+            The health of a cluster is lost (a group has no majority), unknown (nobody is heard who \
+            could tell whether a group works), frozen (half of the members are silent, or the \
+            manager may be cut off, so no node is removed), troubled (there is another problem), \
+            degraded (a group has fewer voters than before, or than the policy requires) or well.
+            """,
+        examples: [
+            .init("status", "show all clusters"),
+            .init("status --cluster orders -o json", "check one cluster in a script"),
+        ],
+        options: [CommonOptions.onlyCluster], exitCodes: [.unhealthy, .notFound],
+        result: .page(Status.self, rows: "clusters", name: "cluster")
+    ) { call in
+        try await Query.run(call) { query in
+            let states = try query.clusters()
+            let backlog = try await Backlog.measure(
+                query, only: try await Query.partition(call, query.log))
+            let found = try await problems(query, states, backlog)
+            let status = Status(
+                query: query, states: states, backlog: backlog, problems: found.problems,
+                unknown: found.unknown,
+                quarantined: try await quarantined(query.log),
+                now: Timestamp(milliseconds: call.context.now()))
+            try call.show(status)
+            return status.isWell ? .ok : .unhealthy
+        }
+    }
+
+    /// Nil if the user may read the journal and the inputs, but not the quarantine.
+    private static func quarantined(_ log: any EventLog) async throws -> UInt64? {
+        do {
+            return try await log.quarantinedCount()
+        } catch LogError.permission {
+            return nil
+        }
+    }
+
+    private static func problems(
+        _ query: Query, _ states: [ClusterState], _ backlog: Backlog
+    ) async throws -> (problems: [Problem], unknown: Set<ClusterID>) {
+        let now = Timestamp(milliseconds: query.call.context.now())
+        var problems: [Problem] = []
+        var unknown: Set<ClusterID> = []
+        if !states.isEmpty, try await LiveManagers.find(in: query.log, now: now).isMissing {
+            let sentence =
+                "no manager runs, so no decisions are made; start one with `muster manager`"
+            problems.append(Problem(sentence: sentence))
+        }
+        problems += backlog.problems(now: now)
+        problems += JournalTrouble.all(in: query.projection).map {
+            Problem(cluster: $0.cluster, sentence: $0.sentence.text)
+        }
+        var clocks = ClockTrouble(query: query)
+        // A server with many clusters keeps their problems.
+        let survey = states.count >= HealthSurvey.clustersMin ? SharedLog.current?.survey : nil
+        let known = await survey?.problems(of: states) ?? [:]
+        let evidence = try await query.evidence(of: states.filter { known[$0.id] == nil })
+        let logTime = query.now
+        for state in states {
+            var found = known[state.id]
+            if found == nil {
+                let heard = evidence[state.id] ?? Evidence()
+                found = try await ClusterProblems(
+                    of: state, heard, now: logTime, isAlone: !query.hasSeveralClusters, query.log)
+                if let found { await survey?.keep(found, of: state) }
+            }
+            problems += found?.problems ?? []
+            if found?.isUnknown == true { unknown.insert(state.id) }
+            if let behind = try await clocks.problem(state) { problems.append(behind) }
+        }
+        // A group without a majority accepts no writes, so it comes first.
+        return (problems.filter(\.isLoss) + problems.filter { !$0.isLoss }, unknown)
+    }
+}
+
+private struct Status: ResultObject {
+    let query: Query
+    let states: [ClusterState]
+    let backlog: Backlog
+    let problems: [Problem]
+    /// The clusters of which nobody is heard who could tell whether they work.
+    let unknown: Set<ClusterID>
+    /// Nil if the user has no permission to read the quarantine.
+    let quarantined: UInt64?
+    let now: Timestamp
+
+    var isWell: Bool { problems.allSatisfy { $0.weight == .notice } }
+
+    private var healths: [ClusterHealth] {
+        let problems = Dictionary(grouping: problems) { $0.cluster }
+        return states.map {
+            ClusterHealth(
+                state: $0, problems: problems[$0.id] ?? [], isUnknown: unknown.contains($0.id))
+        }
+    }
+
+    /// The worst health of all clusters, and of the log itself.
+    private var worst: ClusterHealth.Word {
+        var words = healths.map(\.word)
+        if !isWell { words.append(.troubled) }
+        return .worst(of: words)
+    }
+
+    static let form = ResultForm<Status>([
+        .init("isWell", "whether there is no problem", .hidden) { $0.isWell },
+        .init("health", "the worst health of all clusters", tones: ClusterHealth.Word.tones) {
+            $0.worst
+        },
+        .init("log", "the log") { $0.query.log.url },
+        .init("asOf", "the time of this answer") { $0.now },
+        .init("lastDecision", "the time of the newest decision") { $0.query.lastDecision },
+        .init("newest", "the time of the newest journal record", .hidden) { $0.query.newest },
+        .init("age", "the age of the newest journal record", .hidden) { status in
+            status.query.newest.map { max(.zero, status.now - $0) }
+        },
+        .init("waiting", "inputs that no manager has processed yet", title: "inputs waiting") {
+            $0.backlog.count
+        },
+        .init("waitingSince", "the time of the oldest waiting input") { $0.backlog.oldest },
+        .init("recordsRead", "number of journal records read for this answer", .wide) {
+            $0.query.projection.recordCount
+        },
+        .init(
+            "quarantined", "number of inputs in quarantine, as far as this user may see them",
+            .hidden
+        ) { $0.quarantined ?? 0 },
+        .init("quarantine", "a sentence about the inputs in quarantine") { status -> String? in
+            guard let count = status.quarantined else { return "no permission to read it" }
+            if count == 0 { return nil }
+            return counted(count, "input")
+                + " could not be read; `muster quarantine list` shows them"
+        },
+        .init("clusters", "the clusters, by name", .table(nil, empty: "no clusters")) {
+            $0.healths
+        },
+        .init("problems", "the problems, the most serious first", .table("problems")) {
+            $0.problems.filter { $0.weight == .trouble }
+        },
+        .init("notices", "facts that are important, but no problems", .table("notices")) {
+            $0.problems.filter { $0.weight == .notice }
+        },
+    ])
+}
+
+extension Problem: ResultObject {
+    static let form = ResultForm<Problem>([
+        .init("cluster", "the affected cluster; absent: the whole log") { $0.cluster },
+        .init("sentence", "the description of the problem", title: "description") { $0.sentence },
+    ])
+}
+
+/// A log whose clock went back: new records are more than a lease older than a cluster's newest
+/// decision. No deadline of this cluster passes until the clock has caught up.
+struct ClockTrouble {
+    let query: Query
+    /// The time of the newest record of each checked partition; nil: it is empty.
+    fileprivate var newest: [Int32: Timestamp?] = [:]
+
+    mutating func problem(_ state: ClusterState) async throws -> Problem? {
+        guard let lease = state.policy?.lease,
+            let partition = query.projection.reader.partition(of: state.id)
+        else { return nil }
+        if newest[partition] == nil {
+            let topics: [Topic] = [.journal, .heartbeats, .snapshots]
+            newest[partition] = .some(
+                try await query.log.newestTime(of: topics.map { TopicPartition($0, partition) }))
+        }
+        guard let newest = newest[partition] ?? nil, newest < state.at - lease else { return nil }
+        return Problem(
+            cluster: state.id,
+            sentence: "clockBehind: the clock of the log is \(Messages.length(state.at - newest)) "
+                + "behind decision \(state.head.sequence); no deadline passes until it has caught "
+                + "up")
+    }
+}
+
+extension EventLog {
+    /// When the newest record of some partitions was appended; nil if they are empty.
+    func newestTime(of places: [TopicPartition]) async throws -> Timestamp? {
+        var newest: Timestamp?
+        for place in places {
+            let range = try await range(of: place)
+            if range.isEmpty { continue }
+            let last = try await readOne(Position(place, Offset(range.upperBound.value - 1)))
+            newest = [newest, last?.appended].compactMap { $0 }.max()
+        }
+        return newest
+    }
+}

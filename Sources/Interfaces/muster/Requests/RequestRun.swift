@@ -1,0 +1,249 @@
+import MusterCommandLine
+import MusterCore
+import MusterJournal
+import MusterLog
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRuntime
+import MusterViews
+import MusterWire
+
+/// Sends a request and waits for its result, or makes a dry run.
+struct RequestRun {
+    let call: Invocation
+    let request: Request
+    /// How long to wait for the outcome; nil: not at all.
+    let limit: Duration?
+    /// Whether it is the only request, so that a live line can show its progress.
+    var isAlone = false
+    var sent = SentRequests()
+
+    func outcome() async throws -> RequestOutcome {
+        if call.flag("dry-run") {
+            return try await call.withLog(for: .read) { log in
+                let query = try await Query(call, log)
+                query.sayFreshness()
+                return try await dryRun(query)
+            }
+        }
+        return try await call.withExistingLog { log in
+            let query = try await Query(call, log)
+            let state = try target(query)
+            let known = state.requests.first { $0.id == request.id }
+            let begun =
+                if let known {
+                    try await repeated(known, state, query)
+                } else {
+                    try await send(query, state)
+                }
+            let isOpen = begun.word == .unanswered || begun.word == .accepted
+            guard isOpen, let limit else { return begun }
+            return try await follow(query, begun, limit)
+        }
+    }
+
+    /// The cluster of the request. Only a policy may create one.
+    private func target(_ query: Query) throws -> ClusterState {
+        if case .configure = request.action,
+            let name: ClusterID = try call.name(option: CommonOptions.cluster.name),
+            query.projection.reader.state(of: name) == nil
+        {
+            try sayNew(name, query)
+            return ClusterState(id: name, genesis: .zero)
+        }
+        return try query.cluster()
+    }
+
+    /// A typing error in the name would create another cluster.
+    private func sayNew(_ name: ClusterID, _ query: Query) throws {
+        var names = ClusterNames(known: query.projection.clusters.filter(\.isKept).map(\.id))
+        try names.refuseOuterSpace(name)
+        call.output.note(
+            names.warning(of: name) ?? """
+                "\(name.text)" is new, it begins with this request; `muster clusters` lists those \
+                that are there
+                """)
+    }
+
+    /// The outcome so far of an earlier request with the same id.
+    private func repeated(
+        _ known: RequestRecord, _ state: ClusterState, _ query: Query
+    ) async throws -> RequestOutcome {
+        var outcome = RequestOutcome(cluster: state.id, request: request, .accepted)
+        if let first = try await firstUse(query, state), first != request.action {
+            call.output.note(
+                """
+                the request id \(request.id.text) was used before, to \(Messages.asked(first)): \
+                nothing was appended; leave --id out, or choose another one
+                """)
+            (outcome.word, outcome.refusal) = (.rejected, Refusal.duplicate())
+            return outcome
+        }
+        call.output.note(
+            """
+            the request id \(request.id.text) was used before: nothing was appended, this is its \
+            outcome
+            """)
+        (outcome.word, outcome.refusal) =
+            switch known.outcome {
+            case .accepted: (.accepted, nil)
+            case .completed: (.completed, nil)
+            case .rejected(let refusal): (.rejected, refusal)
+            case .failed(let refusal): (.failed, refusal)
+            }
+        outcome.version = state.membershipVersion
+        outcome.policy = state.policy
+        return outcome
+    }
+
+    /// Returns the action of the first request with this id; nil if it is too old to be found.
+    private func firstUse(_ query: Query, _ state: ClusterState) async throws -> Request.Action? {
+        let head = state.head.sequence.value
+        let inputs = InputReader()
+        // The first use is usually recent.
+        for count: UInt64 in [200, 20_000] {
+            let oldest = SequenceNumber(max(1, head - min(head, count)))
+            for entry in try await ChainWalk(query, state).decisions(from: oldest).reversed() {
+                // The manager could read the input, but this version may be older.
+                guard case .input(let position, _, let event) = entry.decision.cause,
+                    position.partition.topic == .requests,
+                    case .request(let known)? = try? inputs.read(.requests, causeEvent: event)
+                        .message.content, known.id == request.id
+                else { continue }
+                return known.action
+            }
+        }
+        return nil
+    }
+
+    // MARK: Dry run
+
+    private func dryRun(_ query: Query) async throws -> RequestOutcome {
+        let state = try target(query)
+        if state.requests.contains(where: { $0.id == request.id }) {
+            call.output.note(
+                "the request id \(request.id.text) was used before, so the request would have no "
+                    + "effect")
+        }
+        let evidence = try await query.evidence(of: state)
+        return .dryRun(
+            request, state, evidence, at: query.now, namesCluster: query.namesCluster)
+    }
+
+    // MARK: Sending
+
+    private func send(_ query: Query, _ state: ClusterState) async throws -> RequestOutcome {
+        let message = InputMessage(state.id, .request(request))
+        let record = message.outgoing(
+            EventOrigin(
+                id: request.id.text, source: "/muster/cli/\(request.principal.text)",
+                time: Timestamp(milliseconds: call.context.now()),
+                correlation: request.id.text))
+        // An unreadable request would never be answered.
+        do throws(JSONReadError) {
+            _ = try InputReader().read(
+                record.topic, key: record.key, headers: record.headers, value: record.value)
+        } catch {
+            throw CommandError.usage("the request cannot be sent: \(error.sentence)")
+        }
+        if let warning = Messages.beforeRemoval(request.action, state) {
+            call.output.note("\(warning)")
+        }
+        let partition = query.projection.reader.partition(of: state.id) ?? 0
+        sent.begin(request, of: query.namesCluster ? state.id : nil)
+        let (position, appended) = try await query.log.append(record, to: partition)
+        sent.confirm(request.id)
+        var outcome = RequestOutcome(
+            cluster: state.id, request: request, limit == nil ? .appended : .unanswered)
+        outcome.background = Messages.oldData(request.action, state)
+        outcome.position = position
+        outcome.appended = appended
+        outcome.version = state.membershipVersion
+        return outcome
+    }
+
+    /// Follows the journal from the end of the query, up to the end of the request or the time
+    /// limit.
+    private func follow(
+        _ query: Query, _ begun: RequestOutcome, _ limit: Duration
+    ) async throws -> RequestOutcome {
+        try await query.follow(withEvents: true) { follower in
+            var outcome = begun
+            try await follow(follower, &outcome, limit)
+            guard let state = follower.state(of: outcome.cluster) else { return outcome }
+            let isRefused = outcome.word == .rejected
+            outcome.namesCluster = query.namesCluster
+            let evidence = isRefused ? try await query.evidence(of: state) : nil
+            outcome.explain(state, evidence, at: max(query.now, state.at))
+            return outcome
+        }
+    }
+
+    private func follow(
+        _ follower: JournalFollower, _ outcome: inout RequestOutcome, _ limit: Duration
+    ) async throws {
+        let begin = ContinuousClock.now
+        let end = begin + limit
+        let live = LiveLines(call.context)
+        defer { live.end() }
+        while .now < end {
+            show(live, follower, outcome, since: .now - begin)
+            let pause: Duration = live.isShown ? .milliseconds(250) : .seconds(1)
+            for entry in try await follower.next(waitingUpTo: min(end - .now, pause))
+            where entry.cluster == outcome.cluster {
+                if let failure = failure(entry) { outcome.about = [failure] }
+                let decision = entry.decision
+                guard concerns(decision) else { continue }
+                outcome.sequence = entry.sequence
+                outcome.at = decision.at
+                let isOver = outcome.take(
+                    decision.events, from: entry.before, to: entry.after, at: decision.at)
+                if isOver { return }
+            }
+        }
+        if let change = change(follower, outcome) { outcome.steps = GroupStep.all(of: change) }
+    }
+
+    /// An agent's report of a failed command of this change; nil for other decisions.
+    private func failure(_ entry: JournalFollower.Entry) -> String? {
+        guard case .input = entry.decision.cause else { return nil }
+        let isOurs = entry.decision.events.contains { event in
+            guard case .command(.failed(_, let node, let group, _, _)) = event,
+                let before = entry.before
+            else { return false }
+            let change = before.change(before.seats[node, group]?.owner ?? .saga(node))
+            return change?.requests.contains(request.id) ?? false
+        }
+        return isOurs ? CauseView(entry.decision, InputReader()).sentence : nil
+    }
+
+    private func show(
+        _ live: LiveLines, _ follower: JournalFollower, _ outcome: RequestOutcome,
+        since elapsed: Duration
+    ) {
+        guard live.isShown, isAlone else { return }
+        let now = Timestamp(milliseconds: call.context.now())
+        if outcome.word == .accepted, let change = change(follower, outcome) {
+            let joined = outcome.joined.map { [LiveLines.Line("\($0)")] } ?? []
+            live.show(joined + change.lines(now: now))
+        } else if elapsed > .milliseconds(500) {
+            let what = EscapedText(Messages.asked(request.action))
+            live.show([.init("\(what): waiting for a manager, \(Messages.length(elapsed))")])
+        }
+    }
+
+    /// The change that the request waits for, if it is in progress.
+    private func change(_ follower: JournalFollower, _ outcome: RequestOutcome) -> Saga? {
+        follower.state(of: outcome.cluster)?.change(for: request.id, of: node)
+    }
+
+    /// The node that the request concerns; nil: the cluster.
+    private var node: NodeID? { request.action.node }
+
+    /// Whether a decision answers the request or follows from it.
+    private func concerns(_ decision: Decision) -> Bool {
+        decision.correlation == request.id.text
+            || decision.events.contains { $0.request == request.id }
+    }
+}

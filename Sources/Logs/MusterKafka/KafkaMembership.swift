@@ -1,0 +1,147 @@
+import CLibrdkafka
+import MusterLog
+import MusterModel
+import MusterRuntime
+
+/// A member of a consumer group of managers. Its consumer reads no records. It only learns which
+/// journal partitions are assigned to the member. Its thread polls until the member leaves, and
+/// then informs the group at once.
+final class KafkaMembership: Sendable {
+    private let stream: AsyncStream<Set<Int32>>.Continuation
+    private let leaving = Latch()
+    /// Opened when the group has accepted the member, with or without partitions.
+    private let taken = Latch()
+    private let ended = Latch()
+
+    /// - Parameter stream: gets the assigned partitions after each change.
+    init(_ stream: AsyncStream<Set<Int32>>.Continuation) { self.stream = stream }
+
+    /// - Parameters:
+    ///   - producer: the producer of the same log. A member that cannot write is useless, so its
+    ///     errors are reported, too.
+    ///   - refused: called with the error after each attempt that the brokers reject.
+    func start(
+        _ options: KafkaOptions, group: String, beside producer: KafkaProducer,
+        refused: @escaping @Sendable (LogError) -> Void
+    ) {
+        stream.onTermination = { [leaving] _ in leaving.open() }
+        let name = "\(options.prefix).\(group)"
+        do throws(LogError) {
+            let client = try subscribe(options, group: name)
+            BlockingThread.start { [self] in
+                var last = ContinuousClock.now
+                while !leaving.isOpen {
+                    if let error = producer.refusal ?? waiting(for: name, since: &last, options) {
+                        refused(error)
+                    }
+                    guard let message = rd_kafka_consumer_poll(client.handle, 50) else { continue }
+                    if let error = Self.refusal(message.pointee.err, of: name, options) {
+                        refused(error)
+                    }
+                    rd_kafka_message_destroy(message)
+                }
+                rd_kafka_consumer_close(client.handle)
+                ended.open()
+            }
+        } catch {
+            ended.open()
+            stream.finish()
+            refused(error)
+        }
+    }
+
+    private func subscribe(
+        _ options: KafkaOptions, group name: String
+    ) throws(LogError) -> KafkaClient {
+        let client = try KafkaClient(
+            RD_KAFKA_CONSUMER, options, Self.settings(options, group: name),
+            onRebalance: { [self] client, isAssigned, partitions in
+                guard isAssigned, let partitions else {
+                    // The old owner keeps working until the new one has taken over. Correctness
+                    // does not depend on ownership.
+                    rd_kafka_assign(client, nil)
+                    return
+                }
+                var own: Set<Int32> = []
+                for index in 0..<Int(partitions.pointee.cnt) {
+                    own.insert(partitions.pointee.elems[index].partition)
+                    partitions.pointee.elems[index].offset = Int64(RD_KAFKA_OFFSET_END)
+                }
+                rd_kafka_assign(client, partitions)
+                rd_kafka_pause_partitions(client, partitions)
+                taken.open()
+                stream.yield(own)
+            })
+        rd_kafka_poll_set_consumer(client.handle)
+        let list = rd_kafka_topic_partition_list_new(1)
+        rd_kafka_topic_partition_list_add(list, client.name(of: .journal), -1)
+        let code = rd_kafka_subscribe(client.handle, list)
+        rd_kafka_topic_partition_list_destroy(list)
+        if code != RD_KAFKA_RESP_ERR_NO_ERROR { throw client.error(code) }
+        return client
+    }
+
+    /// An error to report from time to time while the group has not accepted the member. librdkafka
+    /// searches for a coordinator forever and reports nothing.
+    private func waiting(
+        for name: String, since last: inout ContinuousClock.Instant, _ options: KafkaOptions
+    ) -> LogError? {
+        if taken.isOpen || .now - last < options.timeout + options.sessionTimeout { return nil }
+        last = .now
+        return .unavailable(
+            log: options.url,
+            reason: "this manager could not join the consumer group \(name) yet; check that the "
+                + "brokers can create the topic __consumer_offsets "
+                + "(offsets.topic.replication.factor)")
+    }
+
+    private static func settings(_ options: KafkaOptions, group: String) -> [(String, String)] {
+        let session = options.sessionTimeout.milliseconds
+        let heartbeat = max(2, min(200, session / 5))
+        // librdkafka 2.4 and later also support a protocol in which the brokers set the times.
+        let isChoice = rd_kafka_version() >= 0x0204_0000
+        return (isChoice ? [("group.protocol", "classic")] : []) + [
+            ("group.id", group), ("enable.auto.commit", "false"),
+            ("partition.assignment.strategy", "range"), ("auto.offset.reset", "error"),
+            ("session.timeout.ms", "\(session)"), ("heartbeat.interval.ms", "\(heartbeat)"),
+            // librdkafka's thread checks only when it wakes whether a heartbeat is due. Without
+            // other work it wakes once a second. This timer wakes it more often.
+            ("statistics.interval.ms", "\(heartbeat / 2)"),
+            ("max.poll.interval.ms", "\(max(session, 300_000))"),
+        ]
+    }
+
+    /// The error if the brokers will never accept the member with its current settings; nil for
+    /// temporary errors.
+    private static func refusal(
+        _ code: rd_kafka_resp_err_t, of name: String, _ options: KafkaOptions
+    ) -> LogError? {
+        let reason: String
+        switch code {
+        case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
+            return .permission(
+                log: options.url, reason: "the consumer group \(name) may not be read by this user")
+        case RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT:
+            reason =
+                "session.timeout.ms=\(options.sessionTimeout.milliseconds) is outside the range "
+                + "that the brokers allow: see their properties group.min.session.timeout.ms and "
+                + "group.max.session.timeout.ms"
+        case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:
+            reason =
+                "the consumer group \(name) is in use by other programs, which assign partitions "
+                + "differently; choose another name with --manager-group"
+        default:
+            return nil
+        }
+        return .refused(log: options.url, reason: reason)
+    }
+
+    var hasEnded: Bool { ended.isOpen }
+
+    /// Leaves the group, and returns when the group was informed.
+    func end() async {
+        leaving.open()
+        stream.finish()
+        await ended.wait()
+    }
+}

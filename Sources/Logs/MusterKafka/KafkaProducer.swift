@@ -1,0 +1,334 @@
+import CLibrdkafka
+import Dispatch
+import Glibc
+import MusterLog
+import MusterModel
+import MusterRuntime
+import Synchronization
+
+/// Appends records: an idempotent producer that waits for all in-sync replicas, and the thread that
+/// handles its delivery reports.
+///
+/// The producer is created before the first append. A log that is only read has none, because its
+/// user may lack the permission to write. A producer with a fatal error is replaced by a new one.
+/// Its appends in flight then fail, but their records may be in the log or arrive later. Only
+/// reading the log shows this.
+final class KafkaProducer: Sendable {
+    private let known: Set<Topic>
+    private let query: KafkaQuery
+    private var options: KafkaOptions { query.options }
+    private let state = Mutex(State())
+    private let replaced: @Sendable () -> Void
+    private let ended = Latch()
+    /// Completes the submissions that are not accepted, in their order.
+    private let refusals = DispatchQueue(label: "muster.kafka.refusals")
+
+    private struct State {
+        var live: KafkaClient?
+        var isStarted = false
+        /// Submissions that librdkafka has not accepted yet, in order. Its queue was full, or there
+        /// was no producer.
+        var waiting: [Submission] = []
+        /// Whether new submissions are rejected.
+        var isClosed = false
+        var refusal: LogError?
+        /// The topics in which the time of a record is the producer's time.
+        var topicsWithPublisherTimes: Set<Topic> = []
+    }
+
+    /// The object that the `opaque` of a message points to. Owner: librdkafka, until the delivery
+    /// report.
+    private final class Pending {
+        let submission: Submission
+        let client: KafkaClient
+        let producer: KafkaProducer
+
+        init(_ submission: Submission, _ client: KafkaClient, _ producer: KafkaProducer) {
+            self.submission = submission
+            self.client = client
+            self.producer = producer
+        }
+    }
+
+    /// - Parameters:
+    ///   - known: the existing topics. Their handles are created early, so that the first append to
+    ///     each has no delay.
+    ///   - query: reads records back.
+    ///   - replaced: called after a producer was replaced.
+    init(
+        _ query: KafkaQuery, known: Set<Topic>, replaced: @escaping @Sendable () -> Void
+    ) {
+        self.query = query
+        self.known = known
+        self.replaced = replaced
+    }
+
+    /// Creates the producer early, so that the first append does not wait for it.
+    func start() {
+        let isFirst = state.withLock { state in
+            if state.isStarted || state.isClosed { return false }
+            state.isStarted = true
+            return true
+        }
+        if isFirst { BlockingThread.start { [self] in run() } }
+    }
+
+    /// The permanent error that prevents writing, if it is known: invalid properties or missing
+    /// permissions.
+    var refusal: LogError? { state.withLock { $0.refusal } }
+
+    func submit(_ submission: Submission) {
+        let bytes = submission.record.bytes
+        state.withLock { state in
+            if state.isClosed {
+                fail(submission, state.refusal ?? .closed(log: options.url))
+            } else if bytes > NewRecord.bytesMax {
+                fail(
+                    submission,
+                    .tooLarge(log: options.url, bytes: bytes, limit: NewRecord.bytesMax))
+            } else if !state.waiting.isEmpty || !produce(submission, &state) {
+                state.waiting.append(submission)
+            }
+        }
+        start()
+    }
+
+    /// Completes a submission that is not written, on another thread: a completion never runs
+    /// inside `submit`.
+    private func fail(_ submission: Submission, _ error: LogError) {
+        refusals.async { submission.completion(.failure(error)) }
+    }
+
+    /// Completes the accepted submissions and ends the thread. Waits at most for the time-out.
+    func close() async {
+        let isStarted = state.withLock { state in
+            state.isClosed = true
+            return state.isStarted
+        }
+        if isStarted { await ended.wait() }
+    }
+
+    // MARK: Producing
+
+    /// - Returns: false if librdkafka cannot accept the record yet.
+    private func produce(_ submission: Submission, _ state: inout State) -> Bool {
+        let record = submission.record
+        guard let live = state.live, let topic = live.handle(of: record.partition.topic)
+        else { return false }
+        let headers = Self.headers(record.headers)
+        // Owner: librdkafka, until its delivery report for the message. If it does not accept the
+        // message, this function remains the owner.
+        let pending = Unmanaged.passRetained(Pending(submission, live, self))
+        let code = Self.withBytes(record.key) { key, keySize in
+            Self.withBytes(record.value) { value, valueSize in
+                muster_produce(
+                    live.handle, topic, record.partition.partition, key, keySize, value,
+                    valueSize, headers, pending.toOpaque())
+            }
+        }
+        if code == RD_KAFKA_RESP_ERR_NO_ERROR { return true }
+        pending.release()
+        if let headers { rd_kafka_headers_destroy(headers) }
+        if code == RD_KAFKA_RESP_ERR__QUEUE_FULL || code == RD_KAFKA_RESP_ERR__FATAL {
+            return false
+        }
+        fail(submission, Self.error(code, of: submission, live))
+        return true
+    }
+
+    /// librdkafka's list of headers; nil if there are none. Owner: the caller, until librdkafka
+    /// accepts a message with the list.
+    private static func headers(_ headers: [Header]) -> OpaquePointer? {
+        if headers.isEmpty { return nil }
+        let list = rd_kafka_headers_new(headers.count)
+        for header in headers {
+            // librdkafka reads a length of 0 as "up to the first NUL". `withBytes` provides a NUL
+            // in this case.
+            withBytes(header.name) { name, length in
+                withBytes(header.value) { value, size in
+                    _ = rd_kafka_header_add(
+                        list, name?.assumingMemoryBound(to: CChar.self), length, value, size)
+                }
+            }
+        }
+        return list
+    }
+
+    /// Calls `body` with a pointer to the bytes and their number. nil becomes a null pointer, and
+    /// an empty array a pointer to a NUL.
+    private static func withBytes<Answer>(
+        _ bytes: [UInt8]?, _ body: (UnsafeRawPointer?, Int) -> Answer
+    ) -> Answer {
+        guard let bytes else { return body(nil, 0) }
+        if bytes.isEmpty {
+            return withUnsafeBytes(of: UInt8(0)) { body($0.baseAddress, 0) }
+        }
+        return bytes.withUnsafeBytes { body($0.baseAddress, $0.count) }
+    }
+
+    private static func error(
+        _ code: rd_kafka_resp_err_t, of submission: Submission, _ client: KafkaClient
+    ) -> LogError {
+        let record = submission.record
+        if code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE {
+            return .tooLarge(log: client.options.url, bytes: record.bytes, limit: nil)
+        }
+        // librdkafka drops its queue at a fatal error, which is then the real cause.
+        if code == RD_KAFKA_RESP_ERR__PURGE_QUEUE, let failure = failure(of: client) {
+            return failure
+        }
+        return client.error(code, of: record.partition)
+    }
+
+    /// The delivery report of a message. Called on the thread that polls.
+    static let delivered:
+        @convention(c) (
+            OpaquePointer?, UnsafePointer<rd_kafka_message_t>?, UnsafeMutableRawPointer?
+        ) -> Void = { _, message, _ in
+            guard let message, let opaque = message.pointee._private else { return }
+            let pending = Unmanaged<Pending>.fromOpaque(opaque).takeRetainedValue()
+            if message.pointee.err != RD_KAFKA_RESP_ERR_NO_ERROR {
+                let error = KafkaProducer.error(
+                    message.pointee.err, of: pending.submission, pending.client)
+                pending.submission.completion(.failure(error))
+                return
+            }
+            pending.submission.completion(pending.producer.place(of: pending.submission, message))
+        }
+
+    /// The offset and the append time of a delivered record.
+    ///
+    /// The report has no offset if the brokers already had the record from an earlier attempt. It
+    /// has no broker time if the topic keeps the publishers' times. In these cases the record is
+    /// read from the log. Later reports wait for this, so appends complete in order.
+    private func place(
+        of submission: Submission, _ message: UnsafePointer<rd_kafka_message_t>
+    ) -> Result<Appended, LogError> {
+        var type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE
+        let time = Timestamp(milliseconds: rd_kafka_message_timestamp(message, &type))
+        let offset = message.pointee.offset < 0 ? nil : Offset(UInt64(message.pointee.offset))
+        let topic = submission.record.partition.topic
+        if let offset,
+            type == RD_KAFKA_TIMESTAMP_LOG_APPEND_TIME
+                || state.withLock({ $0.topicsWithPublisherTimes.contains(topic) })
+        {
+            return .success(Appended(offset: offset, appended: time))
+        }
+        do throws(LogError) {
+            let place = try query.place(of: submission.record, at: offset)
+            if offset != nil, place.appended == time {
+                state.withLock { _ = $0.topicsWithPublisherTimes.insert(topic) }
+            }
+            return .success(place)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    // MARK: The thread
+
+    private func run() {
+        var failures = 0
+        while let live = make() {
+            let made = ContinuousClock.now
+            guard let failure = serve(live) else { break }
+            if case .permission = failure { state.withLock { $0.refusal = failure } }
+            purge(live)
+            failWaiting(with: failure)
+            if state.withLock({ $0.isClosed }) { break }
+            replaced()
+            // Waits before the next attempt if the producer failed immediately.
+            failures = ContinuousClock.now - made < .seconds(1) ? failures + 1 : 0
+            pause(Self.pauses[min(failures, Self.pauses.count - 1)])
+        }
+        end()
+    }
+
+    private static let pauses: [Duration] = [
+        .zero, .zero, .milliseconds(100), .milliseconds(500), .seconds(2), .seconds(5),
+    ]
+
+    private func pause(_ length: Duration) {
+        let end = ContinuousClock.now + length
+        while ContinuousClock.now < end, !state.withLock({ $0.isClosed }) { usleep(20_000) }
+    }
+
+    private func make() -> KafkaClient? {
+        do throws(LogError) {
+            // Limits the records of a batch, without its own header.
+            let limit = KafkaQuery.batchBytesMax - 1024
+            let live = try KafkaClient(
+                RD_KAFKA_PRODUCER, options,
+                [
+                    ("enable.idempotence", "true"), ("acks", "all"), ("linger.ms", "0"),
+                    ("message.max.bytes", "\(limit)"), ("message.timeout.ms", "30000"),
+                    ("queue.buffering.max.messages", "500000"),
+                    ("queue.buffering.max.kbytes", "262144"), ("compression.type", "lz4"),
+                    ("topic.metadata.propagation.max.ms", "5000"),
+                ])
+            for topic in known { live.handle(of: topic) }
+            state.withLock { $0.live = live }
+            return live
+        } catch {
+            state.withLock { $0.refusal = error }
+            failWaiting(with: error)
+            return nil
+        }
+    }
+
+    /// The error that makes a producer unusable; nil while it is usable.
+    private static func failure(of live: KafkaClient) -> LogError? {
+        var buffer = [CChar](repeating: 0, count: 512)
+        let code = rd_kafka_fatal_error(live.handle, &buffer, buffer.count)
+        if code == RD_KAFKA_RESP_ERR_NO_ERROR { return nil }
+        if case .permission = live.error(code) {
+            return .permission(
+                log: live.options.url, reason: "this user may write to none of its topics")
+        }
+        return .unavailable(
+            log: live.options.url, reason: "its producer was replaced: \(KafkaClient.text(buffer))")
+    }
+
+    /// Runs the producer until the log is closed. Returns an error if the producer became unusable.
+    private func serve(_ live: KafkaClient) -> LogError? {
+        var closingSince: ContinuousClock.Instant?
+        while true {
+            rd_kafka_poll(live.handle, 20)
+            if let failure = Self.failure(of: live) { return failure }
+            let isClosing = state.withLock { state in
+                let taken = state.waiting.firstIndex { !produce($0, &state) }
+                state.waiting.removeFirst(taken ?? state.waiting.count)
+                return state.isClosed && state.waiting.isEmpty
+            }
+            if !isClosing { continue }
+            let since = closingSince ?? .now
+            closingSince = since
+            if rd_kafka_outq_len(live.handle) == 0 || .now - since > options.timeout {
+                return nil
+            }
+        }
+    }
+
+    /// Fails all waiting submissions, and drops the unusable producer.
+    private func failWaiting(with failure: LogError) {
+        let waiting = state.withLock { state in
+            defer { (state.waiting, state.live) = ([], nil) }
+            return state.waiting
+        }
+        for submission in waiting { submission.completion(.failure(failure)) }
+    }
+
+    private func purge(_ live: KafkaClient) {
+        rd_kafka_purge(live.handle, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT)
+        for _ in 0..<100 where rd_kafka_outq_len(live.handle) > 0 {
+            rd_kafka_poll(live.handle, 20)
+        }
+    }
+
+    private func end() {
+        if let live = state.withLock({ $0.live }) { purge(live) }
+        state.withLock { $0.isClosed = true }
+        failWaiting(with: .closed(log: options.url))
+        ended.open()
+    }
+}

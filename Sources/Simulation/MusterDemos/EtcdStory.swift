@@ -1,0 +1,25 @@
+import MusterAgent
+import MusterCore
+import MusterEtcd
+import MusterFleet
+import MusterLog
+import MusterModel
+
+/// The story of `muster demo etcd`.
+struct EtcdStory: OneGroupStory {
+    static let cluster = ClusterID(unchecked: "kv")
+    static let group = GroupID(unchecked: "etcd")
+    let observer: StoryObserver
+    let servers: EtcdServers
+    let writer: any DemoWriter
+    let client = EtcdClient(limit: .seconds(2))
+
+    /// The commands by which a new machine joins.
+    static let joining = ["addMember", "startMember", "promoteMember"]
+
+    init(log: any EventLog, servers: EtcdServers, tell: @escaping @Sendable (StoryLine) -> Void) {
+        self.servers = servers
+        observer = Self.observer(in: log, tell: tell)
+        writer = EtcdWriter { servers.clients }
+    }
+}
