@@ -112,21 +112,13 @@ struct DecisionCheck {
         let events = state.decide(input, evidence: evidence, at: decision.at)
         if events != decision.events {
             if decision.events == input.shortDelayRefusal(state.requests) { return }
-            if isBeforeSeats && events.flatMap(\.essence) == decision.events.flatMap(\.essence) {
-                return
-            }
+            if decision.isOldForm(of: events, in: state) { return }
             find(
                 "decided again it is something else (it was decided by version "
                     + "\(decision.manager.version))", .decidedOtherwise, decided: events)
         } else if events.isEmpty {
             find("it decides nothing, and no manager writes such a record")
         }
-    }
-
-    /// Whether a version has decided that keeps the steps of changes in their records.
-    private var isBeforeSeats: Bool {
-        decision.events.allSatisfy { if case .seats = $0 { false } else { true } }
-            && (state.hasRecordedSteps || decision.events.contains(where: \.hasRecordedSteps))
     }
 }
 

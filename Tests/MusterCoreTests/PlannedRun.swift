@@ -110,7 +110,7 @@ struct PlannedRun {
             for subject in state.subjects(heardOf: nil) {
                 switch subject {
                 case .liveness, .removal, .blindness: continue
-                case .saga, .seats, .step, .placement, .move:
+                case .saga, .seats, .placement, .old:
                     if decide(.wake(subject), .timer(subject)) { isQuiet = false }
                 }
             }

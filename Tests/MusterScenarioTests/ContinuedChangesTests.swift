@@ -43,12 +43,13 @@ import Testing
         try #require(states.count > 10)
         for (index, seated) in states.enumerated() where index.isMultiple(of: min(3, Self.step)) {
             var state = seated
-            for saga in seated.changes { state.sagas[saga.node] = saga }
+            for saga in seated.changes { state.sagas[saga.node] = Self.withOldSteps(saga) }
             for (group, move) in seated.movesByGroup {
-                state.groups.update(group) { $0.move = move }
+                let change = Self.withOldSteps(move.change.showing(seated.seats.of(.move(group))))
+                state.groups.update(group) { $0.move?.change = change }
             }
             state.seats = Seats()
-            #expect(state.hasRecordedSteps)
+            #expect(state.hasOldSteps)
             var world = ScriptWorld(continuing: state)
             world.wait(.seconds(120))
             #expect(world.output.count { $0.contains("seatsDerived") } == 1)
@@ -59,6 +60,13 @@ import Testing
                     ended?.hasSuffix(group.text) == true, "\(move) after \(state.head.sequence)")
             }
         }
+    }
+
+    private static func withOldSteps(_ progress: SagaView) -> Saga {
+        var saga = progress.record
+        saga.oldSteps.whole = progress.whole
+        saga.oldSteps.byGroup = progress.steps
+        return saga
     }
 
     /// The states after each decision of all scripts.

@@ -136,7 +136,9 @@ import muster
 
     @Test func `only moves that wait for other copies say so`() throws {
         let survey = try survey(many(3, "movesMax=1 placement=observe") + "request drain n3")
-        let obstacles = survey.moves.map { survey.obstacle(of: $0.move.step, in: $0.group) ?? "" }
+        let obstacles = survey.moves.map {
+            survey.obstacle(of: survey.step(in: $0.group), in: $0.group) ?? ""
+        }
         #expect(obstacles.map { $0.hasPrefix("its turn: 1 of 1") } == [false, true, true])
         #expect(survey.traffic[NodeID(unchecked: "n3")]?.going == 3)
     }

@@ -77,7 +77,7 @@ import Testing
                     RequestID(unchecked: "r-\(code.rawValue)"), Refusal(code), proofs: []))
         }
         journal.write(
-            .timer(.liveness), refusals + [.saga(.resumed(NodeID(unchecked: "n1")))], &state,
+            .timer(.liveness), refusals + [.old(.sagaResumed(NodeID(unchecked: "n1")))], &state,
             at: now)
         return state
     }

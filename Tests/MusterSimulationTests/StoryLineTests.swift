@@ -5,14 +5,16 @@ import Testing
 
 @Suite struct StoryLineTests {
     private func line(_ kind: Saga.Kind, in groups: [String]) -> String? {
-        var saga = Saga(
+        let saga = Saga(
             kind: kind, node: NodeID(unchecked: "n3"), store: Identifier(high: 0, low: 3),
             reason: .request, principal: nil, requests: [], role: .voter, groups: .all,
             overrides: [], began: .zero, correlation: "")
-        for group in groups {
-            saga.steps[GroupID(unchecked: group)] = Step(name: .start, since: .zero)
+        var state = ClusterState(id: ClusterID(unchecked: "kv"), genesis: .zero)
+        for group in groups.map(GroupID.init(unchecked:)) {
+            state.seats[saga.node, group] = Seat(
+                saga.own, in: group, .voter, owner: .saga(saga.node),
+                step: Step(name: .start, since: .zero))
         }
-        let state = ClusterState(id: ClusterID(unchecked: "kv"), genesis: .zero)
         return StoryLine(.saga(.started(saga, proofs: [])), at: .zero, state)?.text
     }
 

@@ -154,7 +154,7 @@ enum GoldenMessages {
             traceParent: origin.traceParent, traceState: origin.traceState)
         let cause = Decision.Cause.input(
             position, appended: Sample.time(-2), event: event.structuredForm(value: value))
-        let step = Subject.step(Sample.n3, Sample.g1)
+        let step = Subject.old(.step(Sample.n3, Sample.g1))
         let least: [(String, Decision.Cause)] = [
             ("decision.liveness", .timer(.liveness)),
             ("decision.removal", .timer(.removal(Sample.n3))),
@@ -162,7 +162,7 @@ enum GoldenMessages {
             ("decision.sight", .timer(.blindness(Sample.blindness))),
             ("decision.sight.clear", .timer(.blindness(nil))),
             ("decision.placement", .timer(.placement)),
-            ("decision.move", .timer(.move(Sample.g1))),
+            ("decision.move", .timer(.old(.move(Sample.g1)))),
             ("decision.unreadable", .manager(.unreadable(position, appended: Sample.time(-2)))),
             (
                 "decision.skipped",

@@ -30,9 +30,9 @@ extension Sample {
             requests: [request], role: .voter, groups: .list([g2, g1]), overrides: [.damped],
             began: time(1), correlation: "c-1")
         saga.phase = .stalled(refusal, retryAt: time(600_000))
-        saga.whole = step(.clear, .failed(refusalLeast))
-        saga.steps[g1] = step(.learner, .issued(outstanding))
-        saga.steps[g2] = step(.catchUp, .ready, full: false)
+        saga.oldSteps.whole = step(.clear, .failed(refusalLeast))
+        saga.oldSteps.byGroup[g1] = step(.learner, .issued(outstanding))
+        saga.oldSteps.byGroup[g2] = step(.catchUp, .ready, full: false)
         return saga
     }()
     static let sagaRollingBack: Saga = {
@@ -40,9 +40,9 @@ extension Sample {
             kind: .replace, node: n1, store: store(1), reason: .replaced, principal: nil,
             requests: [], role: .replica, groups: .all, overrides: [], began: time(1),
             correlation: "")
-        saga.phase = .rollingBack(refusalLeast)
+        saga.phase = .old(.rollingBack(refusalLeast))
         saga.newcomer = Saga.Newcomer(node: n3, store: store(3))
-        saga.steps[g1] = step(.takeBack, .inDoubt(outstanding))
+        saga.oldSteps.byGroup[g1] = step(.takeBack, .inDoubt(outstanding))
         return saga
     }()
 
@@ -103,7 +103,7 @@ extension Sample {
             Seat(who, in: g1, .out, instead: n1, owner: .saga(n3), step: step),
         ]
         let moved = Seat(who, in: g1, .voter, instead: n3, owner: .move(g1), step: step)
-        return [.seats(.derived(seats)), .seats(.wanted([moved], of: n3))]
+        return [.old(.seatsDerived(seats)), .seats(.wanted([moved], of: n3))]
     }()
 
     static let incarnation = GroupIncarnation(unchecked: "1767225600000")
@@ -145,7 +145,7 @@ extension Sample {
     static let laterEvents: [Event] = [
         .cluster(.forgotten), .node(.problemsChanged(n3, [problem, problemLeast])),
         .node(.drained(n3, by: alice)), .move(.started(g1, move, proofs: [proof])),
-        .move(.rollingBack(g1, refusal)), .move(.ended(g1, nil)), .move(.ended(g1, refusal)),
+        .old(.moveRollingBack(g1, refusal)), .move(.ended(g1, nil)), .move(.ended(g1, refusal)),
         .saga(.started(wiping, proofs: [])), .group(.replicasAsked(g1, 5)),
         .group(.replicasAsked(g1, nil)),
     ]
@@ -156,7 +156,7 @@ extension Sample {
         clear.command = command(.prepareNode, full: false)
         clear.command.wipes = true
         var saga = Self.saga
-        saga.whole = step(.clear, .issued(clear))
+        saga.oldSteps.whole = step(.clear, .issued(clear))
         saga.wipes = true
         return saga
     }()
@@ -246,8 +246,8 @@ extension Sample {
         .removal(.rescheduled(n3, due: time(600_000), why: .extended)),
         .removal(.cancelled(n3, why: .contact)), .removal(.blocked(n3, refusal, proofs: [proof])),
         .saga(.started(saga, proofs: [proof])), .saga(.started(sagaRollingBack, proofs: [])),
-        .saga(.rollingBack(n3, refusal)), .saga(.stalled(n3, refusal, retryAt: time(600_000))),
-        .saga(.resumed(n3)), .saga(.superseded(n3, by: .leave)), .saga(.ended(n3, refusal)),
+        .old(.sagaRollingBack(n3, refusal)), .saga(.stalled(n3, refusal, retryAt: time(600_000))),
+        .old(.sagaResumed(n3)), .saga(.superseded(n3, by: .leave)), .saga(.ended(n3, refusal)),
         .saga(.ended(n3, nil)),
     ]
 

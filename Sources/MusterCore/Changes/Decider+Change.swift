@@ -14,9 +14,7 @@ extension Decider {
     }
 
     private func advance(_ saga: Saga, _ own: [Seat]) -> [Event] {
-        // Earlier versions record that a change is being given up.
-        if case .rollingBack(let refusal) = saga.phase { return giveUp(saga, refusal) }
-        if saga.isCancelled { return restore(saga, .superseded(saga.node)) }
+        if let events = endOfOldChange(saga) { return events }
         // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
         if saga.kind.isSuperseded,
             nodes.look(saga.node, { $0.leaving && $0.liveness == .up }) == true

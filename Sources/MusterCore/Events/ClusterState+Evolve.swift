@@ -41,10 +41,11 @@ extension ClusterState {
         case .proposal(let event): apply(event, id: id.sequence)
         case .removal(let event): nodes.update(event.node) { [at] in $0.apply(event, at: at) }
         case .saga(let event): apply(event)
-        case .seats(let event): apply(event)
+        case .seats(let event): want(event.seats)
         case .step(let event): apply(event)
         case .command(let event): apply(event, id: id)
         case .move(let event): apply(event)
+        case .old(let event): apply(event)
         }
         // Last, because the first event about a node or a group creates it.
         let (node, group) = event.subject

@@ -17,7 +17,7 @@ extension ClusterState {
         leaveHistory(of: group, ended: groups[group]?.incarnation)
         groups[group] = nil
         seats.removeAll(in: group)
-        sagas.updateAll { $0.steps[group] = nil }
+        forgetOldSteps(in: group)
         nodes.updateAll { known in
             known.removedFrom.removeAll { $0 == group }
             if let place = known.groups.firstIndex(where: { $0.group == group }) {

@@ -10,8 +10,6 @@ extension ClusterState {
                 $0.setback = nil
                 if replicas > 0 { $0.desired = replicas }
             }
-        case .rollingBack(let group, let refusal):
-            groups.update(group) { $0.move?.change.phase = .rollingBack(refusal) }
         case .ended(let group, let refusal):
             release(.move(group))
             let until = at + (policy ?? Policy()).stallRetry

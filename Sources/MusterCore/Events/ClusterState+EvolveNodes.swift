@@ -33,10 +33,11 @@ extension ClusterState {
 
     /// The store of the node is removed for good.
     private mutating func bury(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) {
-        let saga = progress(of: .saga(node))
+        let progress = progress(of: .saga(node))
+        let saga = progress?.record
         if let saga { takeRole(saga) }
         endSaga(of: node)
-        let stopped = saga?.whole?.name == .done || saga?.isInPlace ?? false
+        let stopped = progress?.whole?.name == .done || saga?.isInPlace ?? false
         tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
         nodes.update(node) {
             $0.removal = nil

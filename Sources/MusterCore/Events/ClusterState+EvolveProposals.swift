@@ -32,11 +32,7 @@ extension ClusterState {
                 if seat.step.name == .promote { seat.step.blocked = withheld }
                 return true
             }
-            sagas.update(node) { saga in
-                saga.steps.updateAll { step in
-                    if step.name == .promote { step.blocked = withheld }
-                }
-            }
+            blockOldPromotions(of: node, withheld)
         case .join: nodes.update(node) { $0.refused = nil }
         case .placement: break
         }

@@ -13,17 +13,14 @@ extension ClusterState {
             drop(.busy(saga.node, with: saga, at: now)) {
                 $0.node == saga.node || $0.node == saga.joiner.node
             }
-        case .rollingBack(let node, let refusal):
-            sagas.update(node) { $0.phase = .rollingBack(refusal) }
         case .stalled(let node, let refusal, let retryAt):
             sagas.update(node) { $0.phase = .stalled(refusal, retryAt: retryAt) }
         case .superseded: break
-        case .resumed(let node):
-            sagas.update(node) { $0.phase = .active }
         case .ended(let node, let refusal):
-            guard let saga = progress(of: .saga(node)) else { return }
-            if saga.kind == .replace ? hasReplaced(saga) : refusal == nil { takeRole(saga) }
-            if saga.kind.isRemoval, saga.whole?.name == .done, refusal == nil {
+            guard let progress = progress(of: .saga(node)) else { return }
+            let saga = progress.record
+            if saga.kind == .replace ? hasReplaced(progress) : refusal == nil { takeRole(saga) }
+            if saga.kind.isRemoval, progress.whole?.name == .done, refusal == nil {
                 tombstones.update(saga.store) { $0.stopped = true }
             }
             endSaga(of: node)
@@ -55,10 +52,9 @@ extension ClusterState {
 
     /// Whether the newcomer of a replacement was promoted in a group. Then its role is voter,
     /// however the replacement ends.
-    ///
-    /// - Parameter saga: the change with its progress.
-    func hasReplaced(_ saga: Saga) -> Bool {
-        saga.steps.contains { group, step in
+    func hasReplaced(_ progress: SagaView) -> Bool {
+        let saga = progress.record
+        return progress.steps.contains { group, step in
             (step.removed && step.name == .done || !saga.isInPlace)
                 && isVoter(saga.joiner.node, in: group)
         }

@@ -1,12 +1,9 @@
 internal import MusterModel
 
 extension ClusterState {
-    mutating func apply(_ event: SeatEvent) {
-        if case .derived = event {
-            sagas.updateAll { ($0.whole, $0.steps) = (nil, SortedMap()) }
-            groups.updateAll { $0.move?.change.steps = SortedMap() }
-        }
-        for var seat in event.seats {
+    /// Each seat replaces the one at its place. A command in progress stays.
+    mutating func want(_ wanted: [Seat]) {
+        for var seat in wanted {
             if let step = seats[seat.node, seat.group]?.step, step.outstanding != nil {
                 seat.step = step
             }
@@ -37,14 +34,12 @@ extension ClusterState {
         case .blocked(let node, let group, let refusal, _):
             change(node, group) { $0.blocked = refusal }
         case .done(let node, let group, let name, let following):
-            let isRollingBack = sagas.look(node) { $0.isRollingBack } ?? false
+            let hasRemoved = name == .remove && !isOldRollbackWithoutCommand(node, group)
             change(node, group) { step in
                 var new = Step(name: following ?? .done, since: now)
                 new.added = step.added
                 new.misses = step.misses
-                // If a rollback ends the step without a command, no member was removed.
-                let isLeft = isRollingBack && step.outstanding == nil
-                new.removed = step.removed || name == .remove && !isLeft
+                new.removed = step.removed || hasRemoved
                 if new.removed { new.voter = step.voter }
                 step = new
             }
@@ -89,13 +84,6 @@ extension ClusterState {
         }
     }
 
-    /// The node that the events about a command name: that of its seat. Earlier versions name that of
-    /// the change.
-    private func worker(_ command: Command) -> NodeID {
-        seats[command.node, command.group] == nil
-            ? owner(of: command.node) ?? command.node : command.node
-    }
-
     /// The command had no effect, so the group is open again.
     private mutating func tryAgain(
         _ node: NodeID, _ group: GroupID?, notBefore moment: Timestamp
@@ -120,20 +108,7 @@ extension ClusterState {
             seats[node, group] = seat.isNeeded ? seat : nil
             return
         }
-        // Earlier versions keep the steps in the record of the change.
-        if let group, groups.look(group, { $0.move?.change.joins(node) }) == true {
-            groups.update(group) { $0.move?.change.steps.update(group, body) }
-            return
-        }
-        sagas.update(node) { saga in
-            if let group {
-                if let initial, saga.steps[group] == nil { saga.steps[group] = initial }
-                saga.steps.update(group, body)
-            } else if var whole = saga.whole ?? initial {
-                body(&whole)
-                saga.whole = whole
-            }
-        }
+        changeOldStep(node, group, default: initial, body)
     }
 }
 

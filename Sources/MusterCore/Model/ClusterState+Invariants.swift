@@ -6,7 +6,7 @@ internal import MusterModel
 extension ClusterState {
     /// The violated invariants as sentences; empty if there are none.
     package func checkInvariants() -> [String] {
-        if hasRecordedSteps { return seated.checkInvariants() }
+        if hasOldSteps { return seated.checkInvariants() }
         var found = Violations()
         checkCluster(&found)
         checkRequests(&found)

@@ -69,10 +69,7 @@ extension ClusterState {
 
     /// The current step of the node in a group, or for the whole node; nil if there is none.
     package func step(_ node: NodeID, _ group: GroupID?) -> Step? {
-        if let seat = seats[node, group] { return seat.step }
-        guard let group else { return sagas[node]?.whole }
-        if let move = groups[group]?.move, move.change.joins(node) { return move.step }
-        return sagas[node]?.steps[group]
+        seats[node, group]?.step ?? oldStep(node, group)
     }
 
     /// The minimum size of a group (rule 4.3).

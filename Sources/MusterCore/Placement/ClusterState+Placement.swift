@@ -21,7 +21,7 @@ extension ClusterState {
 
     /// The nodes with the replicas that their groups want, at a moment.
     package func placement(at moment: Timestamp) -> Placement {
-        if hasRecordedSteps { return seated.placement(at: moment) }
+        if hasOldSteps { return seated.placement(at: moment) }
         var hosts = SortedMap<NodeID, Placement.Host>()
         for (node, known) in nodes where isMember(node) {
             _ = hosts.append(node, host(node, known, at: moment))

@@ -11,8 +11,8 @@ extension Decider {
         if own.contains(where: { $0.step.outstanding?.command.require != nil }) { return [] }
         // Thousands of repairs may wait for their turn. Only then it matters whether they are needed.
         if !move.why.isBalance && !hasTurn(group) { return [] }
-        var failure = whyOver(move, in: group, own) ?? own.lazy.compactMap(\.step.failure).first
-        if case .rollingBack(let refusal) = move.change.phase { failure = refusal }
+        let reason = whyOver(move, in: group, own) ?? own.lazy.compactMap(\.step.failure).first
+        let failure = move.change.oldFailure ?? reason
         if failure == nil && !own.allSatisfy(\.isDone) { return [] }
         return (failure == nil ? [] : want(givenUp(own), for: move.change))
             + [.move(.ended(group, failure))] + answers(move.change, failure)

@@ -37,7 +37,7 @@ extension ClusterState {
     }
 
     consuming func decider(_ evidence: Evidence, at moment: Timestamp) -> Decider {
-        if hasRecordedSteps { return handingOver(evidence, at: moment) }
+        if hasOldSteps { return deciderWithDerivedSeats(evidence, at: moment) }
         return Decider(cluster: self, evidence: EvidenceReader(evidence), now: moment)
     }
 }
@@ -54,8 +54,8 @@ extension Input {
         case .fact: return (nil, correlation)
         case .request(let request): return (request.principal, correlation)
         case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement): owner = nil
-        case .wake(.move(let group)): owner = .move(group)
-        case .wake(.saga(let node)), .wake(.step(let node, _)): owner = .saga(node)
+        case .wake(.old(let old)): owner = old.owner
+        case .wake(.saga(let node)): owner = .saga(node)
         case .wake(.seats(let group)):
             let node = events.lazy.compactMap(\.subject.node).first
             owner = node.flatMap { state.seats[$0, group]?.owner } ?? .move(group)

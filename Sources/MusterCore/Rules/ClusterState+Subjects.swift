@@ -8,7 +8,7 @@ extension ClusterState {
     ///
     /// - Parameter heard: the groups of the report; nil: evaluate everything.
     package func subjects(heardOf heard: [GroupID]?) -> [Subject] {
-        if hasRecordedSteps { return [.liveness] }
+        if hasOldSteps { return [.liveness] }
         var result: [Subject] = heard == nil ? [.liveness] : []
         result += (heard ?? groups.keys).filter(isDisputed).map(Subject.seats)
         if policy == nil { return result }

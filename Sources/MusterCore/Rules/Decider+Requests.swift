@@ -136,7 +136,7 @@ extension Decider {
     private func remove(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
         try refuse(standalone ?? absent(node))
         if let saga = sagas[node], !saga.isStalled {
-            if saga.kind.isRemoval && !saga.isCancelled {
+            if saga.removesNode {
                 if cluster.isPlaced {
                     try refuse(noRoom(without: node, saga.overrides + request.overrides))
                 }

@@ -6,9 +6,9 @@ internal import MusterModel
 /// It is a class, because the rules pass it on, and a copy of the state takes time.
 final class Decider {
     let cluster: ClusterState
-    /// The event that has given the changes of an earlier version their seats in `cluster`; nil if
-    /// there were none. It precedes the events of the decision.
-    let handover: Event?
+    /// An event that `cluster` contains already, but the journal does not; usually nil. It precedes
+    /// the events of the decision.
+    let unrecorded: Event?
     let evidence: EvidenceReader
     /// The time of the decision, in the log's time.
     let now: Timestamp
@@ -21,10 +21,10 @@ final class Decider {
 
     init(
         cluster: consuming ClusterState, evidence: EvidenceReader, now: Timestamp,
-        handover: Event? = nil
+        unrecorded: Event? = nil
     ) {
         self.cluster = cluster
-        self.handover = handover
+        self.unrecorded = unrecorded
         self.evidence = evidence
         self.now = now
     }
@@ -43,28 +43,28 @@ final class Decider {
             return []
         }
         switch input.content {
-        case .fact(let fact): return handingOver(decideFact(fact, said: input.said ?? now))
+        case .fact(let fact): return recording(decideFact(fact, said: input.said ?? now))
         case .request(let request):
             correlation = input.correlation
-            return handingOver(decideRequest(request, said: input.said))
+            return recording(decideRequest(request, said: input.said))
         case .wake(let subject): return decideWake(subject)
         }
     }
 
     func decideWake(_ subject: Subject) -> [Event] {
         switch subject {
-        case .blindness(let blindness): handingOver(decideBlindness(blindness))
-        case .liveness: handover.map { [$0] + decideLiveness() } ?? decideLiveness()
-        case .removal(let node): handingOver(decidePendingRemoval(of: node))
-        case .saga(let node): handingOver(decideChange(of: node))
-        case .placement: handingOver(decidePlacement())
-        case .seats(let group), .move(let group): handingOver(decideSeats(of: group))
-        case .step(let node, let group): handingOver(decideSeats(of: group, only: .saga(node)))
+        case .blindness(let blindness): recording(decideBlindness(blindness))
+        case .liveness: unrecorded.map { [$0] + decideLiveness() } ?? decideLiveness()
+        case .removal(let node): recording(decidePendingRemoval(of: node))
+        case .saga(let node): recording(decideChange(of: node))
+        case .placement: recording(decidePlacement())
+        case .seats(let group): recording(decideSeats(of: group))
+        case .old(let old): recording(decideWake(old: old))
         }
     }
 
-    private func handingOver(_ events: [Event]) -> [Event] {
-        guard let handover, !events.isEmpty else { return events }
-        return [handover] + events
+    private func recording(_ events: [Event]) -> [Event] {
+        guard let unrecorded, !events.isEmpty else { return events }
+        return [unrecorded] + events
     }
 }

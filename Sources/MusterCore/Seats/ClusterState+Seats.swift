@@ -27,7 +27,7 @@ extension ClusterState {
         if seat.isDone || seat.step.failure != nil { return false }
         guard case .saga(let node)? = seat.owner else { return seat.owner != nil || seat.isCleanup }
         return seat.want == .givenUp
-            || sagas.look(node) { $0.phase == .active && !$0.isCancelled } ?? false
+            || sagas.look(node) { $0.isRunning } ?? false
     }
 
     /// Whether the step of a seat may make a move. The outcome of a command counts in any case.

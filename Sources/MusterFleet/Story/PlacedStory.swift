@@ -7,7 +7,7 @@ internal import MusterModel
 package struct PlacedStory: Story {
     private static let groups = (1...8).map { GroupID(unchecked: "g\($0)") }
     /// The refusals that a stall of the machine causes.
-    private static let passing: [Refusal.Code] = [.expired, .backlog]
+    private static let passing: [Refusal.Code] = [.expired]
 
     package let observer: StoryObserver
     private let fleet: FleetService

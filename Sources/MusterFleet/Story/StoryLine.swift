@@ -77,8 +77,6 @@ package struct StoryLine: Sendable {
 
     private static func sagaWords(_ event: Event, _ state: ClusterState) -> (String, String)? {
         switch event {
-        case .saga(.started(let saga, _)) where saga.isCancelled:
-            return (saga.node.text, "its removal is cancelled after it has begun")
         case .saga(.started(let saga, _)):
             return (saga.node.text, beginning(of: saga.showing(state.seats.of(.saga(saga.node)))))
         case .command(.issued(let command, _)):
@@ -106,7 +104,7 @@ package struct StoryLine: Sendable {
         }
     }
 
-    private static func beginning(of saga: Saga) -> String {
+    private static func beginning(of saga: SagaView) -> String {
         let (what, before) =
             switch saga.kind {
             case .join: ("starts to join", "")

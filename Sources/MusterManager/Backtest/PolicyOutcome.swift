@@ -82,8 +82,7 @@ package struct PolicyOutcome: Hashable, Sendable {
 
     /// Whether automation began it and nobody has cancelled it.
     private static func isAutomatic(_ saga: Saga) -> Bool {
-        saga.reason == .silence && !saga.isCancelled
-            && (saga.kind == .remove || saga.kind == .replace)
+        saga.reason == .silence && (saga.removesNode || saga.kind == .replace)
     }
 
     mutating func note(_ spare: Int, of group: GroupID, at moment: Timestamp) {

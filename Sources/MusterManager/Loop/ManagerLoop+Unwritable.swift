@@ -77,10 +77,9 @@ extension Subject {
         case .liveness: "the liveness of the nodes"
         case .removal(let node): "the removal of \(node)"
         case .saga(let node): "the change of \(node)"
-        case .step(let node, let group): "the change of \(node) in \(group)"
         case .placement: "the nodes of all replicas"
         case .seats(let group): "the seats of \(group)"
-        case .move(let group): "the move of \(group)"
+        case .old(let old): "the seats of \(old.group)"
         case .blindness: "whether the manager is cut off"
         }
     }

@@ -15,6 +15,7 @@ package enum Event: Hashable, Sendable {
     case step(StepEvent)
     case command(CommandEvent)
     case move(MoveEvent)
+    indirect case old(OldEvent)
 
     /// Why a hold or a pause ended.
     package enum ReleaseReason: String, CaseIterable, Hashable, Sendable {
@@ -39,6 +40,7 @@ extension Event {
         case .step(let event): event.subject
         case .command(let event): event.subject
         case .move(let event): event.subject
+        case .old(let event): event.subject
         }
     }
 }

@@ -31,14 +31,12 @@ package enum GroupEvent: Hashable, Sendable {
 /// An event about a move: a replica of a group comes, goes or moves, or its leadership does.
 package enum MoveEvent: Hashable, Sendable {
     indirect case started(GroupID, Move, proofs: [Proof])
-    /// The move failed or is not needed. What it has added is removed again.
-    indirect case rollingBack(GroupID, Refusal)
     indirect case ended(GroupID, Refusal?)
 
     var subject: (node: NodeID?, group: GroupID?) {
         switch self {
         case .started(let group, let move, _): (move.change.node, group)
-        case .rollingBack(let group, _), .ended(let group, _): (nil, group)
+        case .ended(let group, _): (nil, group)
         }
     }
 }

@@ -55,7 +55,5 @@ package enum Subject: Hashable, Sendable {
     case placement
     /// The wanted seats of a group.
     case seats(GroupID)
-    /// A node's change in one group, and a group's move. Only journals of earlier versions name them.
-    case step(NodeID, GroupID)
-    case move(GroupID)
+    indirect case old(OldSubject)
 }

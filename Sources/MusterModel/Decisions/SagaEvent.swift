@@ -39,18 +39,14 @@ package enum RemovalEvent: Hashable, Sendable {
 package enum SagaEvent: Hashable, Sendable {
     /// A removal has a proof for each group.
     indirect case started(Saga, proofs: [Proof])
-    indirect case rollingBack(NodeID, Refusal)
     indirect case stalled(NodeID, Refusal, retryAt: Timestamp)
-    case resumed(NodeID)
     case superseded(NodeID, by: Saga.Kind)
     indirect case ended(NodeID, Refusal?)
 
     var node: NodeID {
         switch self {
         case .started(let saga, _): saga.node
-        case .rollingBack(let node, _), .stalled(let node, _, _), .resumed(let node),
-            .superseded(let node, _), .ended(let node, _):
-            node
+        case .stalled(let node, _, _), .superseded(let node, _), .ended(let node, _): node
         }
     }
 }

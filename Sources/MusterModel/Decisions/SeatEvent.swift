@@ -5,15 +5,17 @@ package enum SeatEvent: Hashable, Sendable {
     ///
     /// - Parameter of: the node whose change decided this.
     indirect case wanted([Seat], of: NodeID)
-    /// The changes that an earlier version has begun continue with these seats instead of their steps.
-    indirect case derived([Seat])
 
     /// The seats of the event.
     package var seats: [Seat] {
         switch self {
-        case .wanted(let seats, _), .derived(let seats): seats
+        case .wanted(let seats, _): seats
         }
     }
 
-    var node: NodeID? { if case .wanted(_, let node) = self { node } else { nil } }
+    var node: NodeID {
+        switch self {
+        case .wanted(_, let node): node
+        }
+    }
 }

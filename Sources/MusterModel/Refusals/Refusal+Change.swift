@@ -119,10 +119,6 @@ extension Refusal {
         "\(node) made no progress in \(place) for \(length(limit))"
     }
 
-    package static let copyStalled = RefusalReason(
-        .copyStalled, .init("4.7", "a copy without progress is ended", \Policy.copyLimit)
-    ) { (_, node: NodeID) in "the copy to \(node) made no progress" }
-
     package static let superseded = RefusalReason(.superseded, .priority) { (_, _: NodeID) in
         "a later request or change has replaced it"
     }

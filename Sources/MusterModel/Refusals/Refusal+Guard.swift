@@ -73,10 +73,6 @@ extension Refusal {
         "the policy only observes: the \(change ?? "promotion") of \(node) needs a request"
     }
 
-    package static let backlog = RefusalReason(
-        .backlog, .init("3.2", "no deadline passes before the manager has read all earlier inputs")
-    ) { _ in "the manager has not read all earlier inputs yet" }
-
     package static let evidenceTooShort = RefusalReason(
         .evidenceTooShort,
         .init(

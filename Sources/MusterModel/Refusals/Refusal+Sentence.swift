@@ -75,9 +75,6 @@ extension Refusal {
             : " until \(clock(end))"
     }
 
-    /// The kind of a cancelled removal that still leaves the groups in which it had begun.
-    package static let cancelled = "cancelled"
-
     /// `n3 is being removed (since 14:02:05 UTC, requested by ann)`. Journals of version 0.1 contain
     /// only the kind of the change.
     ///
@@ -97,10 +94,7 @@ extension Refusal {
     }
 
     private static func underWay(_ kind: String, _ owner: NodeID?) -> String {
-        if kind == cancelled {
-            return "is leaving the groups in which its cancelled removal had begun"
-        }
-        return switch ChangeKind(rawValue: kind) {
+        switch ChangeKind(rawValue: kind) {
         case .join: "is joining"
         case .remove: "is being removed"
         case .leave: "is leaving"
@@ -108,7 +102,7 @@ extension Refusal {
         case .demote: "is being demoted to learner"
         case .transfer: "is taking over a leadership"
         case .replace: owner.map { "is replacing " + $0.text } ?? "is being replaced"
-        case nil: "is busy"
+        case nil: oldUnderWay(kind) ?? "is busy"
         }
     }
 }

@@ -33,16 +33,8 @@ package struct Move: Hashable, Sendable {
 }
 
 extension Move {
-    /// Its current step, in a move with its progress.
-    package var step: Step? { change.steps.values.first }
-
     /// Whether it brings a replica to a node, which takes a copy of the data.
     package var copies: Bool { change.kind == .join || change.kind == .replace }
-
-    /// Whether a command was issued for it, in a move with its progress.
-    package var hasBegun: Bool {
-        step.map { $0.hasBegun || $0.removed && !change.isInPlace } ?? false
-    }
 
     /// The node that gets the replica; nil if none does.
     package var newNode: NodeID? { copies ? change.joiner.node : nil }

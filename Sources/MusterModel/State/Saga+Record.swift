@@ -13,11 +13,8 @@ extension Saga {
     /// Whether automation started it, and no request waits for it.
     package var isAutomatic: Bool { reason != .request && reason != .leave && requests.isEmpty }
 
-    /// Whether an earlier version has begun to take back what the change had added.
-    package var isRollingBack: Bool { if case .rollingBack = phase { true } else { false } }
-
-    /// Whether an earlier version has cancelled this removal after it had begun.
-    package var isCancelled: Bool { kind.isRemoval && groups != .all }
+    /// Whether it takes the node out of all groups, without a successor.
+    package var removesNode: Bool { kind.isRemoval && groups == .all }
 
     /// The record for another attempt. A stalled change has answered its requests.
     package var resumed: Saga {

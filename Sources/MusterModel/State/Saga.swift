@@ -10,7 +10,7 @@ package struct Saga: Hashable, Sendable {
     package var requests: [RequestID]
     /// The desired role, for a join.
     package var role: Role
-    /// The groups of a join or a transfer. Earlier versions list those of a cancelled removal.
+    /// The groups of a join or a transfer.
     package var groups: GroupSelection
     package var overrides: [Request.Override]
     package var began: Timestamp
@@ -21,10 +21,8 @@ package struct Saga: Hashable, Sendable {
     package var wipes = false
     /// The successor that a replacement has named.
     @Boxed package var newcomer: Newcomer?
-    /// The progress for the whole node and in each group. It is computed from the seats for people to
-    /// read. Only journals of earlier versions record it here.
-    @Boxed package var whole: Step?
-    package var steps = SortedMap<GroupID, Step>()
+    /// Only for reading old data. `SagaView` has the current steps.
+    package var oldSteps = OldSteps()
 
     /// The kind of change.
     package typealias Kind = ChangeKind
@@ -53,10 +51,9 @@ package struct Saga: Hashable, Sendable {
     /// The state of the change.
     package indirect enum Phase: Hashable, Sendable {
         case active
-        /// The change failed, and what it has added is still there. Only earlier versions record this.
-        case rollingBack(Refusal)
         /// The change waits for a request, a new start of the node, or `retryAt`.
         case stalled(Refusal, retryAt: Timestamp)
+        case old(OldPhase)
     }
 
     package init(
@@ -129,20 +126,6 @@ extension Saga {
 
     /// The node that joins; the saga's own node if there is no other.
     package var joiner: Newcomer { newcomer ?? own }
-
-    /// The node of a step. In a replacement that is the newcomer, except for steps that remove the
-    /// old member.
-    package func subject(of step: Step.Name) -> Newcomer {
-        guard let newcomer else { return own }
-        switch step {
-        case .transfer, .remove: return own
-        case .stop:
-            if case .rollingBack = phase { return newcomer }
-            return own
-        case .clear, .seed, .start, .learner, .catchUp, .promote, .demote, .takeBack, .done:
-            return newcomer
-        }
-    }
 }
 
 /// A command without an outcome yet.

@@ -159,12 +159,13 @@ struct RemovalReasons {
     // MARK: A node is gone
 
     private func missing(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) -> String? {
-        guard let saga = before.progress(of: .saga(node)), saga.store == store else {
+        guard let progress = before.progress(of: .saga(node)), progress.store == store else {
             return "no change of it was under way"
         }
+        let saga = progress.record
         let rest = before.groups.first { $0.value.member(node)?.store == store }
         if let rest { return "it is a member of \(rest.key)" }
-        for group in saga.steps.keys {
+        for group in progress.steps.keys {
             if let text = missingDeparture(node, store, group) { return text }
         }
         if reason == .leave, saga.reason != .leave {

@@ -35,8 +35,7 @@ extension Event {
     private var sagaWords: String {
         switch self {
         case .saga(.started(let saga, _)):
-            "\(saga.kind.rawValue) \(saga.reason.rawValue)" + (saga.isCancelled ? " half way" : "")
-                + (saga.isInPlace ? " in place" : "")
+            "\(saga.kind.rawValue) \(saga.reason.rawValue)" + (saga.isInPlace ? " in place" : "")
         case .step(.started(_, _, let name)), .step(.done(_, _, let name, _)),
             .step(.failed(_, _, let name, _)):
             name.rawValue
@@ -58,8 +57,7 @@ extension Event {
             .request(.rejected(_, let refusal, _)), .proposal(.withheld(_, _, _, let refusal, _)),
             .removal(.blocked(_, let refusal, _)), .node(.joinRefused(_, _, let refusal)),
             .step(.blocked(_, _, let refusal, _)), .step(.failed(_, _, _, let refusal)),
-            .saga(.rollingBack(_, let refusal)), .saga(.stalled(_, let refusal, _)),
-            .move(.rollingBack(_, let refusal)):
+            .saga(.stalled(_, let refusal, _)):
             refusal
         case .request(.completed(_, let refusal)), .proposal(.ended(_, _, let refusal)),
             .saga(.ended(_, let refusal)), .move(.ended(_, let refusal)):

@@ -25,6 +25,7 @@ package enum EventNotation {
             case .step(let event): words(event)
             case .command(let event): words(event)
             case .move(let event): words(event)
+            case .old: nil
             }
         return own ?? place(event.subject.node, event.subject.group)
     }
@@ -121,14 +122,12 @@ package enum EventNotation {
 
     private static func words(_ event: SagaEvent) -> String? {
         switch event {
-        case .rollingBack(let node, let refusal), .stalled(let node, let refusal, _):
-            "\(node) \(text(refusal))"
+        case .stalled(let node, let refusal, _): "\(node) \(text(refusal))"
         case .started(let saga, let proofs):
             "\(saga.kind.rawValue) \(saga.node) \(saga.reason.rawValue)" + text(proofs)
         case .superseded(let node, let by): "\(node) by \(by.rawValue)"
         case .ended(let node, let refusal):
             "\(node)" + (refusal.map { " " + text($0) } ?? "")
-        default: nil
         }
     }
 
@@ -166,7 +165,6 @@ package enum EventNotation {
                 + (move.copies || move.oldNode != nil
                     ? "\(move.oldNode?.text ?? "-")>\(move.newNode?.text ?? "-")"
                     : "\(move.change.node)") + text(proofs)
-        case .rollingBack(let group, let refusal): "\(group) \(text(refusal))"
         case .ended(let group, let refusal):
             "\(group)" + (refusal.map { " " + text($0) } ?? "")
         }

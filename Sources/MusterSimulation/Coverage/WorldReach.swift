@@ -13,24 +13,22 @@ package enum WorldReach {
     package static let eventsOutside = [
         "clusterForgotten": "nobody begins a cluster of a world by mistake",
         "moveEnded": "only worlds with --placed have moves",
-        "moveRollingBack": "only earlier versions write it",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
         "nodeGroupsAdded": "the groups of a node fit into its announcement",
-        "sagaResumed": "only earlier versions write it",
-        "sagaRollingBack": "only earlier versions write it",
-        "seatsDerived": "no earlier version has decided in a world",
-    ]
+    ].merging(old(OldEvent.kinds)) { own, _ in own }
 
     /// Why a refusal cannot occur.
     package static let refusalsOutside = [
         "allVotersNeeded": "no engine of a world adds only where every voter is there",
-        "backlog": "nothing decides it: a manager does not look at the clock while inputs wait",
         "changed": "people of a world ask for what they want at any version",
-        "copyStalled": "a copy in a world goes on, or its source is gone and that is said",
         "isLeader": "who leads already has what was wished for: the request is done",
         "noSpare": "no copy of a world stops the writes of a group",
         "votersMax": "no world has more nodes than its groups may have voters",
         "notSeeded": "every engine of a world has learners: nobody is added as a voter",
-    ]
+    ].merging(old(Refusal.Code.old.map(\.rawValue))) { own, _ in own }
+
+    private static func old(_ names: [String]) -> [(String, String)] {
+        names.map { ($0, "only journals of earlier versions have it") }
+    }
 }

@@ -312,7 +312,8 @@ extension World {
             if known.leader != leader { return "\(leader) leads \(group), not as projected" }
         }
         for (group, move) in state.movesByGroup {
-            return "\(group) moves (\(move.why)): \(move.change.told)"
+            return
+                "\(group) moves (\(move.why)): \(move.change.showing(state.seats.of(.move(group))).told)"
         }
         for saga in state.allChanges where !saga.waitsForOthers && !waitsForNodes(saga) {
             return saga.told

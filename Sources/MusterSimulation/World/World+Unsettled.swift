@@ -6,7 +6,7 @@ internal import MusterModel
 
 extension World {
     /// Whether a removal waits for a new node, because too few others can keep the replicas.
-    func waitsForNodes(_ saga: Saga) -> Bool {
+    func waitsForNodes(_ saga: SagaView) -> Bool {
         guard state.isPlaced, saga.kind == .remove, saga.steps.isEmpty else { return false }
         let able = state.placement(at: logNow).hosts.count { $0.value.keeps }
         return state.groups(of: saga.node).contains { able < state.replicas(of: $0) }
@@ -29,29 +29,25 @@ extension World {
     }
 }
 
-extension Saga {
+extension SagaView {
     /// Whether a leaving node must wait because of the minimum size or because it is the last
     /// voter.
     var waitsForOthers: Bool {
-        kind == .leave
+        record.kind == .leave
             && steps.allSatisfy { _, step in
                 guard step.name != .done, let blocked = step.blocked else {
                     return step.name == .done
                 }
                 return blocked.code == .floor
-                    || blocked.code == .noTransferTarget && blocked.nodes == [node]
+                    || blocked.code == .noTransferTarget && blocked.nodes == [record.node]
             }
     }
 
     /// The current position, for failure reports.
     var told: String {
-        var parts = ["\(kind) of \(node), because of \(reason)"]
-        if let newcomer { parts.append("by \(newcomer.node)") }
-        switch phase {
-        case .active: break
-        case .rollingBack(let refusal): parts.append("going back: \(refusal.code)")
-        case .stalled(let refusal, _): parts.append("stalled: \(refusal.code)")
-        }
+        var parts = ["\(record.kind) of \(record.node), because of \(record.reason)"]
+        if let newcomer = record.newcomer { parts.append("by \(newcomer.node)") }
+        if case .stalled(let refusal, _) = record.phase { parts.append("stalled: \(refusal.code)") }
         if let whole { parts.append("the node: \(whole.told)") }
         parts += steps.map { "\($0.key): \($0.value.told)" }
         return parts.joined(separator: "; ")

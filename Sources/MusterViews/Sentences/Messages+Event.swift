@@ -15,11 +15,12 @@ extension Messages {
         case .request(let event): sentence(event)
         case .proposal(let event): sentence(event)
         case .removal(let event): sentence(event, policy)
-        case .saga(let event): sentence(event)
+        case .saga(let event): oldSentence(event) ?? sentence(event)
         case .seats(let event): sentence(event)
         case .step(let event): sentence(event)
         case .command(let event): sentence(event)
         case .move(let event): sentence(event)
+        case .old(let event): sentence(event)
         }
     }
 
@@ -169,18 +170,12 @@ extension Messages {
 
     private static func sentence(_ event: SagaEvent) -> String {
         switch event {
-        case .started(let saga, _) where saga.isCancelled:
-            "the removal of \(saga.node.text) was cancelled after it had begun: the node leaves no "
-                + "more groups"
         case .started(let saga, let proofs):
             "the \(noun(saga.kind)) of \(saga.node.text)"
                 + (saga.newcomer.map { " by \($0.node.text)" } ?? "")
                 + " starts (\(saga.reason.rawValue))" + warnings(proofs)
-        case .rollingBack(let node, let refusal):
-            "\(node.text): the change is rolled back: \(sentence(refusal))"
         case .stalled(let node, let refusal, let retryAt):
             "\(node.text): the change is stalled until \(moment(retryAt)): \(sentence(refusal))"
-        case .resumed(let node): "\(node.text): the change continues"
         case .superseded(let node, let kind):
             "\(node.text): a \(noun(kind)) replaces the change"
         case .ended(let node, nil): "\(node.text): the change is done"
@@ -223,8 +218,6 @@ extension Messages {
         switch event {
         case .started(let group, let move, _):
             "\(group.text): \(words(move)), because \(reason(move))"
-        case .rollingBack(let group, let refusal):
-            "\(group.text): the move is taken back: \(sentence(refusal))"
         case .ended(let group, nil): "\(group.text): the move is done"
         case .ended(let group, let refusal?):
             "\(group.text): the move has ended: \(sentence(refusal))"

@@ -16,10 +16,11 @@ extension Messages {
             case .group(let event): rule(event)
             case .proposal(let event): rule(event, values)
             case .removal(let event): rule(event, values)
-            case .saga(let event): rule(event, values)
+            case .saga(let event): oldRule(event) ?? rule(event, values)
             case .step(let event): rule(event, values)
             case .command(let event): rule(event, values)
             case .seats(let event): rule(event)
+            case .old(let event): rule(event)
             case .request, .move: nil
             }
         return own ?? event.refusal?.rule.map { words($0, values) }
@@ -169,9 +170,7 @@ extension Messages {
         case .stalled:
             "a stalled change keeps its completed steps; it is tried again when the node restarts, "
                 + "or after this time" + values.of(\.stallRetry)
-        case .rollingBack:
-            "a rollback removes only members that this change has added and that are still learners"
-        case .resumed, .superseded, .ended: nil
+        case .superseded, .ended: nil
         }
     }
 
@@ -205,10 +204,7 @@ extension Messages {
     }
 
     private static func begin(_ saga: Saga, _ values: Values) -> String {
-        if saga.isCancelled {
-            return "the node leaves no more groups, and joins those again that it has left"
-        }
-        return switch (saga.kind, saga.reason) {
+        switch (saga.kind, saga.reason) {
         case (.join, .request): "a person requested it, and the identity of the node is valid"
         case (.join, _):
             "a node that reports that it is up joins automatically if the join policy allows it"

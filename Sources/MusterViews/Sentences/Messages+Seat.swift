@@ -7,11 +7,8 @@ extension Messages {
     private static let groupsMax = 5
 
     static func sentence(_ event: SeatEvent) -> String {
-        guard case .wanted(let seats, _) = event else {
-            return "the changes that an earlier version has begun continue"
-        }
         var wishes: [(text: String, groups: [GroupID])] = []
-        for seat in seats where !seat.isDone {
+        for seat in event.seats where !seat.isDone {
             let text = wish(seat)
             let place = wishes.firstIndex { $0.text == text } ?? wishes.count
             if place == wishes.count { wishes.append((text, [])) }

@@ -24,7 +24,7 @@ package struct CauseView {
         switch decision.cause {
         case .timer(let subject):
             kind = .timer
-            (sentence, node) = Self.words(decision.step(of: subject))
+            (sentence, node) = Self.words(subject, decision.stepPlace?.node)
         case .manager(let cause):
             kind = .manager
             managerWord = "\(cause.kind)"
@@ -39,16 +39,17 @@ package struct CauseView {
         }
     }
 
-    private static func words(_ subject: Subject) -> (String, NodeID?) {
+    /// - Parameter mover: the node whose step was advanced; nil: none.
+    private static func words(_ subject: Subject, _ mover: NodeID?) -> (String, NodeID?) {
         switch subject {
         case .liveness: ("the times of the last heartbeats", nil)
         case .removal(let node): ("the removal deadline of \(node.text)", node)
         case .saga(let node): ("the progress of the change of \(node.text)", node)
-        case .step(let node, let group):
-            ("the progress of the change of \(node.text) in \(group.text)", node)
         case .placement: ("on which nodes the replicas are", nil)
-        case .seats(let group): ("the wanted seats of \(group.text)", nil)
-        case .move(let group): ("the progress of the move of \(group.text)", nil)
+        case .seats(let group):
+            mover.map { ("the progress of the change of \($0.text) in \(group.text)", $0) }
+                ?? ("the wanted seats of \(group.text)", nil)
+        case .old(let old): (Messages.words(old), old.node)
         case .blindness(let blindness?):
             ("the manager may be cut off: " + Messages.words(blindness), nil)
         case .blindness(nil): ("the manager is not cut off", nil)
@@ -85,16 +86,5 @@ package struct CauseView {
         case .report(let report): return "a report of \(report.observer.node.text)"
         case .fact(let fact): return Messages.sentence(fact)
         }
-    }
-}
-
-extension Decision {
-    /// The step of the seat that has made a move, if the subject is the seats of a group. Otherwise the
-    /// subject itself.
-    package func step(of subject: Subject) -> Subject {
-        guard case .seats(let group) = subject, let node = events.first?.subject.node else {
-            return subject
-        }
-        return .step(node, group)
     }
 }

@@ -17,7 +17,7 @@ package struct FailingStep {
         (state.changes + state.leftovers).filter { !$0.isStalled }.flatMap { saga in
             GroupStep.all(of: saga).filter {
                 $0.step.attempt >= attemptsMin && $0.step.name != .done
-            }.map { FailingStep(node: saga.node, step: $0, saga: saga) }
+            }.map { FailingStep(node: saga.node, step: $0, saga: saga.record) }
         }
     }
 

@@ -59,6 +59,11 @@ package struct PlacementSurvey {
         }
     }
 
+    /// The current step of the group's move; nil if it has none.
+    package func step(in group: GroupID) -> Step? {
+        state.progress(of: .move(group))?.steps.values.first
+    }
+
     /// What a step of the group's move waits for; nil if it works.
     package func obstacle(of step: Step?, in group: GroupID) -> String? {
         let most = Int(state.policy?.movesMax ?? 0)

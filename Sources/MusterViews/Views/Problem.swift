@@ -163,7 +163,7 @@ private struct ProblemSearch {
                 + (advice.isEmpty ? "" : ", and then `\(back)`"))
     }
 
-    private mutating func check(_ id: NodeID, _ saga: Saga) {
+    private mutating func check(_ id: NodeID, _ saga: SagaView) {
         let change = "the \(Messages.noun(saga.kind)) of \(id.text)"
         switch saga.phase {
         case .stalled(let refusal, _):
@@ -171,8 +171,7 @@ private struct ProblemSearch {
                 "\(change) is stalled: \(Messages.sentence(refusal)); "
                     + "`\(CommandText.why(id, in: state, of: cluster))` shows the details"
                     + Messages.help(advice(on: .change(id)), in: cluster))
-        case .rollingBack(let refusal):
-            add("\(change) is rolled back: \(Messages.sentence(refusal))")
+        case .old(let old): add("\(change) \(old.problem)")
         case .active: break
         }
         for (group, step) in saga.steps {
@@ -326,7 +325,7 @@ private struct ProblemSearch {
         case .removal(let node): what = "the removal of \(node.text)"
         case .saga(let node): what = "the change of \(node.text)"
         // It concerns a single group, so it is always small.
-        case .seats, .step, .move: return
+        case .seats, .old: return
         case .placement: what = "the nodes of all replicas"
         }
         let at = max(snapshot.now, state.at)

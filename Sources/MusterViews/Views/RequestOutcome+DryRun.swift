@@ -35,8 +35,8 @@ extension RequestOutcome {
         guard forecast.moves.count > 1 else { return }
         events.removeAll { event in
             switch event {
-            case .move(.started), .seats: true
-            default: false
+            case .move(.started): true
+            default: event.setsSeats
             }
         }
     }

@@ -146,12 +146,11 @@ package struct RequestOutcome: ResultObject {
 
     private static func isStep(_ event: Event) -> Bool {
         switch event {
-        case .seats, .step(.started), .step(.done), .step(.blocked), .command(.issued),
-            .command(.reported):
+        case .step(.started), .step(.done), .step(.blocked), .command(.issued), .command(.reported):
             true
         // Warnings are shown once.
         case .saga(.started(_, let proofs)): proofs.allSatisfy { $0.warning == nil }
-        default: false
+        default: event.setsSeats
         }
     }
 

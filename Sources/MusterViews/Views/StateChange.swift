@@ -136,7 +136,7 @@ private struct StateProperties {
         add(.group, name, "closed", group.closing.map { "until after \($0)" })
     }
 
-    private mutating func add(_ saga: Saga) {
+    private mutating func add(_ saga: SagaView) {
         let name = saga.node.text
         add(.saga, name, "kind", "\(saga.kind.rawValue) (\(saga.reason.rawValue))")
         add(.saga, name, "newcomer", saga.newcomer?.node.text)

@@ -125,8 +125,8 @@ extension Decision.ManagerCause: WireUnion {
 extension Subject: WireUnion {
     package static let tag: StaticString? = "subject"
     package static let cases = JSONWords<Self>(cases: [
-        .liveness, .removal(.zero), .saga(.zero), .step(.zero, .zero), .blindness(nil),
-        .placement, .move(.zero), .seats(.zero),
+        .liveness, .removal(.zero), .saga(.zero), .old(.step(.zero, .zero)), .blindness(nil),
+        .placement, .old(.move(.zero)), .seats(.zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -138,21 +138,17 @@ extension Subject: WireUnion {
         case .saga(var node):
             try field.kind("saga", &node, "A saga.")
             field.set(&self, to: .saga(node))
-        case .step(var node, var group):
-            try field.kind("step", &node, "A saga's step in one group.")
-            try field(&group)
-            field.set(&self, to: .step(node, group))
         case .blindness(var blindness):
             field.kind("sight", "The blindness of the manager.")
             try field("blind", &blindness, "Why it may be blind; absent if it is not.")
             field.set(&self, to: .blindness(blindness))
         case .placement: field.kind("placement", "The nodes of all replicas.")
-        case .move(var group):
-            try field.kind("move", &group, "The move of a group's replica.")
-            field.set(&self, to: .move(group))
         case .seats(var group):
             try field.kind("seats", &group, "The wanted seats of a group.")
             field.set(&self, to: .seats(group))
+        case .old(var old):
+            try old.visitCase(&field)
+            field.set(&self, to: .old(old))
         }
     }
 }

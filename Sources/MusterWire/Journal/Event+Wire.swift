@@ -11,13 +11,15 @@ protocol EventPart {
 
 extension Event: WireUnion {
     package static let tag: StaticString? = "type"
-    package static let cases = JSONWords<Self>(
-        cases: ClusterEvent.all.map { .cluster($0) } + RequestEvent.all.map { .request($0) }
-            + NodeEvent.all.map { .node($0) } + GroupEvent.all.map { .group($0) }
-            + RemovalEvent.all.map { .removal($0) } + SagaEvent.all.map { .saga($0) }
-            + StepEvent.all.map { .step($0) } + CommandEvent.all.map { .command($0) }
-            + ProposalEvent.all.map { .proposal($0) } + MoveEvent.all.map { .move($0) }
-            + SeatEvent.all.map { .seats($0) })
+    package static let cases = JSONWords<Self>(cases: OldEvent.inserted(into: current))
+
+    private static let current: [Event] =
+        ClusterEvent.all.map { .cluster($0) } + RequestEvent.all.map { .request($0) }
+        + NodeEvent.all.map { .node($0) } + GroupEvent.all.map { .group($0) }
+        + RemovalEvent.all.map { .removal($0) } + SagaEvent.all.map { .saga($0) }
+        + StepEvent.all.map { .step($0) } + CommandEvent.all.map { .command($0) }
+        + ProposalEvent.all.map { .proposal($0) } + MoveEvent.all.map { .move($0) }
+        + SeatEvent.all.map { .seats($0) }
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -32,6 +34,7 @@ extension Event: WireUnion {
         case .step(var event): try field.part(&self, &event) { .step($0) }
         case .command(var event): try field.part(&self, &event) { .command($0) }
         case .move(var event): try field.part(&self, &event) { .move($0) }
+        case .old(var event): try field.part(&self, &event) { .old($0) }
         }
     }
 }

@@ -77,9 +77,7 @@ extension GroupEvent: EventPart {
 }
 
 extension MoveEvent: EventPart {
-    static let all: [Self] = [
-        .started(.zero, .zero, proofs: []), .rollingBack(.zero, .zero), .ended(.zero, nil),
-    ]
+    static let all: [Self] = [.started(.zero, .zero, proofs: []), .ended(.zero, nil)]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -88,10 +86,6 @@ extension MoveEvent: EventPart {
             try field("move", &move, "The move with its first step.")
             try field("proofs", &proofs, default: [], "The proof, if a person asked for it.")
             field.set(&self, to: .started(group, move, proofs: proofs))
-        case .rollingBack(var group, var refusal):
-            try field.kind("moveRollingBack", &group, "What the move added is removed again.")
-            try field("refusal", &refusal, "The reason.")
-            field.set(&self, to: .rollingBack(group, refusal))
         case .ended(var group, var refusal):
             try field.kind("moveEnded", &group, "The move has ended.")
             try field("refusal", &refusal, "Why it failed; absent if it succeeded.")

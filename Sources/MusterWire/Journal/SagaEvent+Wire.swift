@@ -68,9 +68,8 @@ extension RemovalEvent: EventPart {
 
 extension SagaEvent: EventPart {
     static let all: [Self] = [
-        .started(.zero, proofs: []), .rollingBack(.zero, .zero),
-        .stalled(.zero, .zero, retryAt: .zero), .resumed(.zero), .superseded(.zero, by: .join),
-        .ended(.zero, nil),
+        .started(.zero, proofs: []), .stalled(.zero, .zero, retryAt: .zero),
+        .superseded(.zero, by: .join), .ended(.zero, nil),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -80,18 +79,11 @@ extension SagaEvent: EventPart {
             try field("saga", &saga, "The saga with its first steps.")
             try field("proofs", &proofs, default: [], "The proofs for the groups.")
             field.set(&self, to: .started(saga, proofs: proofs))
-        case .rollingBack(var node, var refusal):
-            try field.kind("sagaRollingBack", &node, "What the saga added is removed again.")
-            try field("refusal", &refusal, "The reason.")
-            field.set(&self, to: .rollingBack(node, refusal))
         case .stalled(var node, var refusal, var retryAt):
             try field.kind("sagaStalled", &node, "It waits for a request, a new start or retryAt.")
             try field("refusal", &refusal, "The reason.")
             try field("retryAt", &retryAt, "The time of the next automatic attempt.")
             field.set(&self, to: .stalled(node, refusal, retryAt: retryAt))
-        case .resumed(var node):
-            try field.kind("sagaResumed", &node, "The saga continues.")
-            field.set(&self, to: .resumed(node))
         case .superseded(var node, var kind):
             try field.kind("sagaSuperseded", &node, "Another saga replaces this one.")
             try field("by", &kind, "The kind of the new saga.")

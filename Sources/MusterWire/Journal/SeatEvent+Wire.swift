@@ -1,7 +1,7 @@
 internal import MusterModel
 
 extension SeatEvent: EventPart {
-    static let all: [Self] = [.wanted([], of: .zero), .derived([])]
+    static let all: [Self] = [.wanted([], of: .zero)]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
@@ -9,10 +9,6 @@ extension SeatEvent: EventPart {
             try field.kind("seatsWanted", &node, "The change of the node wants other seats.")
             try field("seats", &seats, "The seats, each with its first step.")
             field.set(&self, to: .wanted(seats, of: node))
-        case .derived(var seats):
-            field.kind("seatsDerived", "Changes of an earlier version continue with seats.")
-            try field("seats", &seats, "The seats, each with its current step.")
-            field.set(&self, to: .derived(seats))
         }
     }
 }

@@ -25,8 +25,7 @@ extension Saga: WireKeyed, WireMapValue {
         try field(
             "newcomer", &newcomer,
             "The new member, for a replacement. It can be the same node with a new store.")
-        try field("whole", &whole, "The step for the whole node; absent if there is none.")
-        try field("steps", &steps, default: .zero, "The steps, in group order.")
+        try oldSteps.visit(&field)
         try field(
             "wipes", &wipes, since: 3, default: false,
             "Whether a request allows to delete the data on the disk.")
@@ -46,21 +45,20 @@ extension Saga.Newcomer: WireObject {
 extension Saga.Phase: WireUnion {
     package static let tag: StaticString? = "phase"
     package static let cases = JSONWords<Self>(cases: [
-        .active, .rollingBack(.zero), .stalled(.zero, retryAt: .zero),
+        .active, .old(.zero), .stalled(.zero, retryAt: .zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
         case .active: field.kind("active", "It is in progress.")
-        case .rollingBack(var refusal):
-            field.kind("rollingBack", "It failed. What it added is removed again.")
-            try field("refusal", &refusal, "The reason.")
-            field.set(&self, to: .rollingBack(refusal))
         case .stalled(var refusal, var retryAt):
             field.kind("stalled", "It waits for a request, a new start of the node, or retryAt.")
             try field("refusal", &refusal, "The reason.")
             try field("retryAt", &retryAt, "The time of the next automatic attempt.")
             field.set(&self, to: .stalled(refusal, retryAt: retryAt))
+        case .old(var old):
+            try old.visitCase(&field)
+            field.set(&self, to: .old(old))
         }
     }
 }

@@ -189,14 +189,12 @@ private struct WhySearch {
         of entry: HistoryEntry, _ entries: [HistoryEntry]
     ) -> HistoryEntry? {
         let node: NodeID
-        switch entry.decision.cause {
-        case .timer(.removal(let subject)), .timer(.saga(let subject)),
-            .timer(.step(let subject, _)):
+        if case .timer(.removal(let subject)) = entry.decision.cause {
             node = subject
-        case .timer(.seats):
-            guard let subject = entry.decision.events.first?.subject.node else { return nil }
-            node = subject
-        default: return nil
+        } else if let place = entry.decision.stepPlace {
+            node = place.node
+        } else {
+            return nil
         }
         return entries.last { earlier in
             earlier.sequence < entry.sequence

@@ -132,14 +132,12 @@ struct WhyOutcomes {
     /// - Parameter entries: decisions, oldest first. Earlier changes are unknown.
     init(_ entries: [HistoryEntry]) {
         var issued: [CommandID: Timestamp] = [:]
-        var running: [Subject: CommandID] = [:]
+        var running: [StepPlace: CommandID] = [:]
         var sagas: [NodeID: Saga] = [:]
         for entry in entries {
             for id in entry.commands {
                 issued[id] = entry.decision.at
-                if case .timer(let subject) = entry.decision.cause {
-                    running[entry.decision.step(of: subject)] = id
-                }
+                if let place = entry.decision.stepPlace { running[place] = id }
             }
             for event in entry.decision.events {
                 takeOutcome(event, entry, issued, running)
@@ -150,7 +148,7 @@ struct WhyOutcomes {
 
     private mutating func takeOutcome(
         _ event: Event, _ entry: HistoryEntry, _ issued: [CommandID: Timestamp],
-        _ running: [Subject: CommandID]
+        _ running: [StepPlace: CommandID]
     ) {
         let id: CommandID
         var text: String
@@ -166,7 +164,7 @@ struct WhyOutcomes {
             (id, text) = (command, hadEffect ? "observed" : "no effect observed")
         case .step(.done(let owner, let group, _, _)):
             // The effect is often observed before the report of the agent is read.
-            let step = group.map { Subject.step(owner, $0) } ?? .saga(owner)
+            let step = StepPlace(owner, group)
             guard let command = running[step], outcomes[command] == nil else { return }
             (id, text) = (command, "observed")
         default: return

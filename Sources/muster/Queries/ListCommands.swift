@@ -87,7 +87,7 @@ enum ListCommands {
         ],
         options: [CommonOptions.cluster, Watching.option], exitCodes: [.notFound],
         result: .list(
-            "changes", of: Saga.self, "the changes, by node", name: "node",
+            "changes", of: SagaView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
         try await Watching.list(call, withEvidence: false) { snapshot in

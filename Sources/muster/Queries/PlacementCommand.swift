@@ -145,6 +145,7 @@ struct HostView: ResultObject {
 struct MoveView: ResultObject {
     let group: GroupID
     let move: Move
+    let step: Step?
     let now: Timestamp
     /// The copied part, from 0 to 1; nil if it is not known.
     let copied: Double?
@@ -152,9 +153,11 @@ struct MoveView: ResultObject {
 
     static func all(_ snapshot: ClusterSnapshot, _ survey: PlacementSurvey) -> [MoveView] {
         survey.moves.map { group, move in
-            MoveView(
-                group: group, move: move, now: snapshot.now, copied: copied(snapshot, group, move),
-                obstacle: survey.obstacle(of: move.step, in: group))
+            let step = survey.step(in: group)
+            return MoveView(
+                group: group, move: move, step: step, now: snapshot.now,
+                copied: copied(snapshot, group, move),
+                obstacle: survey.obstacle(of: step, in: group))
         }
     }
 
@@ -177,7 +180,7 @@ struct MoveView: ResultObject {
 
     /// When the copy ends, if it goes on as before.
     private var end: Timestamp? {
-        guard let copied, copied > 0.01, copied < 1, let since = move.step?.since else {
+        guard let copied, copied > 0.01, copied < 1, let since = step?.since else {
             return nil
         }
         let elapsed = Double((now - since).milliseconds)
@@ -192,7 +195,7 @@ struct MoveView: ResultObject {
             $0.move.newNode ?? ($0.move.oldNode == nil ? $0.move.change.node : nil)
         },
         .init("began", "the start of the move") { $0.move.change.began },
-        .init("step", "the current step") { $0.move.step?.name },
+        .init("step", "the current step") { $0.step?.name },
         .init("copied", "the copied part of the data, in percent", title: "copied %") { view in
             view.copied.map { Int($0 * 100) }
         },

@@ -230,7 +230,7 @@ struct RequestRun {
     }
 
     /// The change that the request waits for, if it is in progress.
-    private func change(_ follower: JournalFollower, _ outcome: RequestOutcome) -> Saga? {
+    private func change(_ follower: JournalFollower, _ outcome: RequestOutcome) -> SagaView? {
         follower.state(of: outcome.cluster)?.change(for: request.id, of: node)
     }
 

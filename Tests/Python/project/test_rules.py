@@ -197,6 +197,10 @@ RULES = [
     ("the core has no hashed collection, floating point, clock or task", lambda file: file.module in ("MusterModel", "MusterCore"),
      lambda file: file.matches(r"\b(Dictionary|Set|Double|Float|async|await|ContinuousClock|SuspendingClock|random|Task)\b"
                                r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
+    ("old forms are named only in their folders",
+     lambda file: file.path.startswith("Sources/") and "/OldForms/" not in file.path and file.name not in ("Refusal.swift", "Refusal+Code.swift"),
+     lambda file: file.matches(r"[rR]ollingBack|sagaResumed|seatsDerived|isCancelledRemoval|copyStalled|(?<![\w)\]])\.backlog|Refusal\.backlog"),
+     ("Sources/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
     ("nothing is left to do later", lambda file: file.name != "test_rules.py",
      lambda file: [(number, line) for number, line in enumerate(file.lines, 1) if re.search(r"\b(TODO|FIXME|XXX)\b", line)],
      ("scripts/sample", "# FIXME\n")),

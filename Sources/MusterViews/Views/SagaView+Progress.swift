@@ -1,9 +1,9 @@
 package import MusterCommandLine
-internal import MusterCore
+package import MusterCore
 package import MusterModel
 internal import MusterRuntime
 
-extension Saga {
+extension SagaView {
     /// The progress, as lines that are updated while a command waits for it.
     package func lines(now: Timestamp) -> [LiveLines.Line] {
         let width = steps.keys.map { TerminalCells.width(of: $0.text) }.max() ?? 0
@@ -15,15 +15,14 @@ extension Saga {
     }
 
     private func head(_ now: Timestamp) -> LiveLines.Line {
-        let newcomer = newcomer.map { " with \($0.node.text)" } ?? ""
-        let start: EscapedText = "\(kind.rawValue) \(node.text)\(newcomer)"
+        let newcomer = record.newcomer.map { " with \($0.node.text)" } ?? ""
+        let start: EscapedText = "\(record.kind.rawValue) \(record.node.text)\(newcomer)"
         let done = steps.values.count { $0.name == .done }
         let count: EscapedText = steps.isEmpty ? "" : ", \(done) of \(steps.count) groups done"
-        let end = count + ", \(Messages.length(max(.zero, now - began)))"
-        switch phase {
+        let end = count + ", \(Messages.length(max(.zero, now - record.began)))"
+        switch record.phase {
         case .active: return .init(start + end, .strong)
-        case .rollingBack(let refusal):
-            return .init(start + ": rolling back (\(Messages.sentence(refusal)))" + end, .warning)
+        case .old(let old): return .init(start + ": \(old.progress)" + end, .warning)
         case .stalled(let refusal, _):
             return .init(start + ": stalled, \(Messages.sentence(refusal))", .bad)
         }
@@ -62,13 +61,13 @@ extension ClusterState {
     /// The change that a request waits for; nil if there is none.
     ///
     /// - Parameter node: the node of the request. Another request may have started its change.
-    package func change(for request: RequestID, of node: NodeID?) -> Saga? {
+    package func change(for request: RequestID, of node: NodeID?) -> SagaView? {
         allChanges.first { $0.requests.contains(request) }
             ?? node.flatMap { change(of: $0) }
     }
 
     /// The change of a node in progress: its own, or the one in which it replaces another node.
-    package func change(of node: NodeID) -> Saga? {
+    package func change(of node: NodeID) -> SagaView? {
         progress(of: owner(of: node).map { .saga($0) })
     }
 }

@@ -1,13 +1,25 @@
+internal import MusterCore
 internal import MusterModel
 
 // What an audit compares in decisions of versions that know no seats.
 
+extension Decision {
+    /// Whether a version without seats has decided it, and these events mean the same.
+    ///
+    /// - Parameter state: the state before the decision.
+    func isOldForm(of decided: [Event], in state: ClusterState) -> Bool {
+        !events.contains(where: \.setsSeats)
+            && (state.hasOldSteps || events.contains(where: \.hasOldSteps))
+            && decided.flatMap(\.essence) == events.flatMap(\.essence)
+    }
+}
+
 extension Event {
     /// Whether only a version without seats writes it.
-    var hasRecordedSteps: Bool {
+    fileprivate var hasOldSteps: Bool {
         switch self {
-        case .saga(.started(let saga, _)): saga.whole != nil || !saga.steps.isEmpty
-        case .move(.started(_, let move, _)): !move.change.steps.isEmpty
+        case .saga(.started(let saga, _)): !saga.oldSteps.isEmpty
+        case .move(.started(_, let move, _)): !move.change.oldSteps.isEmpty
         case .step(.started(_, nil, _)): true
         default: false
         }
@@ -16,12 +28,11 @@ extension Event {
     /// The event without the way in which a version keeps track of steps. What is wanted, commanded,
     /// proved and answered remains. Steps and commands name nobody: earlier versions name the node of
     /// the change.
-    var essence: [Event] {
+    fileprivate var essence: [Event] {
         switch self {
+        case .old(.seatsDerived): return []
         case .seats(let event):
-            guard case .wanted(let seats, _) = event, seats.map(\.want) == [.stopped] else {
-                return []
-            }
+            guard event.seats.map(\.want) == [.stopped] else { return [] }
             return [.step(.started(Self.anybody, nil, .stop))]
         case .step(.started(_, let group, let name)):
             return [.step(.started(Self.anybody, group, name))]
@@ -33,12 +44,13 @@ extension Event {
             return [.step(.failed(Self.anybody, group, name, refusal))]
         case .saga(.started(var saga, let proofs)):
             let stop: [Event] =
-                saga.whole?.name == .stop ? [.step(.started(Self.anybody, nil, .stop))] : []
-            (saga.whole, saga.steps) = (nil, SortedMap())
+                saga.oldSteps.whole?.name == .stop
+                ? [.step(.started(Self.anybody, nil, .stop))] : []
+            saga.oldSteps = OldSteps()
             if saga.kind == .transfer { saga.groups = .all }
             return [.saga(.started(saga, proofs: proofs))] + stop
         case .move(.started(let group, var move, let proofs)):
-            move.change.steps = SortedMap()
+            move.change.oldSteps = OldSteps()
             return [.move(.started(group, move, proofs: proofs))]
 
         case .command(.reported(let id, _, let group)):

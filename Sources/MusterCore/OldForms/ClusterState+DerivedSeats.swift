@@ -1,38 +1,38 @@
 package import MusterModel
 
-// Earlier versions keep the steps of a change in its record, and know no seats. A manager derives the
-// seats with its first decision. The rules never see a recorded step.
+// Releases without seats keep the steps of a change in its record. A manager derives the seats with
+// its first decision, so the rules never see an old step.
 
 extension ClusterState {
     /// Whether the record of a change contains steps.
-    package var hasRecordedSteps: Bool {
+    package var hasOldSteps: Bool {
         guard seats.all.isEmpty else { return false }
-        if sagas.hasValue({ $0.whole != nil || !$0.steps.isEmpty }) { return true }
+        if sagas.hasValue({ !$0.oldSteps.isEmpty }) { return true }
         // Every decision asks, and reading `policy` would copy the state.
         return storedPolicy.wrappedValue?.replicas ?? 0 > 0
-            && groups.hasValue { $0.move?.change.steps.isEmpty == false }
+            && groups.hasValue { $0.move?.change.oldSteps.isEmpty == false }
     }
 
-    /// The state with seats instead of recorded steps.
+    /// The state with seats instead of old steps.
     package var seated: ClusterState {
-        hasRecordedSteps ? decider(Evidence(), at: at).cluster : self
+        hasOldSteps ? decider(Evidence(), at: at).cluster : self
     }
 
     /// A decider for the state with derived seats.
     @inline(never)
-    func handingOver(_ evidence: Evidence, at moment: Timestamp) -> Decider {
+    func deciderWithDerivedSeats(_ evidence: Evidence, at moment: Timestamp) -> Decider {
         var bare = self
-        bare.apply(SeatEvent.derived([]))
+        bare.apply(OldEvent.seatsDerived([]))
         let decider = bare.decider(Evidence(), at: at)
         // A running change may have taken the newcomer of a stalled one. The later seat counts.
         let changes = sagas.values.filter(\.isStalled) + sagas.values.filter { !$0.isStalled }
         let seats =
             changes.flatMap { decider.derivedSeats($0, .saga($0.node)) }
             + movesByGroup.flatMap { decider.derivedSeats($1.change, .move($0)) }
-        let event = SeatEvent.derived(Seats(seats).all)
+        let event = OldEvent.seatsDerived(Seats(seats).all)
         bare.apply(event)
         return Decider(
-            cluster: bare, evidence: EvidenceReader(evidence), now: moment, handover: .seats(event))
+            cluster: bare, evidence: EvidenceReader(evidence), now: moment, unrecorded: .old(event))
     }
 }
 
@@ -40,12 +40,13 @@ extension Decider {
     /// The seats that the change wants now. The one that its step is about continues that step.
     fileprivate func derivedSeats(_ saga: Saga, _ owner: Seat.Owner) -> [Seat] {
         var result: [Seat] = []
-        if let step = saga.whole {
+        if let step = saga.oldSteps.whole {
             let want: Seat.Want =
-                step.name == .clear || saga.kind == .join && !saga.isRollingBack ? .blank : .stopped
+                step.name == .clear || saga.kind == .join && saga.oldFailure == nil
+                ? .blank : .stopped
             result.append(Seat(saga.subject(of: .stop), in: nil, want, owner: owner, step: step))
         }
-        for (group, step) in saga.steps {
+        for (group, step) in saga.oldSteps.byGroup {
             for var seat in wishes(of: saga, in: group, after: step, owner: owner) {
                 if seat.node == saga.subject(of: step.name).node || step.name == .done {
                     seat.step = step
@@ -56,5 +57,17 @@ extension Decider {
             }
         }
         return result
+    }
+}
+
+extension Saga {
+    /// The node of a step. In a replacement that is the newcomer, except for steps that remove the
+    /// old member.
+    fileprivate func subject(of step: Step.Name) -> Newcomer {
+        switch step {
+        case .transfer, .remove: own
+        case .stop: oldFailure == nil ? own : joiner
+        case .clear, .seed, .start, .learner, .catchUp, .promote, .demote, .takeBack, .done: joiner
+        }
     }
 }

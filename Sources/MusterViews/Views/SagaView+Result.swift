@@ -1,27 +1,29 @@
 internal import MusterCommandLine
-internal import MusterCore
+package import MusterCore
 package import MusterModel
 
-extension Saga: ResultObject {
+extension SagaView: ResultObject {
     /// Why it does not continue, and when it is tried again.
     private var trouble: (refusal: Refusal?, retry: Timestamp?) {
-        switch phase {
+        switch record.phase {
         case .active: (nil, nil)
-        case .rollingBack(let refusal): (refusal, nil)
+        case .old(let old): (old.refusal, nil)
         case .stalled(let refusal, let retry): (refusal, retry)
         }
     }
 
-    package static let form = ResultForm<Saga>([
-        .init("node", "the node that is changed") { $0.node },
-        .init("kind", "the kind of change", title: "change") { $0.kind },
-        .init("newcomer", "the new node of a replacement", title: "new node") { $0.newcomer?.node },
-        .init("reason", "the reason of the change") { $0.reason },
-        .init("principal", "the requester", title: "requested by") { $0.principal },
-        .init("began", "the start of the change") { $0.began },
+    package static let form = ResultForm<SagaView>([
+        .init("node", "the node that is changed") { $0.record.node },
+        .init("kind", "the kind of change", title: "change") { $0.record.kind },
+        .init("newcomer", "the new node of a replacement", title: "new node") {
+            $0.record.newcomer?.node
+        },
+        .init("reason", "the reason of the change") { $0.record.reason },
+        .init("principal", "the requester", title: "requested by") { $0.record.principal },
+        .init("began", "the start of the change") { $0.record.began },
         .init(
-            "phase", "the state of the change", tones: ["stalled": .bad, "rollingBack": .warning]
-        ) { $0.phase },
+            "phase", "the state of the change", tones: ["stalled": .bad, OldPhase.word: .warning]
+        ) { $0.record.phase },
         .init("trouble", "the reason why the change does not continue", path: "sentence") {
             $0.trouble.refusal
         },
@@ -36,7 +38,7 @@ package struct GroupStep: ResultObject {
     package let step: Step
 
     /// The step of the node as a whole comes first.
-    package static func all(of saga: Saga) -> [GroupStep] {
+    package static func all(of saga: SagaView) -> [GroupStep] {
         (saga.whole.map { [GroupStep(group: nil, step: $0)] } ?? [])
             + saga.steps.map { GroupStep(group: $0.key, step: $0.value) }
     }

@@ -1,0 +1,74 @@
+internal import MusterModel
+
+// The fold of decisions of releases without seats. An event about a step or a command that finds no
+// seat is about the `OldSteps` of a change.
+
+extension ClusterState {
+    mutating func apply(_ event: OldEvent) {
+        switch event {
+        case .sagaRollingBack(let node, let refusal):
+            sagas.update(node) { $0.phase = .old(.rollingBack(refusal)) }
+        case .sagaResumed(let node):
+            sagas.update(node) { $0.phase = .active }
+        case .moveRollingBack(let group, let refusal):
+            groups.update(group) { $0.move?.change.phase = .old(.rollingBack(refusal)) }
+        case .seatsDerived(let derived):
+            sagas.updateAll { $0.oldSteps = OldSteps() }
+            groups.updateAll { $0.move?.change.oldSteps.byGroup = SortedMap() }
+            want(derived)
+        }
+    }
+
+    /// The node that the events about a command name: that of its seat, or else that of the change.
+    func worker(_ command: Command) -> NodeID {
+        seats[command.node, command.group] == nil
+            ? owner(of: command.node) ?? command.node : command.node
+    }
+
+    /// The step of the node in the record of a change; nil if there is none.
+    func oldStep(_ node: NodeID, _ group: GroupID?) -> Step? {
+        guard let group else { return sagas[node]?.oldSteps.whole }
+        if let change = groups[group]?.move?.change, change.joins(node) {
+            return change.oldSteps.byGroup.values.first
+        }
+        return sagas[node]?.oldSteps.byGroup[group]
+    }
+
+    /// - Parameter initial: the step of a node's change that has none there; nil: none begins.
+    mutating func changeOldStep(
+        _ node: NodeID, _ group: GroupID?, default initial: Step?, _ body: (inout Step) -> Void
+    ) {
+        if let group, groups.look(group, { $0.move?.change.joins(node) }) == true {
+            groups.update(group) { $0.move?.change.oldSteps.byGroup.update(group, body) }
+            return
+        }
+        sagas.update(node) { saga in
+            if let group {
+                if let initial, saga.oldSteps.byGroup[group] == nil {
+                    saga.oldSteps.byGroup[group] = initial
+                }
+                saga.oldSteps.byGroup.update(group, body)
+            } else if var whole = saga.oldSteps.whole ?? initial {
+                body(&whole)
+                saga.oldSteps.whole = whole
+            }
+        }
+    }
+
+    /// Whether a rollback ends the step before a command is issued. Then no member was removed.
+    func isOldRollbackWithoutCommand(_ node: NodeID, _ group: GroupID?) -> Bool {
+        sagas.look(node) { $0.oldFailure != nil } == true && step(node, group)?.outstanding == nil
+    }
+
+    mutating func blockOldPromotions(of node: NodeID, _ refusal: Refusal?) {
+        sagas.update(node) { saga in
+            saga.oldSteps.byGroup.updateAll { step in
+                if step.name == .promote { step.blocked = refusal }
+            }
+        }
+    }
+
+    mutating func forgetOldSteps(in group: GroupID) {
+        sagas.updateAll { $0.oldSteps.byGroup[group] = nil }
+    }
+}
