@@ -27,7 +27,7 @@ def write_programs(root: pathlib.Path, folder: pathlib.Path) -> None:
         (root / path[1:]).mkdir(parents=True, exist_ok=True)
     (root / "etc/hosts").write_text("127.0.0.1 localhost\n")
     folder.mkdir()
-    for program in [root / "usr/bin/epmd", root / "usr/bin/erl_call", *(root / "usr/lib/rabbitmq/bin").iterdir()]:
+    for program in [root / "usr/bin/epmd", root / "usr/bin/erl", root / "usr/bin/erl_call", *(root / "usr/lib/rabbitmq/bin").iterdir()]:
         path = folder / program.name
         path.write_text("#!/bin/sh\nexec unshare --user --map-root-user --mount sh -ec "
                         f"""'{mounts}; exec chroot "$0" "$@"' {shlex.quote(str(root))} /{program.relative_to(root)} "$@"\n""")
