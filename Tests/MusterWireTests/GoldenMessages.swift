@@ -49,6 +49,7 @@ enum GoldenMessages {
             ("nodeUp", .nodeUp(Sample.up)), ("nodeUp.least", .nodeUp(Sample.upLeast)),
             ("nodeUp.later", .nodeUp(Sample.upLater)),
             ("nodeUp.unable", .nodeUp(Sample.upUnable)),
+            ("groupObserved.limits", .groupObserved(Sample.limits)),
             ("nodeGroups", .nodeGroups(identity, version: 4, Sample.listed)),
             ("nodeStopping", .nodeStopping(identity)),
             ("nodeReportedDown", .nodeReportedDown(opinion)),

@@ -98,6 +98,13 @@ enum Sample {
         group: g1, state: .leader, term: Term(7), leader: n1, applied: nil, view: view,
         replicas: 5)
 
+    /// The number is an upper limit, and the removal of the node has a cost.
+    static let limits: GroupsReport = {
+        var (group, problem) = (sized, NodeProblem(.other, "a stream loses a replica"))
+        (group.isAtMost, problem.followsRemoval) = (true, true)
+        return GroupsReport(observer: identity, groups: [group], problems: [problem])
+    }()
+
     static let commandID = CommandID(
         sequence: SequenceNumber(1844), index: 2, prefix: 0x2D71_0000_0000_4881)
     static let commandReport = CommandReport(

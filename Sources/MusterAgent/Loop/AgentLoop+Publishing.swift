@@ -150,7 +150,7 @@ extension AgentLoop {
         sayOnce("remarks", .notice, observation.remarks.joined(separator: "; "))
         sayOnce(
             "problems", .warning,
-            observation.problems.limited.map(\.sentence).joined(separator: "; "))
+            observation.problems.present.limited.map(\.sentence).joined(separator: "; "))
         let before = seen
         sayOfViews(observation, after: before)
         if let new = observation.engine {
@@ -343,6 +343,7 @@ extension AgentLoop.Told {
         members = report.view?.members.map(\.member) ?? []
         pending = report.view?.pending ?? false
         replicas = report.replicas
+        isAtMost = report.isAtMost
         incarnation = report.incarnation
         provesIncarnation = report.incarnation != nil && report.view?.confirmed == true
     }

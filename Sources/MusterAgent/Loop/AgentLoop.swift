@@ -105,6 +105,7 @@ package struct AgentLoop: Sendable {
         var members: [Member]
         var pending: Bool
         var replicas: UInt32?
+        var isAtMost: Bool
         var incarnation: GroupIncarnation?
         /// Only a confirmed view replaces another incarnation.
         var provesIncarnation: Bool

@@ -118,8 +118,8 @@ extension ClusterState {
         case .desiredChanged(let group, let count):
             groups.update(group) { $0.desired = count }
             membershipVersion = membershipVersion.next
-        case .replicasAsked(let group, let count):
-            groups.update(group) { $0.ownReplicas = count }
+        case .replicasAsked(let group, let count, let isAtMost):
+            groups.update(group) { ($0.ownReplicas, $0.isAtMost) = (count, isAtMost) }
         }
     }
 

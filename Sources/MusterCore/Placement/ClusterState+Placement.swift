@@ -9,9 +9,16 @@ extension ClusterState {
     package var replicas: Int { Int(policy?.replicas ?? 0) }
 
     /// The wanted number of replicas of a group, in a cluster that places them.
-    package func replicas(of group: borrowing GroupState) -> Int {
+    ///
+    /// - Parameter leaving: a node that is about to give up its replicas.
+    package func replicas(of group: borrowing GroupState, without leaving: NodeID? = nil) -> Int {
         guard let own = group.ownReplicas, let policy else { return replicas }
-        return Int(min(own, policy.votersMax))
+        let asked = Int(min(own, policy.votersMax))
+        guard group.isAtMost, asked > replicas else { return asked }
+        // A voter whose agent has not been heard yet keeps its replica.
+        let unheard = group.voters.count { nodes[$0] == nil }
+        let able = nodes.count { $0.key != leaving && keeps($0.key, $0.value) && isMember($0.key) }
+        return min(asked, max(replicas, able + unheard))
     }
 
     /// The same by the name of the group.
@@ -44,11 +51,8 @@ extension ClusterState {
 
     private func host(_ node: NodeID, _ known: NodeState, at moment: Timestamp) -> Placement.Host {
         let leaving = sagas[node].flatMap { $0.kind.isRemoval ? $0 : nil }
-        let isBad = known.regressed != nil || tombstones[known.identity.store] != nil
-        let keeps =
-            leaving == nil && known.drained == nil && !known.leaving && !isBad
-            && known.role == .voter
-        let isUp = known.liveness != .down && known.conflict == nil && !isBad
+        let keeps = keeps(node, known)
+        let isUp = known.liveness != .down && known.conflict == nil && !isBad(known)
         var host = Placement.Host(
             store: known.identity.store, zone: known.zone, keeps: keeps,
             takes: keeps && isUp && known.liveness == .up && !known.stopAnnounced
@@ -59,6 +63,16 @@ extension ClusterState {
         host.isGivenUp = leaving?.overrides.contains(.belowFloor) ?? false
         host.keepsLearners = known.role != .voter && leaving == nil
         return host
+    }
+
+    /// Whether a member keeps the replicas that it has.
+    private func keeps(_ node: NodeID, _ known: NodeState) -> Bool {
+        sagas[node]?.kind.isRemoval != true && known.drained == nil && !known.leaving
+            && !isBad(known) && known.role == .voter
+    }
+
+    private func isBad(_ known: NodeState) -> Bool {
+        known.regressed != nil || tombstones[known.identity.store] != nil
     }
 }
 

@@ -36,11 +36,13 @@ extension Decider {
     func noRoom(without node: NodeID, _ overrides: [Request.Override]) -> Refusal? {
         if overrides.contains(.belowFloor) { return nil }
         let others = placement.hosts.count { $0.key != node && $0.value.keeps }
-        let short = groups.first { $0.value.has(node) && others < cluster.replicas(of: $0.value) }
+        let short = groups.first {
+            $0.value.has(node) && others < cluster.replicas(of: $0.value, without: node)
+        }
         return short.map { group, state in
             Refusal.tooFewNodes(
                 in: group, node, UInt32(clamping: others),
-                UInt32(clamping: cluster.replicas(of: state)))
+                UInt32(clamping: cluster.replicas(of: state, without: node)))
         }
     }
 

@@ -36,8 +36,9 @@ extension Decider {
         var events = leader(entry, known, by: node).map { [$0] } ?? []
         guard entry.state == .leader, let view = entry.view else { return events }
         events += configuration(view, entry.group, known)
-        if view.confirmed, entry.replicas != known.ownReplicas {
-            events.append(.group(.replicasAsked(entry.group, entry.replicas)))
+        if view.confirmed, entry.replicas != known.ownReplicas || entry.isAtMost != known.isAtMost {
+            events.append(
+                .group(.replicasAsked(entry.group, entry.replicas, isAtMost: entry.isAtMost)))
         }
         if known.incarnation == nil, let stated = entry.incarnation,
             view.confirmed || known.configuration == nil

@@ -15,14 +15,14 @@ package enum GroupEvent: Hashable, Sendable {
     /// The wanted number of voters.
     case desiredChanged(GroupID, UInt32)
     /// The number of replicas that the engine's settings ask for; nil: none any more.
-    case replicasAsked(GroupID, UInt32?)
+    case replicasAsked(GroupID, UInt32?, isAtMost: Bool = false)
 
     var group: GroupID {
         switch self {
         case .leaderObserved(let group, _, _), .configurationObserved(let group, _, _, _),
             .driftDetected(let group, _, _, _), .configurationDisputed(let group, _, _),
             .deleted(let group), .recreated(let group), .incarnationObserved(let group, _),
-            .desiredChanged(let group, _), .replicasAsked(let group, _):
+            .desiredChanged(let group, _), .replicasAsked(let group, _, _):
             group
         }
     }

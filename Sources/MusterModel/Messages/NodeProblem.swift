@@ -12,6 +12,8 @@ package struct NodeProblem: Hashable, Sendable {
     package var since: Timestamp?
     /// Whether the agent could not start the node's server because of it (rule 6.14).
     package var preventsStart = false
+    /// Whether nothing is wrong yet: the text says what the removal of the node would cause.
+    package var followsRemoval = false
 
     /// The kind of a problem. The order is that of importance.
     package enum Code: String, CaseIterable, Hashable, Sendable {
@@ -93,9 +95,11 @@ package struct NodeProblem: Hashable, Sendable {
     }
 
     /// Whether it is the same problem. Numbers in the text may differ: they change all the time.
+    /// In what follows a removal, they are parts of names.
     package func isSame(as other: NodeProblem) -> Bool {
         code == other.code && group == other.group && preventsStart == other.preventsStart
-            && Self.words(text) == Self.words(other.text)
+            && followsRemoval == other.followsRemoval
+            && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
     }
 
     private static func words(_ text: String) -> [UInt8] {
@@ -108,6 +112,9 @@ extension [NodeProblem] {
     package static var countMax: Int { 16 }
     /// The maximum size of a text in bytes.
     private static var bytesMax: Int { 500 }
+
+    /// Those that do not only follow a removal.
+    package var present: [NodeProblem] { filter { !$0.followsRemoval } }
 
     /// The most important problems, each once, with texts of a limited length.
     package var limited: [NodeProblem] {

@@ -30,6 +30,8 @@ package struct GroupReport: Hashable, Sendable {
     /// The number of replicas that the leader's engine was told to keep of this group; nil if it has no
     /// such setting.
     package var replicas: UInt32?
+    /// Whether that number is an upper limit, so that the group has fewer in a smaller cluster.
+    package var isAtMost = false
     /// The incarnation of the group that the server belongs to; nil if unknown.
     package var incarnation: GroupIncarnation?
 

@@ -251,6 +251,8 @@ package struct GroupState: Hashable, Sendable {
     package var desired: UInt32 = 0
     /// The number of replicas that its engine's settings ask for; nil if they do not.
     package var ownReplicas: UInt32?
+    /// Whether that number is an upper limit (rule 8.1).
+    package var isAtMost = false
     /// The move in progress, in a cluster that places replicas.
     @Boxed package var move: Move?
     /// Its last move, if that failed.

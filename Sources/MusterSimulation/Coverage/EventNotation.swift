@@ -83,7 +83,7 @@ package enum EventNotation {
                 + "changed=\(names(changed))"
         case .incarnationObserved(let group, let incarnation): "\(group) \(incarnation)"
         case .desiredChanged(let group, let count): "\(group) \(count)"
-        case .replicasAsked(let group, let count): "\(group) \(count.map { "\($0)" } ?? "-")"
+        case .replicasAsked(let group, let count, _): "\(group) \(count.map { "\($0)" } ?? "-")"
         default: nil
         }
     }

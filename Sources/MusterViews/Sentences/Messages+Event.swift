@@ -117,9 +117,10 @@ extension Messages {
             "\(group.text) has the incarnation \(incarnation.text)"
         case .desiredChanged(let group, let count):
             "the target size of \(group.text) is \(counted(count, "voter"))"
-        case .replicasAsked(let group, let count?):
-            "the settings of \(group.text) ask for \(counted(count, "replica"))"
-        case .replicasAsked(let group, nil):
+        case .replicasAsked(let group, let count?, let isAtMost):
+            "the settings of \(group.text) ask for \(isAtMost ? "at most " : "")"
+                + counted(count, "replica")
+        case .replicasAsked(let group, nil, _):
             "the settings of \(group.text) ask for no number of replicas any more"
         }
     }

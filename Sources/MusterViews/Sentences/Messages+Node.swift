@@ -35,7 +35,7 @@ extension Messages {
             let help = advice.filter { $0.subject == .node(name) && $0.refusal == refusal }
             text += self.help(help.map(\.advice), in: cluster)
         }
-        let problems = record.problems.map(\.sentence)
+        let problems = record.problems.present.map(\.sentence)
         return text
             + (problems.isEmpty
                 ? "" : "; its agent reports: " + problems.joined(separator: "; "))

@@ -91,7 +91,7 @@ package struct ClusterProblems {
             health.observed.map { "; the last view of a leader is of \(Messages.moment($0))" } ?? ""
         let names = silent.map(\.text).joined(separator: " ")
         // An agent that cannot observe its server reports why, and sends no heartbeats.
-        let isExplained = silent.contains { state.nodes[$0]?.problems.isEmpty == false }
+        let isExplained = silent.contains { state.nodes[$0]?.problems.present.isEmpty == false }
         let advice =
             silent.isEmpty || isExplained
             ? "see what the agents of its voters report" : "start the agents of \(names) again"

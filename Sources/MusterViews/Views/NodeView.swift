@@ -61,7 +61,7 @@ package struct NodeView: ResultObject {
         .init("groups", "the groups of the node, by name", .hidden) { $0.groups },
         .init(
             "problem", "the most important problem that its agent reports", tones: NodeProblem.tones
-        ) { $0.record.problems.first?.code },
+        ) { $0.record.problems.present.first?.code },
         .init("problems", "the problems that its agent reports", .hidden) { $0.record.problems },
         .init(
             "removal", "the state of the pending removal; absent: none",

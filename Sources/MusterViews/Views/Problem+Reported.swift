@@ -14,7 +14,7 @@ extension Problem {
         for code in NodeProblem.Code.allCases {
             for (node, known) in state.nodes {
                 for problem in known.problems
-                where problem.code == code && matters(code, node, state) {
+                where problem.code == code && matters(problem, node, state) {
                     if let place = found.firstIndex(where: { $0.problem.isSame(as: problem) }) {
                         found[place].nodes.append(node)
                         let since = [found[place].problem.since, problem.since].compactMap { $0 }
@@ -34,11 +34,14 @@ extension Problem {
 
     /// A node that was removed may be in any condition. But its agent may have something to say that
     /// is not about its server, for example where it keeps files.
-    private static func matters(_ code: NodeProblem.Code, _ node: NodeID, _ state: ClusterState)
+    private static func matters(_ problem: NodeProblem, _ node: NodeID, _ state: ClusterState)
         -> Bool
     {
-        state.membership(of: node) != .removed
-            || code == .other && state.nodes[node]?.liveness == .up
+        let isRemoved = state.membership(of: node) == .removed
+        if problem.followsRemoval, !isRemoved {
+            return state.nodes[node]?.removal != nil || state.sagas[node]?.kind.isRemoval == true
+        }
+        return !isRemoved || problem.code == .other && state.nodes[node]?.liveness == .up
     }
 
     private static func sentence(

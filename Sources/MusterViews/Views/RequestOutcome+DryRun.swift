@@ -21,9 +21,20 @@ extension RequestOutcome {
                     request, events, state, evidence, at: moment,
                     named: namesCluster ? state.id : nil))
         }
-        outcome.background = Messages.oldData(request.action, state)
+        outcome.background =
+            Messages.oldData(request.action, state) ?? losses(by: request.action, state)
         outcome.explain(state, evidence, at: moment)
         return outcome
+    }
+
+    /// What the agent of a node says about its removal; nil if nothing, or if no node would leave.
+    private static func losses(by action: Request.Action, _ state: ClusterState) -> String? {
+        var leaving: NodeID?
+        if case .remove(let node) = action { leaving = node }
+        if case .replace(let node, let other) = action, other != node { leaving = node }
+        guard let leaving else { return nil }
+        let said = (state.nodes[leaving]?.problems ?? []).filter(\.followsRemoval).map(\.sentence)
+        return said.isEmpty ? nil : "\(leaving.text): " + said.joined(separator: "; ")
     }
 
     private mutating func add(_ forecast: MoveForecast?) {

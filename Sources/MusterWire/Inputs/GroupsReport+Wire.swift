@@ -38,6 +38,10 @@ extension GroupReport: WireKeyed {
             "incarnation", &incarnation, since: 5,
             "Tells the group from earlier and later ones with its name: the same text on all members, as long as the group exists; absent if unknown."
         )
+        try field(
+            "atMost", &isAtMost, since: 5, default: false,
+            "Whether `replicas` is an upper limit, so that the group has fewer in a smaller cluster."
+        )
     }
 }
 

@@ -14,6 +14,9 @@ extension NodeProblem: WireObject {
         try field(
             "preventsStart", &preventsStart, since: 5, default: false,
             "Whether the agent could not start the node's server because of it.")
+        try field(
+            "followsRemoval", &followsRemoval, since: 5, default: false,
+            "Whether nothing is wrong yet: the text says what the removal of the node would cause.")
     }
 }
 

@@ -50,12 +50,14 @@ extension GroupEvent: EventPart {
             try field.kind("desiredChanged", &group, "The wanted number of voters changed.")
             try field("desired", &desired, "The wanted number.")
             field.set(&self, to: .desiredChanged(group, desired))
-        case .replicasAsked(var group, var replicas):
+        case .replicasAsked(var group, var replicas, var isAtMost):
             try field.kind(
                 "replicasAsked", &group,
                 "The engine's settings ask for another number of replicas.")
             try field("replicas", &replicas, "The number; absent if they ask for none.")
-            field.set(&self, to: .replicasAsked(group, replicas))
+            try field(
+                "atMost", &isAtMost, since: 5, default: false, "Whether it is an upper limit.")
+            field.set(&self, to: .replicasAsked(group, replicas, isAtMost: isAtMost))
         }
     }
 

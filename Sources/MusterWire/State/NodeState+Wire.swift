@@ -140,6 +140,8 @@ extension GroupState: WireObject, WireMapValue {
             "replicas", &ownReplicas, since: 4,
             "The number of replicas that its engine's settings ask for; absent if they do not.")
         try field("incarnation", &incarnation, since: 5, "Its incarnation; absent if unknown.")
+        try field(
+            "atMost", &isAtMost, since: 5, default: false, "Whether `replicas` is an upper limit.")
     }
 }
 

@@ -152,9 +152,10 @@ private struct WhyPage: ResultObject {
         let version = group.configuration.map { " in version \($0.version)" } ?? ""
         var size = "\(group.desired)"
         if state.isPlaced {
-            size =
-                "\(state.replicas(of: group))"
-                + (group.ownReplicas == nil ? "" : ", as its own settings ask")
+            size = "\(state.replicas(of: group))"
+            if let own = group.ownReplicas {
+                size += ", as its own settings ask" + (group.isAtMost ? " for at most \(own)" : "")
+            }
         }
         return "\(name.text) \(leader ?? "has no known leader"), voters "
             + (voters.isEmpty ? "unknown" : voters + version)

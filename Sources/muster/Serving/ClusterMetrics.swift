@@ -41,7 +41,9 @@ package struct ClusterMetrics: Sendable {
                 if state.isMember(id) { members[node.liveness, default: 0] += 1 }
                 if node.removal?.blocked != nil { counts["blocked", default: 0] += 1 }
                 if state.membership(of: id) == .removed { continue }
-                for code in Set(node.problems.map(\.code)) { reported[code, default: 0] += 1 }
+                for code in Set(node.problems.present.map(\.code)) {
+                    reported[code, default: 0] += 1
+                }
             }
         }
     }
