@@ -11,4 +11,13 @@ struct ErlangProcessTests {
         let answer = await process.ask(limit: .seconds(-14)) { _ in request }
         #expect(answer == .failure(.failed("erl has ended")))
     }
+
+    @Test(.timeLimit(.minutes(30)))
+    func `a process that ends is explained by what it has printed`() async throws {
+        let script = "head -c 1 <&3 >/dev/null; echo no; echo '  boot file' >&2"
+        let process = try ErlangProcess(
+            ["/bin/sh", "-c", script], environment: ["PATH=/usr/bin:/bin"])
+        let answer = await process.ask(limit: .seconds(600)) { _ in .atom("question") }
+        #expect(answer == .failure(.failed("erl has ended: no boot file")))
+    }
 }

@@ -27,7 +27,7 @@ package struct ErlangCookie: Sendable {
         return String(cString: entry.pw_dir)
     }
 
-    /// The cookie without the white space at its end.
+    /// The first line of the file. As for Erlang, all its spaces belong to the cookie.
     func read() throws(ErlangProblem) -> String {
         let bytes: [UInt8]
         do throws(LocalProblem) {
@@ -35,7 +35,7 @@ package struct ErlangCookie: Sendable {
         } catch {
             throw .refused("the cookie cannot be read: \(error)")
         }
-        let cookie = bytes.prefix { $0 > 0x20 }
+        let cookie = bytes.prefix { $0 >= 0x20 }
         let isValid = bytes.dropFirst(cookie.count).allSatisfy { $0 <= 0x20 }
         guard !cookie.isEmpty, cookie.count <= 255, isValid, cookie.allSatisfy({ $0 < 0x7F }) else {
             throw .refused("\(path) holds no cookie of Erlang")

@@ -4,8 +4,11 @@ internal import Synchronization
 
 /// One process of `erl`, with the requests that it has not answered yet.
 ///
-/// Its own thread reads the answers. The process ends when its standard input is closed, so it does
+/// Its own thread reads the answers. The process ends when the pipe for requests is closed, so it does
 /// not outlive the agent, whatever happens to that.
+///
+/// Requests and answers have the file descriptors 3 and 4, because Erlang prints on the standard ones:
+/// its own warnings, and all that a called function prints. That text explains a failure.
 package final class ErlangProcess: Sendable {
     /// What a request returns.
     package typealias Answer = Result<ErlangTerm, ErlangProblem>
@@ -20,16 +23,31 @@ package final class ErlangProcess: Sendable {
         var number: Int64 = 0
         var waiting: [Int64: Waiting] = [:]
         var hasEnded = false
+        /// The beginning of what the process has printed since its last answer.
+        var printed: [UInt8] = []
+
+        /// Why there are no more answers.
+        var end: String {
+            let words = String(decoding: printed, as: UTF8.self)
+                .split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            return "erl has ended"
+                + (words.isEmpty ? "" : ": " + words.prefix(ErlangProcess.reasonMax))
+        }
     }
 
     private let state = Mutex(State())
     /// Held while a request is written, so that requests do not mix.
     private let input: Mutex<Int32>
     private let output: Int32
+    private let printing: Int32
     private let process: pid_t
 
     private static let starting = Mutex(())
     private static let answerMax = 256 << 20
+    /// The length of a reason. What follows are the frames of a stack.
+    private static let reasonMax = 350
+    /// A shell that moves the pipes, and becomes the program.
+    private static let shell = ["/bin/sh", "-c", #"exec "$@" 3<&0 4>&1 </dev/null >&2"#, "sh"]
 
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
 
@@ -41,31 +59,33 @@ package final class ErlangProcess: Sendable {
                 try Self.start(words, environment)
             }
         }
-        let (process, toIt, fromIt) = try result.get()
+        let (process, toIt, fromIt, printed) = try result.get()
         self.process = process
         input = Mutex(toIt)
         output = fromIt
+        printing = printed
         EngineThread.start { self.read() }
     }
 
     private static func start(
         _ words: [String], _ environment: [String]
-    ) throws(ErlangProblem) -> (pid_t, input: Int32, output: Int32) {
-        let (toIt, fromIt) = (pipe(), pipe())
-        let nothing = open("/dev/null", O_WRONLY | O_CLOEXEC)
-        defer { for end in [toIt.reading, fromIt.writing, nothing] { close(end) } }
-        guard min(toIt.reading, fromIt.reading, nothing) >= 0 else {
-            for end in [toIt.writing, fromIt.reading] { close(end) }
+    ) throws(ErlangProblem) -> (pid_t, input: Int32, output: Int32, printing: Int32) {
+        let (toIt, fromIt, printed) = (pipe(), pipe(), pipe())
+        let own = [toIt.writing, fromIt.reading, printed.reading]
+        defer { for end in [toIt.reading, fromIt.writing, printed.writing] { close(end) } }
+        guard own.allSatisfy({ $0 >= 0 }) else {
+            for end in own { close(end) }
             throw .unusable("\(words[0]) cannot be started: too many files are open")
         }
+        // A child of the process may keep this pipe open after the end.
+        _ = fcntl(printed.reading, F_SETFL, O_NONBLOCK)
         do throws(ChildProcess.Problem) {
             let process = try ChildProcess.start(
-                words, environment: environment,
-                streams: (toIt.reading, fromIt.writing, nothing), in: .session)
-            return (process, toIt.writing, fromIt.reading)
+                shell + words, environment: environment,
+                streams: (toIt.reading, fromIt.writing, printed.writing), in: .session)
+            return (process, toIt.writing, fromIt.reading, printed.reading)
         } catch {
-            close(toIt.writing)
-            close(fromIt.reading)
+            for end in own { close(end) }
             throw .unusable("\(words[0]) cannot be started: \(error)")
         }
     }
@@ -94,7 +114,8 @@ package final class ErlangProcess: Sendable {
                 return state.number
             }
             guard let number else {
-                return continuation.resume(returning: .failure(.unusable("erl has ended")))
+                return continuation.resume(
+                    returning: .failure(.unusable(state.withLock { $0.end })))
             }
             let bytes = request(number).bytes
             // A write waits while the pipe is full. If the process has ended, the reader answers.
@@ -135,9 +156,13 @@ package final class ErlangProcess: Sendable {
     private func read() {
         var bytes: [UInt8] = []
         var chunk = [UInt8](repeating: 0, count: 256 * 1024)
+        var isPrinting = true
         while true {
-            var ends = [pollfd(fd: output, events: Int16(POLLIN), revents: 0)]
-            _ = poll(&ends, 1, 1000)
+            var ends = [output, isPrinting ? printing : -1].map {
+                pollfd(fd: $0, events: Int16(POLLIN), revents: 0)
+            }
+            _ = poll(&ends, 2, 1000)
+            if ends[1].revents != 0 { isPrinting = readPrinted() }
             let now = Self.now
             if state.withLock({ $0.waiting.contains { now > $0.value.deadline } }) { break }
             if ends[0].revents == 0 { continue }
@@ -148,6 +173,17 @@ package final class ErlangProcess: Sendable {
             guard take(from: &bytes) else { break }
         }
         finish()
+    }
+
+    /// Reads what the process has printed, without waiting.
+    ///
+    /// - Returns: false if nothing more can come.
+    private func readPrinted() -> Bool {
+        var chunk = [UInt8](repeating: 0, count: 4096)
+        let count = Glibc.read(printing, &chunk, chunk.count)
+        if count < 0 { return errno == EINTR || errno == EAGAIN }
+        state.withLock { if $0.printed.count < chunk.count { $0.printed += chunk[..<count] } }
+        return count > 0
     }
 
     /// Passes on the complete answers.
@@ -164,7 +200,10 @@ package final class ErlangProcess: Sendable {
             do throws(ErlangTerm.Mismatch) {
                 let fields = try ErlangTerm(message).fields(2)
                 let number = try fields[0].integer()
-                let waiting = state.withLock { $0.waiting.removeValue(forKey: number) }
+                let waiting = state.withLock { state in
+                    state.printed = []
+                    return state.waiting.removeValue(forKey: number)
+                }
                 waiting?.continuation.resume(returning: try Self.answer(fields[1]))
             } catch {
                 return false
@@ -192,12 +231,14 @@ package final class ErlangProcess: Sendable {
         end()
         var status: Int32 = 0
         while waitpid(process, &status, 0) < 0, errno == EINTR {}
+        _ = readPrinted()
         close(output)
-        let waiting = state.withLock { state in
+        close(printing)
+        let (waiting, reason) = state.withLock { state in
             defer { state.waiting = [:] }
             state.hasEnded = true
-            return state.waiting.values.map(\.continuation)
+            return (state.waiting.values.map(\.continuation), state.end)
         }
-        for each in waiting { each.resume(returning: .failure(.failed("erl has ended"))) }
+        for each in waiting { each.resume(returning: .failure(.failed(reason))) }
     }
 }

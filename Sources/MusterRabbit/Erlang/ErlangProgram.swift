@@ -1,18 +1,32 @@
 /// The program that runs in the agent's own Erlang: it calls functions on a broker and returns their
 /// results.
 enum ErlangProgram {
-    /// Reads messages from its standard input until that ends, and answers on its standard output.
-    /// Each message has its length before it. Several are handled at the same time.
+    /// The answer if the broker can only be reached with the other version of IP.
+    static let otherFamily = ErlangTerm.atom("muster_other_family")
+
+    /// Reads messages from the file descriptor 3 until that ends, and answers on 4. Each message has its
+    /// length before it. Several are handled at the same time.
     ///
     /// The broker compiles the module of a message when it does not have it, because it may run another
     /// version of Erlang. The name of the module follows from its text.
     ///
     /// The program has no secrets: everybody on the machine can read the arguments of a process.
     static let text = #"""
+        Lacks = fun(Node, Module, Function, Arity) ->
+          Release = case erpc:call(Node, application, get_key, [rabbit, vsn], 5000) of
+            {ok, Version} -> "RabbitMQ " ++ Version;
+            _ -> "this server"
+          end,
+          Form = "this agent does not know the functions of ~ts, which lacks ~w:~w/~w",
+          {failed, unicode:characters_to_binary(io_lib:format(Form, [Release, Module, Function, Arity]))}
+        end,
         Call = fun(Node, Module, Function, Input, Limit) ->
           try {value, erpc:call(Node, Module, Function, [Input], Limit)}
           catch
             error:{exception, undef, [{Module, Function, _, _} | _]} -> unknown;
+            error:{exception, undef, [{M, F, As, _} | _]} when is_list(As) ->
+              Lacks(Node, M, F, length(As));
+            error:{exception, {lacks, M, F, Arity}, _} -> Lacks(Node, M, F, Arity);
             error:{erpc, timeout} -> {silent, <<"it does not answer in time">>};
             error:{erpc, noconnection} -> {silent, <<"the connection was lost">>};
             Class:Reason ->
@@ -30,24 +44,47 @@ enum ErlangProgram {
         Load = fun(Node, Module, Text) ->
           {ok, Words, _} = erl_scan:string(unicode:characters_to_list(Text)),
           Forms = [{attribute, 1, module, Module} | Parse(Words, [], [])],
-          {ok, Module, Code} = erpc:call(Node, compile, forms, [Forms], 60000),
+          {ok, Module, Code} = erpc:call(Node, compile, forms, [Forms, [return_errors]], 60000),
           {module, Module} = erpc:call(Node, code, load_binary, [Module, "muster", Code], 60000)
         end,
-        Unreached = fun(Node, Waited) ->
+        Knock = fun(Address, Port) ->
+          case gen_tcp:connect(Address, Port, [], 2000) of
+            {ok, Socket} -> gen_tcp:close(Socket), open;
+            {error, timeout} -> {silent, <<"it does not accept connections">>};
+            {error, Why} -> {absent, atom_to_binary(Why)}
+          end
+        end,
+        Probe = fun(Node, Family) ->
           [Name, Host] = string:split(atom_to_list(Node), "@"),
-          case erl_epmd:port_please(Name, Host, 2000) of
-            {port, Port, _} ->
-              case gen_tcp:connect(Host, Port, [], 2000) of
-                {ok, Socket} ->
-                  gen_tcp:close(Socket),
-                  case Waited >= 3000 of
-                    true -> {silent, <<"it accepts connections and does not answer">>};
-                    false -> {refused, <<"it refuses the connection">>}
-                  end;
-                {error, timeout} -> {silent, <<"it does not accept connections">>};
-                {error, Why} -> {absent, atom_to_binary(Why)}
+          case inet:getaddr(Host, Family, 2000) of
+            {ok, {0, 0, 0, 0, 0, 16#ffff, _, _}} -> {absent, <<"its host has no address of IPv6">>};
+            {ok, Address} ->
+              case erl_epmd:port_please(Name, Address, 2000) of
+                {port, Port, _} -> Knock(Address, Port);
+                _ ->
+                  case Knock(Address, list_to_integer(os:getenv("ERL_EPMD_PORT", "4369"))) of
+                    open -> unlisted;
+                    _ -> {absent, <<"epmd does not know it">>}
+                  end
               end;
-            _ -> {absent, <<"epmd does not know it">>}
+            _ -> {absent, <<"its host has no address">>}
+          end
+        end,
+        {Own, Other} = case init:get_argument(proto_dist) of
+          {ok, [["inet6" ++ _]]} -> {inet6, inet};
+          _ -> {inet, inet6}
+        end,
+        %% One epmd serves both versions of IP. A broker may begin to listen between two probes.
+        Unreached = fun(Node, Waited) ->
+          case Probe(Node, Own) of
+            open when Waited >= 3000 -> {silent, <<"it accepts connections and does not answer">>};
+            open -> {refused, <<"it refuses the connection">>};
+            unlisted -> {absent, <<"epmd does not know it">>};
+            Failure ->
+              case Probe(Node, Other) =:= open andalso Probe(Node, Own) =/= open of
+                true -> {value, muster_other_family};
+                false -> Failure
+              end
           end
         end,
         Handle = fun({_, Node, Cookie, Text, Function, Input, Limit}) ->
@@ -75,7 +112,7 @@ enum ErlangProgram {
           State
         end) || Options <- Named],
         Serve = fun() ->
-          Pipe = open_port({fd, 0, 1}, [binary, {packet, 4}, eof]),
+          Pipe = open_port({fd, 3, 4}, [binary, {packet, 4}, eof]),
           Me = self(),
           Loop = fun Again() ->
             receive
@@ -106,21 +143,27 @@ enum ErlangProgram {
     ///     know it.
     ///   - port: the port at which the broker listens for other nodes; nil: `epmd` knows it.
     ///   - security: the file with the TLS options of connections between nodes; nil without TLS.
-    static func arguments(name: String, port: UInt16?, security: String?) -> [String] {
-        let hasLongName = name.split(separator: "@").last?.contains(".") ?? false
+    ///   - usesIPv6: whether it connects with IPv6 instead of IPv4.
+    static func arguments(
+        name: String, port: UInt16?, security: String?, usesIPv6: Bool
+    ) -> [String] {
+        let hasLongName = name.split(separator: "@").last?.contains(where: ".:".contains) ?? false
         var words = [
             "-noinput", hasLongName ? "-name" : "-sname", name, "-hidden", "-dist_listen", "false",
             "-start_epmd", "false",
             // Otherwise it would read or create a cookie of its own. The broker's comes by the pipe.
             "-setcookie", "unused",
-            // The standard output is for answers.
+            // The reason of a failed start is printed in any case, and reports would hide it.
             "-kernel", "logger_level", "none", "-kernel", "net_setuptime", "5",
             // It mostly waits.
             "+S", "1:1", "+SDcpu", "1:1", "+SDio", "1", "+A", "1", "+sbwt", "none", "+sbwtdcpu",
             "none", "+sbwtdio", "none",
         ]
         if let port { words += ["-erl_epmd_port", "\(port)"] }
-        if let security { words += ["-proto_dist", "inet_tls", "-ssl_dist_optfile", security] }
+        if let security { words += ["-ssl_dist_optfile", security] }
+        words += [
+            "-proto_dist", (usesIPv6 ? "inet6" : "inet") + (security == nil ? "_tcp" : "_tls"),
+        ]
         return words + ["-eval", text]
     }
 }

@@ -14,7 +14,13 @@ package final class ErlangRuntime: Sendable {
     private let host: String
     private let port: UInt16?
     private let security: String?
-    private let process = Mutex<ErlangProcess?>(nil)
+    private let state = Mutex(State())
+
+    /// An Erlang connects with one version of IP. It is replaced when a broker needs the other one.
+    private struct State {
+        var process: ErlangProcess?
+        var usesIPv6 = false
+    }
 
     /// - Parameters:
     ///   - node: the Erlang name of the broker on this machine.
@@ -26,7 +32,7 @@ package final class ErlangRuntime: Sendable {
         self.security = security
     }
 
-    deinit { process.withLock { $0?.end() } }
+    deinit { state.withLock { $0.process?.end() } }
 
     /// Calls a function of a module on a broker, with one argument.
     ///
@@ -37,39 +43,51 @@ package final class ErlangRuntime: Sendable {
         _ function: String, of module: String, _ input: ErlangTerm, on node: String,
         cookie: String, limit: Duration
     ) async throws(ErlangProblem) -> ErlangTerm {
-        let process = try running()
-        return try await process.ask(limit: limit) { number in
-            .tuple([
-                .integer(number), .atom(node), .atom(cookie), .text(module), .atom(function),
-                input, .integer(Int64(limit / .milliseconds(1))),
-            ])
-        }.get()
+        for _ in 0..<2 {
+            let process = try running()
+            let answer = try await process.ask(limit: limit) { number in
+                .tuple([
+                    .integer(number), .atom(node), .atom(cookie), .text(module), .atom(function),
+                    input, .integer(Int64(limit / .milliseconds(1))),
+                ])
+            }.get()
+            if answer != ErlangProgram.otherFamily { return answer }
+            state.withLock { state in
+                guard state.process === process else { return }
+                state = State(process: nil, usesIPv6: !state.usesIPv6)
+            }
+            process.end()
+        }
+        throw .silent("it is reached neither with IPv4 nor with IPv6")
     }
 
     private func running() throws(ErlangProblem) -> ErlangProcess {
-        let result = process.withLock { process in
+        let result = state.withLock { state in
             Result { () throws(ErlangProblem) in
-                if let process, !process.hasEnded { return process }
-                let new = try start()
-                process = new
+                if let process = state.process, !process.hasEnded { return process }
+                let new = try start(usesIPv6: state.usesIPv6)
+                state.process = new
                 return new
             }
         }
         return try result.get()
     }
 
-    private func start() throws(ErlangProblem) -> ErlangProcess {
+    private func start(usesIPv6: Bool) throws(ErlangProblem) -> ErlangProcess {
         guard let program = Self.program() else {
             throw .unusable("there is no program erl; install the Erlang that the broker uses")
         }
-        // A broker refuses a second connection with the same name.
-        let name = "muster-\(String(UInt32.random(in: 0 ... .max), radix: 16))@\(host)"
+        // A broker refuses a second connection with the same name. Problems that differ only in
+        // digits count as the same.
+        let name = "muster-\(UInt32.random(in: 0 ... .max))@\(host)"
         let passed = ["PATH", "ERL_EPMD_PORT", "ERL_EPMD_ADDRESS", "ERL_INETRC"].compactMap {
             name in
             Self.variable(name).map { "\(name)=\($0)" }
         }
+        let arguments = ErlangProgram.arguments(
+            name: name, port: port, security: security, usesIPv6: usesIPv6)
         return try ErlangProcess(
-            [program] + ErlangProgram.arguments(name: name, port: port, security: security),
+            [program] + arguments,
             environment: passed + ["HOME=/", "LANG=C.UTF-8", "ERL_CRASH_DUMP_BYTES=0"])
     }
 
