@@ -36,6 +36,29 @@ struct BrokerTests {
         }
     }
 
+    // MARK: Erlang
+
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `what a function prints is no answer, and one that hangs is silent`() async throws {
+        try await FakeBroker.with { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            let module = """
+                -export([say/1]).
+                say(Pause) -> Unused = 1, io:format("a banner~n"), timer:sleep(Pause), ok.
+                """
+            func say(after pause: Int64, limit: Duration) async throws -> ErlangTerm {
+                try await runtime.call(
+                    "say", of: module, .integer(pause), on: FakeBroker.node, cookie: "secret",
+                    limit: limit)
+            }
+            let answer = try await say(after: 0, limit: .seconds(60))
+            #expect(answer == .atom("ok"))
+            await #expect(throws: ErlangProblem.silent("it does not answer in time")) {
+                _ = try await say(after: 600_000, limit: .milliseconds(100))
+            }
+        }
+    }
+
     // MARK: Commands for the own broker
 
     /// Carries out a command beside a broker with data. The hooks write their names to the file `ran`.
@@ -142,6 +165,7 @@ struct BrokerTests {
             .tuple([
                 .atom("false"), .atom("true"), .text("disk"), .text("cluster"),
                 .list(nodes.map { .text($0) }), nothing, nothing, nothing, nothing, nothing,
+                .atom("false"), nothing,
             ]))
     }
 

@@ -56,19 +56,32 @@ final class BrokerClient: Sendable {
 
     /// Changes the records of disks, in order.
     func record(_ edits: [DiskRecords.Edit]) async throws(ErlangProblem) {
+        _ = try await call("record", Self.terms(edits))
+    }
+
+    /// The same for a broker that has a new disk.
+    ///
+    /// - Returns: false if nothing was changed, because a queue still has a member on that broker.
+    func record(
+        _ edits: [DiskRecords.Edit], forNewDiskOf node: NodeID
+    ) async throws(ErlangProblem) -> Bool {
+        try await call("claim", .tuple([.text(node.text), Self.terms(edits)])) == .atom("ok")
+    }
+
+    private static func terms(_ edits: [DiskRecords.Edit]) -> ErlangTerm {
         func term(_ action: String, _ record: DiskRecords.Record) -> ErlangTerm {
             .tuple([
                 .atom(action), .atom(record.form.rawValue), .text(record.node.text),
                 .text("\(record.store)"),
             ])
         }
-        let terms = edits.map { edit in
-            switch edit {
-            case .write(let record): term("write", record)
-            case .delete(let record): term("delete", record)
-            }
-        }
-        _ = try await call("record", .list(terms))
+        return .list(
+            edits.map { edit in
+                switch edit {
+                case .write(let record): term("write", record)
+                case .delete(let record): term("delete", record)
+                }
+            })
     }
 
     // MARK: The brokers of the cluster
@@ -88,9 +101,11 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in Int(try answer.count()) }
     }
 
-    /// Removes a stopped broker from RabbitMQ's cluster, if no queue needs it.
+    /// Removes a stopped broker from the streams that can do without it, and from RabbitMQ's cluster
+    /// if no queue needs it.
     ///
-    /// - Parameter isLost: whether its disk is lost. Then only quorum queues count.
+    /// - Parameter isLost: whether its disk is lost. Then it stays in its streams, and only
+    ///   quorum queues count.
     /// - Returns: false if it still has members of quorum queues, which have to leave first.
     func forget(_ node: NodeID, isLost: Bool) async throws(ErlangProblem) -> Bool {
         let lost = ErlangTerm.atom(isLost ? "true" : "false")
@@ -109,6 +124,8 @@ final class BrokerClient: Sendable {
         switch answer {
         case .atom("ok"): return
         case .atom("has_queues"): throw .failed("it has queues")
+        case .atom("has_replicas"):
+            throw .failed("RabbitMQ does not delete its replicas of streams")
         case .atom("needed"): throw .failed("it has queues that no other broker has")
         default: throw .failed("RabbitMQ has answered: \(answer.sentence)")
         }

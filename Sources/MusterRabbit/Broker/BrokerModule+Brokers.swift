@@ -28,12 +28,15 @@ extension BrokerModule {
           [Q || {Q, IsEnding} <- lists:zip(Queues, Ending), IsEnding =/= true].
 
         is_ending(Q, Node) ->
-          Running = [Each || Each <- recorded(Q), Each =/= Node, lists:member(Each, [node() | nodes()])],
+          Running = running(recorded(Q), Node),
           States = erpc:multicall(Running, ets, lookup, [ra_state, element(1, amqqueue:get_pid(Q))], 2000),
           lists:any(fun
             ({ok, [Entry]}) -> lists:member(element(2, Entry), [terminating_leader, terminating_follower]);
             (_) -> false
           end, States).
+
+        running(Nodes, But) ->
+          [Each || Each <- Nodes, Each =/= But, lists:member(Each, [node() | nodes()])].
 
         leads(Q) -> is_leader(element(1, amqqueue:get_pid(Q))).
 
@@ -49,14 +52,20 @@ extension BrokerModule {
             _ -> mnesia:dirty_match_object(rabbit_durable_queue, amqqueue:pattern_match_all())
           end.
 
-        %% Removes a stopped broker from the cluster, if no queue needs it. If its disk is lost, only quorum
-        %% queues count, whose members have to leave first.
+        %% Removes a stopped broker from its streams, and from the cluster if no queue needs it. If its disk
+        %% is lost, it returns and gets its streams again. Then only quorum queues count, whose members have
+        %% to leave first.
         forget({Text, IsLost}) ->
           Node = binary_to_atom(Text, utf8),
           Held = [Q || not IsLost, Q <- held_by(Node)],
+          HasLeft = IsLost orelse leave_streams(Node),
           case {lists:member(Node, nodes_known()), needing(Node), Held} of
+            _ when not HasLeft -> has_replicas;
             {false, _, _} -> ok;
-            {true, [], []} -> forget_known(node(), Node);
+            {true, [], []} ->
+              Result = forget_known(node(), Node),
+              Result =:= ok andalso not IsLost andalso leave_coordinator(Node),
+              Result;
             {true, [], _} -> needed;
             {true, _, _} -> has_members
           end.
@@ -67,9 +76,8 @@ extension BrokerModule {
           case recorded(Q) of
             [] -> is_pid(Pid) andalso node(Pid) =:= Node;
             Nodes ->
-              Running = [Each || Each <- Nodes, Each =/= Node, lists:member(Each, [node() | nodes()])],
               lists:member(Node, Nodes) andalso not is_quorum(Q) andalso
-                length(Running) =< length(Nodes) div 2
+                length(running(Nodes, Node)) =< length(Nodes) div 2
           end.
 
         forget_known(By, Node) ->

@@ -15,6 +15,27 @@ extension BrokerModule {
 
         record(Edits) -> lists:foreach(fun record_one/1, Edits).
 
+        %% Records a new disk of a broker, unless a queue still has a member on the earlier one. Such a
+        %% member would change its disk in the reports, without a new version of the queue's members.
+        claim({Text, Edits}) ->
+          Node = binary_to_atom(Text, utf8),
+          Others = [Q || Q <- queues(), is_quorum(Q), not lists:member(Node, recorded(Q))],
+          %% A queue may be declared while the others are asked.
+          IsFree = needing(Node) =:= [] andalso
+            not lists:member(true, each(fun(Q) -> is_listed(Q, Node) end, Others)) andalso
+            needing(Node) =:= [],
+          case IsFree of true -> record(Edits); false -> has_members end.
+
+        %% Whether a running member has the broker in its list. RabbitMQ changes a queue's record before
+        %% the removal of a member is committed, and the next leader may not have that removal.
+        is_listed(Q, Node) ->
+          lists:any(fun(Other) ->
+            case catch ra:members({local, {server(Q), Other}}, 2000) of
+              {ok, Members, _} -> lists:keymember(Node, 2, Members);
+              _ -> false
+            end
+          end, running(recorded(Q), Node)).
+
         record_one({Action, Form, Node, Disk}) ->
           Key = binary_to_atom(case Form of
             disk -> <<"internal-muster-disk ", Disk/binary, " ", Node/binary>>;
@@ -78,16 +99,16 @@ extension BrokerModule {
 
         %% Only the side of a partition on which the queue has its majority writes an id.
         mark_queue(Q) ->
-          Mark = fun(Now) ->
-            Options = maps:merge(#{muster_incarnation => random_text(8)}, amqqueue:get_options(Now)),
-            amqqueue:set_options(Now, Options)
-          end,
-          Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Mark) end,
           confirm([{server(Q), node()}]) =:= [true] andalso
-            case has(rabbit_misc, execute_mnesia_transaction, 1) of
-              true -> rabbit_misc:execute_mnesia_transaction(Update);
-              false -> Update()
-            end.
+            change_options(Q, fun(Old) -> maps:merge(#{muster_incarnation => random_text(8)}, Old) end).
+
+        change_options(Q, Change) ->
+          Mark = fun(Now) -> amqqueue:set_options(Now, Change(amqqueue:get_options(Now))) end,
+          Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Mark) end,
+          case has(rabbit_misc, execute_mnesia_transaction, 1) of
+            true -> rabbit_misc:execute_mnesia_transaction(Update);
+            false -> Update()
+          end.
 
         """#
 }

@@ -8,13 +8,13 @@
 /// would take twenty times the processor time.
 package enum BrokerModule {
     /// Its name is set when it is loaded.
-    package static let text = observation + marks + changes + brokers + common
+    package static let text = observation + marks + changes + brokers + streams + common
 
     /// `observe`: the broker, and all quorum queues with a member on it. Of each other node, only its
     /// own broker is asked, because a frozen one delays every answer.
     private static let observation = #"""
-        -export([observe/1, names/1, record/1, change/1, release/1, held/1, forget/1,
-          join/1]).
+        -export([observe/1, names/1, record/1, claim/1, change/1, release/1, held/1,
+          forget/1, join/1]).
 
         %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
         %% pile up, and none would end in time.
@@ -24,10 +24,20 @@ package enum BrokerModule {
           timer:cancel(End),
           Sight.
 
+        %% The records of disks say on which disks the members are only if they were valid all the time.
         sight() ->
           mark_queues(),
           Globals = globals(),
-          Queues = [Q || Q <- queues(), is_quorum(Q)],
+          Sight = sight(Globals),
+          case lists:sort(records(globals())) =:= lists:sort(records(Globals)) of
+            true -> Sight;
+            false -> sight()
+          end.
+
+        sight(Globals) ->
+          All = queues(),
+          Queues = [Q || Q <- All, is_quorum(Q)],
+          Queues =/= [] andalso check_release(),
           Owners = owners(node(), Queues),
           Here = lists:append([here(Q, server(Q)) || Q <- Queues, not is_taken(Q, Owners)]),
           Led = [{Name, node()} || {_, {Name, leader, _}} <- Here],
@@ -40,7 +50,20 @@ package enum BrokerModule {
           {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
             has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
             nodes(), partitions(), records(Globals), alarms(),
-            [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined]}.
+            [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
+            is_in_maintenance(node()), [stream(Q) || Q <- All, is_stream(Q)]}.
+
+        %% Without these functions, a queue would only seem to have no majority, or to refuse each change.
+        check_release() ->
+          Needed = [{ra, consistent_query, [3]}, {ra, members, [2]}, {rabbit_amqqueue, update, [2]},
+            {rabbit_quorum_queue, add_member, [5, 4]}, {rabbit_quorum_queue, delete_member, [3]},
+            {rabbit_quorum_queue, transfer_leadership, [2]}],
+          [error({lacks, Module, Function, hd(Arities)}) || {Module, Function, Arities} <- Needed,
+            not lists:any(fun(Arity) -> has(Module, Function, Arity) end, Arities)].
+
+        %% Between `rabbitmq-upgrade drain` and `revive`.
+        is_in_maintenance(Node) ->
+          (catch rabbit_maintenance:is_being_drained_local_read(Node)) =:= true.
 
         names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
 
@@ -107,16 +130,16 @@ package enum BrokerModule {
                 [] -> {0, 0}
               end
           end,
-          Wanted = case View of none -> 0; _ -> wanted(Q) end,
+          Wanted = case View of none -> {0, false}; _ -> wanted(Q) end,
           %% A broker that missed the deletion of a queue still runs its server, under the same name.
           IsMember = lists:member(node(), recorded(Q)) orelse is_tuple(View) andalso element(6, View),
           case IsMember of
             true -> {VHost, Queue, State, Role, Term, Applied, View, Wanted, incarnation(Q)};
-            false -> {VHost, Queue, State, Role, 0, Applied, none, 0, undefined}
+            false -> {VHost, Queue, State, Role, 0, Applied, none, {0, false}, undefined}
           end.
 
-        %% The number of members that the queue's policies or its declaration ask for; 0: none. Policies
-        %% that a version does not know are undefined.
+        %% The number of members that the queue's policies or its declaration ask for (0: none), and
+        %% whether it is an upper limit. Policies that a version does not know are undefined.
         wanted(Q) ->
           Policy = fun(Name) -> number((catch rabbit_policy:get(Name, Q))) end,
           Own = fun(Name) ->
@@ -124,7 +147,7 @@ package enum BrokerModule {
           end,
           Target = max(Policy(<<"target-group-size">>), Own(<<"x-quorum-target-group-size">>)),
           Initial = [Own(<<"x-quorum-initial-group-size">>), Policy(<<"initial-group-size">>)],
-          hd([N || N <- [Target | Initial], N > 0] ++ [0]).
+          hd([{Target, false} || Target > 0] ++ [{N, true} || N <- Initial, N > 0] ++ [{0, false}]).
 
         number(N) when is_integer(N), N > 0 -> min(N, 1000);
         number(_) -> 0.
@@ -190,7 +213,8 @@ package enum BrokerModule {
 
         %% A queue stops for 30 s if its new leader does not run, or does not have all messages. The old
         %% leader does not notice that the disk of a member was emptied.
-        can_lead({Name, _}, Node, {_, Commit, _, _, _, _, _}) -> last_of({Name, Node}) >= Commit.
+        can_lead({Name, _}, Node, {_, Commit, _, _, _, _, _}) ->
+          not is_in_maintenance(Node) andalso last_of({Name, Node}) >= Commit.
 
         last_of(Id) ->
           case has_overview() of

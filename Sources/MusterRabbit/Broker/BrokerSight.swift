@@ -21,6 +21,22 @@ package struct BrokerSight: Hashable, Sendable {
     /// The resources that are used up: `memory`, `disk`.
     package var alarms: [String]
     package var queues: [Queue]
+    /// Whether `rabbitmq-upgrade drain` has put the broker into maintenance.
+    package var isInMaintenance: Bool
+    /// All streams of the cluster.
+    package var streams: [Stream]
+
+    /// A stream, whose replicas Muster does not move.
+    package struct Stream: Hashable, Sendable {
+        package var name: QueueName
+        /// The brokers with a replica.
+        package var nodes: [NodeID]
+        /// The removed broker whose replica an agent has deleted; nil if there is none, or if the
+        /// replicas have changed since.
+        package var lost: NodeID?
+        /// How long ago that was.
+        package var lossAge = Duration.zero
+    }
 
     /// The member of a queue on this broker.
     package struct Queue: Hashable, Sendable {
@@ -33,6 +49,8 @@ package struct BrokerSight: Hashable, Sendable {
         /// The number of members that the queue's policies or its declaration ask for; nil: none, or
         /// the member does not lead.
         package var wanted: UInt32?
+        /// Whether that number is an upper limit, as the size at its declaration is.
+        package var isAtMost: Bool
         /// What tells it from other queues of this name; nil before its leader's agent has seen it, or
         /// if the server is no member.
         package var incarnation: GroupIncarnation?
@@ -61,7 +79,7 @@ package struct BrokerSight: Hashable, Sendable {
 extension BrokerSight {
     /// The result of `observe`.
     package init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(10)
+        let fields = try term.fields(12)
         reconciles = try fields[0].bool()
         hasLearners = try fields[1].bool()
         disk = fields[2].isUndefined ? nil : try fields[2].string()
@@ -74,6 +92,21 @@ extension BrokerSight {
         for alarm in try fields[8].elements() { alarms.append(try alarm.string()) }
         queues = []
         for queue in try fields[9].elements() { queues.append(try Queue(queue)) }
+        isInMaintenance = try fields[10].bool()
+        streams = []
+        for stream in try fields[11].elements() { streams.append(try Stream(stream)) }
+    }
+}
+
+extension BrokerSight.Stream {
+    fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
+        let fields = try term.fields(4)
+        name = try QueueName(fields[0], fields[1])
+        nodes = try fields[2].nodes()
+        if fields[3].isUndefined { return }
+        let loss = try fields[3].fields(2)
+        lost = try loss[0].node()
+        lossAge = .seconds(try loss[1].count())
     }
 }
 
@@ -102,7 +135,9 @@ extension BrokerSight.Queue {
         self.term = Term(try fields[4].count())
         applied = LogIndex(try fields[5].count())
         view = fields[6] == .atom("none") ? nil : try BrokerSight.View(fields[6])
-        let wanted = try fields[7].count()
+        let size = try fields[7].fields(2)
+        let wanted = try size[0].count()
+        isAtMost = try size[1].bool()
         self.wanted = wanted == 0 ? nil : UInt32(clamping: wanted)
         switch try fields[2].string() {
         // Without a view, it has just lost the leadership.

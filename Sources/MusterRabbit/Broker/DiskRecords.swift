@@ -56,7 +56,7 @@ package struct DiskRecords: Hashable, Sendable {
 
     /// What has to be done so that all agents know this disk of a broker, in order.
     ///
-    /// - Parameter brokers: all brokers of RabbitMQ's cluster.
+    /// - Parameter brokers: all brokers that may have members of queues.
     package func edits(
         recording store: StoreID, of own: NodeID, among brokers: [NodeID], current: Stores
     ) -> [Edit] {

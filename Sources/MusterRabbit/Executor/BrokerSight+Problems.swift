@@ -38,7 +38,16 @@ extension BrokerSight {
                         + "`stop_app`; this resets the broker, so its own queues, messages, users "
                         + "and settings are deleted"))
         }
-        return found + problemsOfQueues(after: memory)
+        found += problemsAfterRemoval(of: own)
+        guard isInMaintenance else { return found + problemsOfQueues(after: memory) }
+        // RabbitMQ has stopped its members on purpose.
+        return found + [
+            NodeProblem(
+                .alarm,
+                "the broker is in maintenance after `rabbitmq-upgrade drain`, so it takes no leaders "
+                    + "and no replicas",
+                advice: "when the work is done, run `rabbitmq-upgrade revive` on its machine")
+        ]
     }
 
     private func problemsOfQueues(after memory: QueueMemory) -> [NodeProblem] {

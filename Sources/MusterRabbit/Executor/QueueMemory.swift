@@ -5,6 +5,8 @@ struct QueueMemory: Sendable {
     private var entries: [GroupID: Entry] = [:]
     /// Whether queues could have members without a vote.
     var hasLearners = false
+    /// What the removal of the broker would cause. That stays true while it does not run.
+    var afterRemoval: [NodeProblem] = []
 
     private struct Entry {
         var name: QueueName
@@ -64,11 +66,13 @@ struct QueueMemory: Sendable {
                 applied: queue.applied, view: nil, incarnation: queue.incarnation)
         }
         told[group] = nil
-        return GroupReport(
+        var report = GroupReport(
             group: group, state: .leader, term: view.term, leader: own, applied: queue.applied,
             view: view.seen(
                 disks, own: own, permitsChange: permitsChange, now: now, answers: answers),
             replicas: queue.wanted, incarnation: queue.incarnation)
+        report.isAtMost = queue.isAtMost
+        return report
     }
 
     /// The reports about groups whose broker does not run.

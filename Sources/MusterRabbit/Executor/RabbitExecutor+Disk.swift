@@ -5,6 +5,9 @@ internal import MusterWire
 internal import Synchronization
 
 // Which disk the broker has, and on which one its members of queues are.
+//
+// All agents must report one version of a queue's members alike, and they take the disks from the records.
+// So the record of a broker stays as it is while any queue has a member on that broker.
 
 extension RabbitExecutor {
     /// Notices a broker that was reset while the agent's files stayed. Its queues may have their messages
@@ -85,18 +88,38 @@ extension RabbitExecutor {
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) async -> SortedMap<NodeID, StoreID> {
         let (own, store) = (options.node, folder.mark.identity.store)
-        var disks = sight.records.disks { roster[$0]?.store }
+        var disks = disks(sight, roster)
+        var isNew = false
         if let known = disks[own] {
             // Without a majority, RabbitMQ takes long to refuse a write that can wait.
             if known == store, !sight.hasMajority(seenBy: own) { return disks }
-            if known != store, !sight.queues.isEmpty, !isRecordFromBackup(sight, roster) {
-                return disks
-            }
+            isNew = known != store && !isRecordFromBackup(sight, roster)
         }
+        if isNew, !sight.queues.isEmpty { return disks }
         let edits = edits(sight, roster)
-        // The next observation tries again.
-        if !edits.isEmpty, (try? await client.record(edits)) == nil { return disks }
-        disks[own] = store
+        do throws(ErlangProblem) {
+            if isNew {
+                guard try await client.record(edits, forNewDiskOf: own) else { return disks }
+            } else if !edits.isEmpty {
+                try await client.record(edits)
+            }
+            disks[own] = store
+        } catch {
+            // The next observation tries again.
+        }
+        return disks
+    }
+
+    /// The disk on which each broker has its members. If the record of this broker is missing, the disk
+    /// that Muster knows of its members counts.
+    func disks(
+        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
+    ) -> SortedMap<NodeID, StoreID> {
+        var disks = sight.records.disks { roster[$0]?.store }
+        if disks[options.node] == nil, let known = roster[options.node], known.hasQueue {
+            let store = known.groups.lazy.compactMap(\.store).first ?? known.store
+            if store != folder.mark.identity.store { disks[options.node] = store }
+        }
         return disks
     }
 
@@ -104,8 +127,10 @@ extension RabbitExecutor {
     func edits(
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) -> [DiskRecords.Edit] {
-        sight.records.edits(
-            recording: folder.mark.identity.store, of: options.node, among: sight.nodes
+        // A broker that is reset leaves RabbitMQ's cluster for a while, and stays in its queues.
+        let staying = roster.filter { $0.value.membership != .removed }.map(\.key)
+        return sight.records.edits(
+            recording: folder.mark.identity.store, of: options.node, among: sight.nodes + staying
         ) { roster[$0]?.store }
     }
 

@@ -18,16 +18,22 @@ struct FailedDismissal: Sendable {
 extension RabbitExecutor {
     /// Removes a broker that has left Muster's cluster and does not run. One agent does this for all.
     ///
-    /// - Returns: why it is still there.
+    /// - Returns: why it is still there, and which streams have lost a replica with such a broker.
     func dismissRemoved(
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) async -> [NodeProblem] {
         let running = [options.node] + sight.connected
         let first = running.filter { roster[$0]?.isActive ?? false }.min()
-        let gone = sight.nodes.first {
+        guard first == options.node else { return [] }
+        // Streams may keep a broker that somebody else has removed from RabbitMQ's cluster.
+        let gone = (sight.nodes + sight.streams.flatMap(\.nodes)).first {
             !running.contains($0) && roster[$0]?.membership == .removed
         }
-        guard let gone, first == options.node else { return [] }
+        guard let gone else { return sight.problemsOfLosses }
+        return await dismiss(gone, sight) + sight.problemsOfLosses
+    }
+
+    private func dismiss(_ gone: NodeID, _ sight: BrokerSight) async -> [NodeProblem] {
         let now = Self.now
         if let last = dismissal.withLock({ $0 }), last.node == gone,
             now - last.at < FailedDismissal.pause

@@ -34,7 +34,7 @@ extension RabbitExecutor {
             let other = try await otherBroker()
             if other != nil, sight == nil, await holdsNoData { try await checkStrangers() }
             if let other, await isOnNewDisk(try await recordedDisk(other.sight)) {
-                try await leave(other.node, isRunning: sight != nil)
+                try await replaceDisk(at: other.node, isRunning: sight != nil)
             }
             if sight == nil, let hooks {
                 let outcome = await hooks.carryOut(work) { _ in }
@@ -52,7 +52,10 @@ extension RabbitExecutor {
                 try await client.join(other.node)
             }
             // The broker has the records of the cluster now.
-            try await client.record(edits(try await client.look(), try await members()))
+            guard
+                await recordDisk(try await client.look(), try await members())[options.node]
+                    == store
+            else { throw .failed("its new disk is not recorded in RabbitMQ yet") }
             return .succeeded(detail: "the broker runs")
         } catch {
             return .failed(.failed, "the broker cannot be started: \(error)")
@@ -66,8 +69,7 @@ extension RabbitExecutor {
 
     /// The disk on which this broker has its members, as a broker knows it.
     private func recordedDisk(_ sight: BrokerSight) async throws(ErlangProblem) -> StoreID? {
-        let roster = try await members()
-        return sight.records.disks { roster[$0]?.store }[options.node]
+        disks(sight, try await members())[options.node]
     }
 
     /// Whether members that RabbitMQ has on this broker are not on this disk.
@@ -105,6 +107,20 @@ extension RabbitExecutor {
         } catch {
             throw .absent("the members view of the log cannot be read: \(error)")
         }
+    }
+
+    /// Records this disk in place of the earlier one. A broker that does not run yet gets no members
+    /// meanwhile.
+    private func replaceDisk(at other: NodeID, isRunning: Bool) async throws(ErlangProblem) {
+        let client = client(of: other)
+        for _ in 0..<5 {
+            try await leave(other, isRunning: isRunning)
+            let edits = edits(try await client.look(), try await members())
+            if try await client.record(edits, forNewDiskOf: options.node) { return }
+            // After a cancellation, the remaining attempts come at once.
+            try? await Task.sleep(for: .milliseconds(300))
+        }
+        throw .failed("a queue still has a member on the earlier disk of \(options.node)")
     }
 
     /// Removes the broker's earlier disk from all queues, and from RabbitMQ's cluster.

@@ -62,6 +62,7 @@ package final class RabbitExecutor: Executor {
         let now = Self.now
         let reports = memory.withLock { memory in
             memory.hasLearners = sight.hasLearners
+            memory.afterRemoval = sight.problemsAfterRemoval(of: options.node)
             memory.note(sight.queues, now: now)
             return sight.queues.compactMap { queue in
                 memory.report(
@@ -124,10 +125,11 @@ package final class RabbitExecutor: Executor {
             let problems = [await problemOfStrangers(), problem].compactMap(\.self)
             return NodeObservation(blank: true, problems: problems)
         }
-        var groups = memory.withLock { $0.groups }
+        var (groups, afterRemoval) = memory.withLock { ($0.groups, $0.afterRemoval) }
         if groups.isEmpty {
             let record = try await roster()[options.node]
             groups = record?.groups.filter { $0.role != nil }.map(\.group) ?? []
+            afterRemoval = record?.problems.filter(\.followsRemoval) ?? []
         }
         let (capabilities, reports) = memory.withLock { memory in
             (
@@ -139,7 +141,7 @@ package final class RabbitExecutor: Executor {
             blank: false, engine: engine(nil),
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
-            }, groups: reports, problems: [problem])
+            }, groups: reports, problems: [problem] + afterRemoval)
     }
 
     /// The observation if the broker cannot be asked.

@@ -1,0 +1,48 @@
+internal import MusterModel
+
+// Muster does not move the replicas of streams, so a person has to know which ones leave with a broker.
+
+extension BrokerSight {
+    /// How long a loss is named if every broker has a replica, so that nobody can repair it.
+    private static let lossAgeMax = Duration.seconds(24 * 60 * 60)
+    /// The room for names in the text of a problem.
+    private static let namesBytesMax = 300
+
+    /// The streams that would lose a replica with this broker.
+    func problemsAfterRemoval(of own: NodeID) -> [NodeProblem] {
+        let here = streams.filter { $0.nodes.contains(own) }
+        if here.isEmpty { return [] }
+        var problem = NodeProblem(
+            .other, "these streams lose a replica when the broker is removed: \(Self.names(here))",
+            advice: "Muster does not move them, `rabbitmq-streams add_replica` gives them another")
+        problem.followsRemoval = true
+        return [problem]
+    }
+
+    /// The streams that have lost a replica with a removed broker, and have not got another one.
+    var problemsOfLosses: [NodeProblem] {
+        let short = streams.filter { $0.nodes.count < nodes.count || $0.lossAge < Self.lossAgeMax }
+        return Set(short.compactMap(\.lost)).sorted().map { gone in
+            NodeProblem(
+                .other,
+                "these streams have lost their replica on the removed broker \(gone): "
+                    + Self.names(short.filter { $0.lost == gone }),
+                advice:
+                    "run `rabbitmq-streams add_replica STREAM BROKER` with a broker that has none"
+            )
+        }
+    }
+
+    private static func names(_ streams: [Stream]) -> String {
+        var (named, room) = ([String](), namesBytesMax)
+        for name in streams.map(\.name.group).sorted() {
+            room -= name.text.utf8.count + 2
+            if room < 0 {
+                named.append("and others (see `rabbitmqctl list_queues name type members`)")
+                break
+            }
+            named.append(name.text)
+        }
+        return named.joined(separator: ", ")
+    }
+}
