@@ -28,6 +28,8 @@ from patience import PATIENCE, free_ports, wait_for
 # Debian's programs in /usr/sbin change the user and the log files. Those in this directory do not.
 PROGRAMS = pathlib.Path(os.environ.get("MUSTER_TEST_RABBITMQ", "/usr/lib/rabbitmq/bin"))
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+# Erlang's idle threads would spin, and take the processors from the other brokers.
+CALM = "+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none"
 LOGIN = "Basic " + base64.b64encode(b"guest:guest").decode()
 
 
@@ -51,6 +53,8 @@ class Broker:
         cluster.neighbours.plant(self.data)
         # Additional variables, and arguments of Erlang.
         self.variables, self.arguments = {}, ""
+        # The address at which it listens for other nodes, as Erlang writes it.
+        self.interface = "{127,0,0,1}"
         self.output = cluster.folder / f"r{number}.txt"
         self.amqp, self.management, self.distribution = free_ports(3)
         self.url = f"http://127.0.0.1:{self.management}"
@@ -72,8 +76,7 @@ class Broker:
             "RABBITMQ_MNESIA_BASE": str(self.data), "RABBITMQ_LOG_BASE": f"{self.folder}/log",
             "RABBITMQ_PID_FILE": f"{self.folder}/pid", "RABBITMQ_CONFIG_FILE": f"{self.folder}/rabbitmq.conf",
             "RABBITMQ_ADVANCED_CONFIG_FILE": f"{self.folder}/advanced.config", "RABBITMQ_ENABLED_PLUGINS_FILE": f"{self.folder}/plugins",
-            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": "-kernel inet_dist_use_interface {127,0,0,1} +S 2:2 "
-                                                   f"+sbwt none +sbwtdcpu none +sbwtdio none {self.arguments}",
+            "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS": f"-kernel inet_dist_use_interface {self.interface} {CALM} {self.arguments}",
             # The shell script becomes the broker, so there is one process to signal.
             "RUNNING_UNDER_SYSTEMD": "true", **self.variables}
 
@@ -118,13 +121,15 @@ class Broker:
     def lose_disk(self):
         self.cluster.neighbours.lose(self.data)
 
-    def reset(self, is_alone=False):
+    def reset(self, is_alone=False, meanwhile=lambda: None):
         """Deletes the data while the broker runs. It joins its cluster again by itself, unless it is to be alone."""
         forget = ""
         if is_alone:
             self.configure()
             forget = "application:unset_env(rabbit, cluster_nodes),"
-        self.evaluate(f"begin rabbit:stop(), try rabbit_db:reset() catch error:undef -> rabbit_mnesia:reset() end, {forget} rabbit:start() end")
+        self.evaluate(f"begin rabbit:stop(), try rabbit_db:reset() catch error:undef -> rabbit_mnesia:reset() end, {forget} ok end")
+        meanwhile()
+        self.evaluate("rabbit:start()")
 
     def control(self, *words, tool="rabbitmqctl"):
         """Runs one of RabbitMQ's tools for this broker and returns its output."""
@@ -146,6 +151,10 @@ class Broker:
         if len(parts) != 3:
             raise AssertionError(f"{expression}: {done.stdout}{done.stderr}")
         return json.loads(parts[1])
+
+    def peers(self):
+        """The names of all brokers in its cluster. The management API has them only some seconds later."""
+        return {*self.evaluate("try rabbit_db_cluster:members() catch error:undef -> rabbit_mnesia:cluster_nodes(all) end")}
 
     def ask(self, path, body=None, method=None):
         """Sends a request to the management API. The path follows /api/. Returns the answer; None if it has no content."""
@@ -184,13 +193,15 @@ class RabbitCluster:
         self.neighbours = Neighbours(self.folder)
         self.settings = {name.replace("_", "."): value for name, value in settings.items()}
         self.cookie = self.folder / ".erlang.cookie"
-        self.cookie.write_text(secrets.token_hex(16))
+        # Erlang allows spaces, also at the end.
+        self.cookie.write_text(f"{secrets.token_hex(8)} {secrets.token_hex(8)} ")
         self.cookie.chmod(0o400)
         (self.names_port,) = free_ports(1)
         # Without the settings of an installed broker, but with the mark by which `scripts/test` finds what a step has started.
         self.environment = {**{name: value for name, value in os.environ.items() if name == "MUSTER_TEST_RUN"}, "HOME": str(self.folder),
                             "PATH": PATH, "LANG": "C.UTF-8", "ERL_EPMD_PORT": str(self.names_port),
-                            "ERL_EPMD_ADDRESS": "127.0.0.1", "RABBITMQ_CONF_ENV_FILE": f"{self.folder}/rabbitmq-env.conf"}
+                            "ERL_EPMD_ADDRESS": "127.0.0.1", "RABBITMQ_CONF_ENV_FILE": f"{self.folder}/rabbitmq-env.conf",
+                            "RABBITMQ_CTL_ERL_ARGS": f"-kernel inet_dist_use_interface {{127,0,0,1}} {CALM}"}
         self.names = None
         self.brokers = []
         for _ in range(count):

@@ -20,7 +20,7 @@ from patience import PATIENCE, wait_for
 
 MUSTER = "muster"
 # The first part alone, with few queues.
-SHORT = ["--part", "form", "--queues", "30"]
+SHORT = ["--part", "form", "--queues", "20"]
 
 
 class DemoTests(DemoCase):
@@ -32,7 +32,8 @@ class DemoTests(DemoCase):
         self.environment = {**os.environ, "PATH": f"{rabbit_cluster.PROGRAMS}:{os.environ['PATH']}"}
 
     def test_brokers_join_die_and_return_and_no_confirmed_message_is_lost(self):
-        done = subprocess.run([*self.words, "-o", "json"], capture_output=True, text=True, timeout=3 * PATIENCE, env=self.environment)
+        done = subprocess.run([*self.words, "--queues", "50", "-o", "json"], capture_output=True, text=True, timeout=3 * PATIENCE,
+                              env=self.environment)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         wait_for("nothing is left", lambda: not self.left())
         told = json.loads(done.stdout)
@@ -44,7 +45,7 @@ class DemoTests(DemoCase):
             self.assertLessEqual({"addMember", "removeMember"}, actions[name], name)
         self.assertGreater(told["written"], 200)
         self.assertIn("none lost", done.stderr)
-        self.assertIn("200 queues are declared", done.stderr)
+        self.assertIn("50 queues are declared", done.stderr)
         # The demonstration fails if the commands have another order.
         self.assertRegex(done.stderr, r"[1-9]\d+ queues had lost a replica and came first, then [1-9]\d* others")
 

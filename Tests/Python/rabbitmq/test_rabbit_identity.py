@@ -17,7 +17,7 @@ import test_etcd
 from patience import PATIENCE, wait_for
 from rabbit_cluster import RabbitCluster
 from test_rabbit_unit import may_start
-from test_rabbitmq import POLICY, Muster, until
+from test_rabbitmq import MODULE, POLICY, Muster, until
 
 QUEUE = '{resource, <<"/">>, queue, <<"orders">>}'
 FIND = f"{{ok, Q}} = rabbit_amqqueue:lookup({QUEUE})"
@@ -42,10 +42,6 @@ def has_only_current_records(muster, brokers):
     return records(brokers[0]).keys() <= {f"internal-muster-disk {store} {name}" for name, store in stores.items()}
 
 
-def node(muster, broker):
-    return next(each for each in muster.ask("nodes", "--cluster", "mq")["nodes"] if each["node"] == broker.name)
-
-
 def keeps(muster, brokers):
     """Lets Muster keep the queues of these brokers, whose agents run."""
     muster.wait("mq", *(f"node/{broker.name}=up" for broker in brokers))
@@ -63,20 +59,41 @@ def is_well(muster, brokers):
 
 
 def is_repaired_after_reset(muster, broker, brokers):
-    before = node(muster, broker)["store"], muster.groups()["orders"].get("version")
+    before = muster.node(broker)["store"], muster.groups()["orders"].get("version")
     broker.reset()
-    until("it has a new disk", lambda: node(muster, broker)["store"] != before[0])
+    until("it has a new disk", lambda: muster.node(broker)["store"] != before[0])
     until("it has the queue again", lambda: muster.groups()["orders"].get("version") != before[1] and is_well(muster, brokers))
 
 
+def restores(muster, brokers, definitions):
+    """Restores a backup of the definitions, which changes no member."""
+    version = muster.groups()["orders"]["version"]
+    brokers[0].ask("definitions", definitions, "POST")
+    until("the old records are gone", lambda: has_only_current_records(muster, brokers))
+    # What is known of this queue was observed after the import.
+    later = f"later-{secrets.token_hex(4)}"
+    brokers[0].declare([later])
+    until("all queues are well", lambda: later in muster.voters() and is_well(muster, brokers))
+    if muster.groups()["orders"]["version"] != version:
+        raise AssertionError("the members of the queue have changed")
+    # A second queue would let replicas move for balance.
+    brokers[0].ask(f"queues/%2F/{later}", method="DELETE")
+    until("its group is gone", lambda: later not in muster.voters())
+
+
 class QueueTests(unittest.TestCase):
-    def test_a_queue_that_is_declared_again_is_kept_like_a_new_one(self):
+    def test_a_backup_changes_nothing_and_a_queue_that_is_declared_again_is_kept_like_a_new_one(self):
+        # One cluster serves both, because the start of a broker needs the most processor time.
         with RabbitCluster(4) as cluster, Muster() as muster:
             first, brokers = cluster.brokers[0], cluster.brokers
+            # New brokers get the definitions of others, which the agents of an earlier release have marked.
+            earlier = {"global_parameters": [{"name": f"muster-disk {each.name}", "value": secrets.token_hex(16)} for each in brokers]}
+            first.ask("definitions", earlier, "POST")
             first.declare(["orders"])
             for broker in brokers:
                 muster.beside(broker)
             keeps(muster, brokers)
+            self.ignores_backups(muster, brokers, earlier)
             self.ages(muster, brokers)
             first.evaluate(f"begin {DELETE}, ok end")
             until("its group is gone", lambda: not muster.voters())
@@ -88,7 +105,18 @@ class QueueTests(unittest.TestCase):
             victim = next(each for each in brokers[1:] if each.name in members(first))
             muster.loses(victim)
             until("the dead broker is replaced", lambda: is_well(muster, [each for each in brokers if each != victim]))
-            until("RabbitMQ's cluster is without it", lambda: len(first.ask("nodes")) == 3)
+            until("RabbitMQ's cluster is without it", lambda: len(first.peers()) == 3)
+
+    def ignores_backups(self, muster, brokers, earlier):
+        """Neither the records of another cluster count, nor those of a disk that is lost since."""
+        first = brokers[0]
+        until("the queue is well", lambda: is_well(muster, brokers))
+        until("the records of others are gone", lambda: has_only_current_records(muster, brokers))
+        self.assertNotIn("muster-disk", first.control("export_definitions", "-"))
+        backup = first.ask("definitions")
+        is_repaired_after_reset(muster, next(each for each in brokers[1:] if each.name in members(first)), brokers)
+        for definitions in (backup, earlier):
+            restores(muster, brokers, definitions)
 
     def ages(self, muster, brokers):
         """The queue gets a term that a new one does not reach soon."""
@@ -107,8 +135,7 @@ class QueueTests(unittest.TestCase):
         """No agent sees the queue missing. A change of the old queue is refused, although its condition fits the new one."""
         old = broker.evaluate(f'begin {FIND}, maps:get(muster_incarnation, amqqueue:get_options(Q), <<"none">>) end')
         broker.evaluate(f"begin {DELETE}, {DECLARE}, ok end")
-        change = f"""try
-            [Module] = [Each || {{Each, _}} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
+        change = f"""try {MODULE},
             {FIND}, {{ok, All, {{_, Leader}} = Id}} = ra:members(amqqueue:get_pid(Q)), [{{_, Other}} | _] = All -- [Id],
             Remove = fun(Of, If) -> rpc:call(Leader, Module, change, [[{{0, <<"/">>, <<"orders">>, Of, remove, atom_to_binary(Other), If}}]]) end,
             [{{_, {{Term, _, Index, IndexTerm, true, true, _}}, _}}] = Remove(undefined, {{0, 0, 0, 0}}),
@@ -124,34 +151,6 @@ class QueueTests(unittest.TestCase):
 
 
 class BackupTests(unittest.TestCase):
-    def test_a_backup_changes_nothing(self):
-        with RabbitCluster(3) as cluster, Muster() as muster:
-            first, brokers = cluster.brokers[0], cluster.brokers
-            # New brokers get the definitions of others, which the agents of an earlier release have marked.
-            earlier = {"global_parameters": [{"name": f"muster-disk {each.name}", "value": secrets.token_hex(16)} for each in brokers]}
-            first.ask("definitions", earlier, "POST")
-            first.declare(["orders"])
-            for broker in brokers:
-                muster.beside(broker)
-            keeps(muster, brokers)
-            until("the queue is well", lambda: is_well(muster, brokers))
-            until("the records of others are gone", lambda: has_only_current_records(muster, brokers))
-            self.assertNotIn("muster-disk", first.control("export_definitions", "-"))
-            backup = first.ask("definitions")
-            is_repaired_after_reset(muster, brokers[2], brokers)
-            for definitions in (backup, earlier):
-                self.restores(muster, brokers, definitions)
-
-    def restores(self, muster, brokers, definitions):
-        version = muster.groups()["orders"]["version"]
-        brokers[0].ask("definitions", definitions, "POST")
-        until("the old records are gone", lambda: has_only_current_records(muster, brokers))
-        # What is known of this queue was observed after the import.
-        later = f"later-{secrets.token_hex(4)}"
-        brokers[0].declare([later])
-        until("all queues are well", lambda: later in muster.voters() and is_well(muster, brokers))
-        self.assertEqual(muster.groups()["orders"]["version"], version)
-
     def test_agents_are_upgraded_one_after_another_while_disks_are_lost_and_a_backup_is_restored(self):
         old = os.environ.get("MUSTER_RELEASED") or released.program_of("0af09c1")
         with RabbitCluster(3) as cluster, Muster() as muster:
@@ -168,7 +167,7 @@ class BackupTests(unittest.TestCase):
             # Each kind of agent notices the new disk of the other kind.
             for broker in (second, last):
                 is_repaired_after_reset(muster, broker, brokers)
-            stores = {f"muster-disk {each.name}": node(muster, each)["store"] for each in brokers}
+            stores = {f"muster-disk {each.name}": muster.node(each)["store"] for each in brokers}
             until("the old agent can read all disks", lambda: records(first).items() >= stores.items())
             # The old agent believes this backup until it is upgraded.
             version = muster.groups()["orders"]["version"]
@@ -177,16 +176,16 @@ class BackupTests(unittest.TestCase):
             first.ask("definitions", backup, "POST")
             self.upgrades(muster, last)
             until("the queue is well", lambda: is_well(muster, brokers) and has_only_current_records(muster, brokers))
-            self.restores(muster, brokers, backup)
+            restores(muster, brokers, backup)
             self.assertEqual(muster.groups()["orders"]["version"], version)
             self.assertEqual(last.messages("orders"), ["kept"])
 
     def upgrades(self, muster, broker):
-        before = node(muster, broker)
+        before = muster.node(broker)
         muster.ends(broker)
         muster.beside(broker)
-        until("the new agent runs", lambda: node(muster, broker)["start"] != before["start"])
-        self.assertEqual(node(muster, broker)["store"], before["store"])
+        until("the new agent runs", lambda: muster.node(broker)["start"] != before["start"])
+        self.assertEqual(muster.node(broker)["store"], before["store"])
 
 
 class FolderTests(unittest.TestCase):
@@ -215,11 +214,11 @@ class FolderTests(unittest.TestCase):
 
     def loses_disk(self, muster, broker, folder, brokers):
         """The broker's folder becomes an empty mount point, while its agent runs and its neighbours stay."""
-        store = node(muster, broker)["store"]
+        store = muster.node(broker)["store"]
         broker.kill()
         shutil.rmtree(folder)
         (folder / "lost+found").mkdir(parents=True)
-        until("it has a new disk", lambda: node(muster, broker)["store"] != store)
+        until("it has a new disk", lambda: muster.node(broker)["store"] != store)
         muster.starts(broker)
         until("it has the queue again", lambda: is_well(muster, brokers))
 
@@ -229,16 +228,16 @@ class FolderTests(unittest.TestCase):
         muster.run("configure", "--cluster", "mq", "--replicas", "2", "--voters-min", "2")
         until("the queue has two members", lambda: len(muster.voters()["orders"]) == 2)
         muster.request("remove", broker.name, cluster="mq")
-        until("it is removed", lambda: node(muster, broker)["membership"] == "removed")
+        until("it is removed", lambda: muster.node(broker)["membership"] == "removed")
         broker.kill()
-        until("RabbitMQ's cluster is without it", lambda: len(other.ask("nodes")) == 2)
+        until("RabbitMQ's cluster is without it", lambda: len(other.peers()) == 2)
         stranger = folder / "notes.txt"
         stranger.write_text("mine")
         muster.run("configure", "--cluster", "mq", "--replicas", "3")
-        muster.request("add", broker.name, *(["--wipe", node(muster, broker)["store"]] if wipes else []), cluster="mq")
+        muster.request("add", broker.name, *(["--wipe", muster.node(broker)["store"]] if wipes else []), cluster="mq")
         said = muster.folder / f"mq-{broker.name}.txt"
         wait_for("the start is refused", lambda: re.search(f"startMember failed.*{stranger}", said.read_text()))
-        until("the file is named", lambda: str(stranger) in muster.run("status", check=False).stdout)
+        until("the file is named", lambda: str(stranger) in muster.status())
         self.assertEqual(list(folder.iterdir()), [stranger])
         self.assertEqual(bool(list(broker.data.glob("muster-aside/*/quorum"))), not wipes)
         stranger.unlink()
@@ -247,7 +246,26 @@ class FolderTests(unittest.TestCase):
         wait_for("the old data is deleted", lambda: not (broker.data / "muster-aside").exists())
 
 
-class TrustTests(unittest.TestCase):
+class ConnectionTests(unittest.TestCase):
+    def test_a_broker_that_only_speaks_ipv6_is_observed(self):
+        with RabbitCluster(0) as cluster, Muster() as muster:
+            broker = cluster.new_broker("six")
+            names = cluster.folder / "inetrc"
+            names.write_text('{host, {0,0,0,0,0,0,0,1}, ["six"]}.\n{lookup, [file]}.\n')
+            muster.environment["ERL_INETRC"] = str(names)
+            # RabbitMQ's own programs need this setting.
+            own = cluster.folder / "inetrc-of-broker"
+            own.write_text(names.read_text() + "{inet6, true}.\n")
+            broker.variables["ERL_INETRC"] = str(own)
+            broker.interface, broker.arguments = "{0,0,0,0,0,0,0,1}", "-proto_dist inet6_tcp"
+            broker.start()
+            broker.until_started()
+            broker.declare(["orders"], size=1)
+            said = muster.beside(broker)
+            until("the queue is known", lambda: "orders" in muster.run("groups", "--cluster", "mq", check=False).stdout)
+            broker.kill()
+            wait_for("its end is noticed", lambda: "does not run" in said.read_text())
+
     def test_an_agent_trusts_only_the_named_authority(self):
         with RabbitCluster(0) as cluster, Muster() as muster:
             # A long name.

@@ -34,7 +34,7 @@ class UpgradeTests(unittest.TestCase):
             # One of the earlier release is gone for good. The other one is upgraded with its replicas.
             muster.loses(last)
             until("the lost broker is replaced", lambda: muster.is_placed(on=[first, second, third]))
-            until("RabbitMQ's cluster is without it", lambda: len(first.ask("nodes")) == 3)
+            until("RabbitMQ's cluster is without it", lambda: len(first.peers()) == 3)
             muster.run("configure", "--cluster", "mq", "--removal-delay", "1h")
             self.upgrade(third)
             muster.wait("mq", f"node/{third.name}=up")

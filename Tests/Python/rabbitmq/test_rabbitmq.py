@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Tests agents beside real brokers of RabbitMQ.
 
-  test_rabbitmq.py MUSTER       MUSTER is the built program
+  test_rabbitmq.py MUSTER                    MUSTER is the built program
+  test_rabbitmq.py MUSTER ReleaseTests       only the steps that show whether a release of RabbitMQ is supported
 """
 import contextlib
-import datetime
 import json
+import os
 import pathlib
 import signal
 import sys
@@ -14,11 +15,11 @@ import unittest
 
 import test_etcd
 from patience import wait_for
-from rabbit_cluster import RabbitCluster
+from rabbit_cluster import PATH, PROGRAMS, RabbitCluster
 from test_rabbit_unit import EXAMPLE, may_start
 
 # Nobody is removed because the machine is busy, and what has failed for that reason is soon tried again.
-POLICY = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "1s", "--observation-age-max", "10s",
+POLICY = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "500ms", "--observation-age-max", "10s",
           "--removal-delay", "1h", "--stabilization", "100ms", "--change-limit", "10s", "--backoff-min", "100ms", "--backoff-max", "2s",
           "--stall-retry", "5s", "--trust-delay", "1s", "--moves-max", "20"]
 HOST = "отдел/1"
@@ -27,8 +28,10 @@ QUEUES = {
     ("/", "orders"): "orders", ("/", "a/b"): "a%2Fb", ("/", "it's \"quoted\""): "it's \"quoted\"", ("/", "100%"): "100%25", ("/", "очередь"): "очередь",
     ("/", "a:b"): ":a:b", ("/", "new\nline"): "new%0Aline", ("/", "\">>, halt(), <<\""): "\">>, halt(), <<\"", (HOST, "orders"): "отдел%2F1:orders",
 }
-# Queues that ask for another number of members than the policy.
-SIZES = {"wide": 4, "lone": 1}
+# Queues that ask for another number of members than the policy: at most so many.
+SIZES = {"wide": 5, "lone": 1}
+# Binds the variable Module to the functions that an agent has given to its broker.
+MODULE = '[Module] = [Each || {Each, _} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))]'
 # In place of systemd, this program tells the test to start or stop the broker.
 SYSTEMCTL = """#!/bin/sh
 touch "$MUSTER_DATA/../$1"
@@ -37,11 +40,13 @@ touch "$MUSTER_DATA/../$1"
 
 class Muster(test_etcd.Muster):
     """A log, a manager and the agents of brokers."""
-    intervals = ["--beat-every", "1s", "--observe-every", "1s"]
+    intervals = ["--beat-every", "1s", "--observe-every", "500ms"]
 
     def __init__(self):
         super().__init__()
         self.agents = {}
+        # Agents use the Erlang of their brokers.
+        self.environment["PATH"] = f"{PROGRAMS}:{os.environ['PATH']}:{PATH}"
         self.hooks = self.folder / "hooks"
         self.hooks.mkdir(mode=0o755)
         control = self.folder / "systemctl"
@@ -86,15 +91,22 @@ class Muster(test_etcd.Muster):
         events = map(json.loads, self.run("log", "--cluster", "mq", "-o", "jsonl").stdout.splitlines())
         return [event for event in events if event["event"] == name]
 
+    def node(self, broker):
+        return next(each for each in self.ask("nodes", "--cluster", "mq")["nodes"] if each["node"] == broker.name)
+
+    def status(self):
+        return self.run("status", check=False).stdout
+
     def is_placed(self, on, but=None):
         """Whether each group but one has three voters, or those that it asks for, on these brokers, and no replica moves."""
         nodes = {broker.name for broker in on}
-        return (all(len(voters) == SIZES.get(group, 3) and {*voters} <= nodes for group, voters in self.voters().items() if group != but)
+        return (all(len(voters) == min(SIZES.get(group, 3), len(nodes)) and {*voters} <= nodes
+                    for group, voters in self.voters().items() if group != but)
                 and all(move["group"] == but for move in self.ask("placement", "--cluster", "mq")["moves"]))
 
     def loses(self, broker):
         """Kills a broker and its agent. The removal delay becomes short."""
-        self.run("configure", "--cluster", "mq", "--removal-delay", "12s")
+        self.run("configure", "--cluster", "mq", "--removal-delay", "8s")
         broker.kill()
         self.agents[broker.name].kill()
 
@@ -126,55 +138,180 @@ def is_old(broker):
 
 def until(what, fact):
     """Waits for something that takes seconds. Each question is a process."""
-    return wait_for(what, fact, every=1)
+    return wait_for(what, fact, every=0.4)
 
 
-class BrokerTests(unittest.TestCase):
-    def test_queues_keep_their_members_and_messages_while_brokers_join_fail_and_lose_their_data(self):
-        # One cluster serves all steps, because the start of a broker needs the most processor time.
-        with RabbitCluster(3) as cluster, Muster() as muster:
-            begin = time.monotonic()
-            first, second, third = cluster.brokers
-            declare(first)
-            texts = [f"message {number}" for number in range(20)]
-            self.assertTrue(all(first.publish("orders", text) for text in texts))
-            self.observes(muster, cluster)
-            self.checks_each_condition(cluster)
-            self.keeps_namesakes_apart(muster, first, second)
-            self.waits_while_rabbitmq_reconciles(muster, cluster)
-            self.finds_a_server_without_a_seat(muster, cluster)
-            for name, size in SIZES.items():
-                first.declare([name], size=size)
-            fourth = self.joins(muster, cluster)
-            self.keeps_sizes(muster, first)
-            self.is_cut_off_and_emptied(muster, cluster, fourth)
-            self.is_reset_during_moves(muster, cluster, fourth)
-            self.freezes_and_is_lost(muster, second, third, [first, third, fourth])
-            for is_alone in (False, True):
-                self.loses_data(muster, third, [first, third, fourth], is_alone)
-            self.assertEqual(first.messages("orders"), texts)
-            first.ask("queues/%2F/a%2Fb", method="DELETE")
-            until("the group of the deleted queue is gone", lambda: {*muster.voters()} == {*QUEUES.values()} - {"a%2Fb"})
-            self.assertEqual([agent.poll() for name, agent in muster.agents.items() if name != second.name], [None] * 3)
-            # Without its pauses, the agent with the wrong cookie would ask every second.
-            refusals = (first.folder / "log" / f"{first.name}.log").read_text().count("Invalid challenge reply")
-            self.assertIn(refusals, range(1, 8 + int(time.monotonic() - begin) // 60))
+def record(name):
+    """An expression for RabbitMQ's record of a queue."""
+    return f'element(2, rabbit_amqqueue:lookup({{resource, <<"/">>, queue, <<"{name}">>}}))'
+
+
+def replicas_of_stream(broker):
+    return {*broker.evaluate(f"maps:get(nodes, amqqueue:get_type_state({record('stream')}))")}
+
+
+class Steps(unittest.TestCase):
+    """What is tested with each release."""
+
+    TEXTS = tuple(f"message {number}" for number in range(20))
 
     def observes(self, muster, cluster):
-        """Nothing is changed by itself. An agent with another cookie says so, and seldom asks again."""
-        cookie = muster.folder / "cookie"
-        cookie.write_text("wrong")
+        """Nothing is changed by itself. Returns the files with what the agents write."""
         first = cluster.brokers[0]
-        refused = muster.beside(first, "other", cookie)
+        declare(first)
+        self.assertTrue(all(first.publish("orders", text) for text in self.TEXTS))
         said = [muster.beside(broker) for broker in cluster.brokers]
         muster.wait("mq", *(f"node/{broker.name}={wish}" for broker in cluster.brokers for wish in ("member", "up")))
         until("the queues are known", lambda: {*muster.voters()} == {*QUEUES.values()})
         # A queue is known before its leader has reported the members.
         until("their members are known", lambda: muster.is_placed(on=cluster.brokers))
         self.assertEqual(muster.commands("mq"), [])
-        wait_for("the cookie is refused", lambda: f"it refuses the connection; correct --rabbitmq-cookie, now {cookie}" in refused.read_text())
-        self.hides(cluster.cookie, muster.agents[first.name].pid)
-        self.warns(first, said[0])
+        return said
+
+    def joins(self, muster, cluster):
+        """A broker on an empty disk starts when Muster says so, and joins the cluster of the others."""
+        broker = cluster.new_broker()
+        muster.beside(broker)
+        muster.wait("mq", f"node/{broker.name}=up")
+        self.assertFalse((broker.folder / "start").exists())
+        self.assertFalse(may_start(broker.environment()))
+        self.requests(muster, "add", broker)
+        muster.starts(broker)
+        self.has_its_share(muster, cluster, broker)
+        # New members do not vote at first, if RabbitMQ has such members.
+        commands = [event["sentence"] for event in muster.events("commandIssued")]
+        self.assertEqual({" as learner " in each for each in commands if "addMember" in each}, {not is_old(broker)})
+        self.assertEqual(any("promoteMember" in each for each in commands), not is_old(broker))
+        # One command starts the broker for all queues. It is repeated only if it fails, or if its move is given up.
+        starts = sum("startMember" in each for each in commands)
+        self.assertIn(starts, range(1, sum("addMember" in each for each in commands)), commands)
+        return broker
+
+    def has_its_share(self, muster, cluster, broker):
+        until("it has replicas", lambda: any(broker.name in voters for group, voters in muster.voters().items() if group not in SIZES))
+        until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
+
+    def is_in_maintenance(self, muster, broker):
+        """RabbitMQ's own drain stops the members of a broker. The advice is to end that, and not to restart the broker."""
+        # The tool rabbitmq-upgrade calls these two functions, and needs seconds to start.
+        broker.evaluate("rabbit_maintenance:drain()")
+        self.names(muster, "run `rabbitmq-upgrade revive`")
+        self.assertEqual([each["problem"] for each in muster.node(broker)["problems"] if "streams" not in each["sentence"]], ["alarm"])
+        self.assertNotIn("restart the broker", muster.status())
+        broker.evaluate("rabbit_maintenance:revive()")
+        until("its members run again", lambda: all(each.get("healthy") == each["voters"] for each in muster.groups().values()))
+
+    def foresees_the_loss_of_a_replica(self, muster, victim, other):
+        """The dry run of a removal names the stream. It is no problem as long as the broker stays."""
+        def dry_run(broker):
+            return muster.run("remove", broker.name, "--cluster", "mq", "--dry-run", check=False).stdout
+
+        until("the dry run names the stream", lambda: "lose a replica when the broker is removed: stream;" in dry_run(victim))
+        self.assertNotIn("stream", dry_run(other) + muster.status())
+        self.assertNotIn("problem", muster.node(victim))
+
+    def is_forgotten(self, muster, victim, rest):
+        """A removed broker leaves RabbitMQ's cluster and its stream, which still works."""
+        before = {victim.name, rest[0].name, rest[1].name}
+        until("RabbitMQ's cluster is without it", lambda: victim.name not in rest[0].peers())
+        self.assertEqual(replicas_of_stream(rest[0]), before - {victim.name})
+        until("the stream accepts messages", lambda: rest[0].publish("stream", "later"))
+        self.names(muster, f"these streams have lost their replica on the removed broker {victim.name}: stream;")
+        # The stream needs both of its other replicas.
+        rest[0].evaluate(f'begin {MODULE}, Module:forget({{<<"{rest[1].name}">>, false}}) end')
+        self.assertEqual(replicas_of_stream(rest[0]), before - {victim.name})
+        self.assertNotIn("revive", muster.status())
+
+    def keeps_the_disk_of_a_member(self, broker):
+        """No new disk is recorded for a broker that Raft has as a member, although RabbitMQ's record of the queue lacks it."""
+        claim = 'Module:claim({<<"gone@localhost">>, []})'
+        self.assertEqual(broker.evaluate(f"begin {MODULE}, {claim} end"), "ok")
+        answer = until("the member is added", lambda: broker.evaluate(f"""try {MODULE},
+            {{ok, _, {{Name, _}} = Leader}} = ra:members(amqqueue:get_pid({record("orders")})),
+            {{ok, _, _}} = ra:add_member(Leader, {{Name, gone@localhost}}), {claim} catch _:_ -> false end"""))
+        self.assertEqual(answer, "has_members")
+
+    def lacks_functions(self, muster, broker):
+        """The broker becomes a release that has other functions. Its agent says so."""
+        said = muster.folder / f"mq-{broker.name}.txt"
+        version = broker.ask("overview")["rabbitmq_version"]
+        # Agents call the first one only to change a queue, and the second one in each observation.
+        for module, function in (("rabbit_quorum_queue", "add_member/5"), ("rabbit_runtime_parameters", "list_global/0")):
+            broker.evaluate(f"""begin {{ok, _, Code}} = compile:forms([{{attribute, 1, module, {module}}}]),
+                element(1, code:load_binary({module}, "", Code)) end""")
+            sentence = f"this agent does not know the functions of RabbitMQ {version}, which lacks {module}:{function}\n"
+            wait_for(sentence, lambda sentence=sentence: sentence in said.read_text())
+
+    def requests(self, muster, what, broker):
+        """Repeats a request that is refused, as it is while an agent is late."""
+        # It waits for a late answer, because a release that took effect cannot be repeated.
+        words = [what, broker.name, "--cluster", "mq", "--timeout", "5m"]
+        until(f"{what} is accepted", lambda: muster.run(*words, check=False).returncode == 0)
+
+    def names(self, muster, sentence):
+        until(sentence, lambda: sentence in muster.status())
+
+
+class ReleaseTests(Steps):
+    def test_brokers_are_observed_added_maintained_and_removed(self):
+        with RabbitCluster(3) as cluster, Muster() as muster:
+            first, second, third = cluster.brokers
+            self.observes(muster, cluster)
+            muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
+            fourth = self.joins(muster, cluster)
+            self.foresees_the_loss_of_a_replica(muster, second, fourth)
+            self.is_in_maintenance(muster, third)
+            muster.loses(second)
+            self.is_forgotten(muster, second, [first, third])
+            until("the queues have new members", lambda: muster.is_placed(on=[first, third, fourth]))
+            self.assertEqual(first.messages("orders"), [*self.TEXTS])
+            self.keeps_the_disk_of_a_member(first)
+            self.lacks_functions(muster, first)
+
+
+class BrokerTests(Steps):
+    def test_queues_keep_their_members_and_messages_while_brokers_join_fail_and_lose_their_data(self):
+        # One cluster serves all steps, because the start of a broker needs the most processor time.
+        with RabbitCluster(3) as cluster, Muster() as muster:
+            begin = time.monotonic()
+            first, second, third = cluster.brokers
+            self.is_refused(muster, first)
+            said = self.observes(muster, cluster)
+            self.hides(cluster.cookie, muster.agents[first.name].pid)
+            self.warns(first, said[0])
+            self.checks_each_condition(cluster)
+            self.keeps_namesakes_apart(muster, first, second)
+            self.waits_while_rabbitmq_reconciles(muster, cluster)
+            self.finds_a_server_without_a_seat(muster, cluster)
+            for name, size in SIZES.items():
+                first.declare([name], size=size)
+            until("the new queues are known", lambda: {*muster.voters()} >= {*SIZES})
+            fourth = self.joins(muster, cluster)
+            self.foresees_the_loss_of_a_replica(muster, second, fourth)
+            self.keeps_sizes(muster, first)
+            self.is_in_maintenance(muster, third)
+            self.is_cut_off_and_emptied(muster, cluster, fourth)
+            self.is_reset_during_moves(muster, cluster, fourth)
+            rest = [first, third, fourth]
+            self.freezes_and_is_lost(muster, second, third, rest)
+            self.is_reset_while_leaders_move(muster, third, rest)
+            self.is_reset_and_alone(muster, third, rest)
+            self.assertEqual(first.messages("orders"), [*self.TEXTS])
+            first.ask("queues/%2F/a%2Fb", method="DELETE")
+            until("the group of the deleted queue is gone", lambda: {*muster.voters()} == {*QUEUES.values()} - {"a%2Fb"})
+            self.assertEqual([agent.poll() for name, agent in muster.agents.items() if name != second.name], [None] * 3)
+            # Without its pauses, the agent with the wrong cookie would ask every second.
+            refusals = (first.folder / "log" / f"{first.name}.log").read_text().count("Invalid challenge reply")
+            self.assertIn(refusals, range(1, 8 + int(time.monotonic() - begin) // 60))
+            self.keeps_the_disk_of_a_member(first)
+            self.lacks_functions(muster, first)
+
+    def is_refused(self, muster, broker):
+        """An agent with another cookie says so."""
+        cookie = muster.folder / "cookie"
+        cookie.write_text("wrong")
+        said = muster.beside(broker, "other", cookie)
+        wait_for("the cookie is refused", lambda: f"it refuses the connection; correct --rabbitmq-cookie, now {cookie}" in said.read_text())
 
     def hides(self, cookie, agent):
         """Nobody can read the cookie in the list of processes."""
@@ -193,8 +330,7 @@ class BrokerTests(unittest.TestCase):
 
     def checks_each_condition(self, cluster):
         """One call has hundreds of changes. None has an effect if the term, the version or the number of voters is another one."""
-        change = """begin
-            [Module] = [Each || {Each, _} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
+        change = f"begin {MODULE}," + """
             Remove = fun(Orders) -> Module:change([{0, <<"/">>, Queue, undefined, remove, atom_to_binary(hd(nodes())), If} || {Queue, If} <- Orders]) end,
             case Remove([{<<"orders">>, {0, 0, 0, 0}}]) of
                 [{_, {Term, _, Index, IndexTerm, true, true, _}, _}] ->
@@ -215,8 +351,7 @@ class BrokerTests(unittest.TestCase):
         self.assertTrue(second.publish("c", "kept", "a_b"))
         wanted = {f"{host}:{name}": [broker.name] for (host, name), broker in namesakes.items()}
         until("each has its member", lambda: {group: muster.voters().get(group) for group in wanted} == wanted)
-        add = f"""begin
-            [Module] = [Each || {{Each, _}} <- code:all_loaded(), lists:prefix("muster_", atom_to_list(Each))],
+        add = f"""begin {MODULE},
             Add = fun(If) -> Module:change([{{0, <<"a">>, <<"b_c">>, undefined, voter, <<"{second.name}">>, If}}]) end,
             [{{_, {{Term, _, Index, IndexTerm, _, _, _}}, _}}] = Add({{0, 0, 0, 0}}),
             element(3, hd(Add({{Term, Index, IndexTerm, 1}}))) end"""
@@ -257,40 +392,16 @@ class BrokerTests(unittest.TestCase):
         until("Muster has seen that", lambda: len(muster.events("driftDetected")) > seen)
         until("it is a member again", lambda: muster.is_placed(on=cluster.brokers))
 
-    def joins(self, muster, cluster):
-        """A broker on an empty disk starts when Muster says so, and joins the cluster of the others."""
-        broker = cluster.new_broker()
-        muster.beside(broker)
-        muster.wait("mq", f"node/{broker.name}=up")
-        self.assertFalse((broker.folder / "start").exists())
-        self.assertFalse(may_start(broker.environment()))
-        self.requests(muster, "add", broker)
-        muster.starts(broker)
-        until("the new queues are known", lambda: {*muster.voters()} >= {*SIZES})
-        self.has_its_share(muster, cluster, broker)
-        # New members do not vote at first, if RabbitMQ has such members.
-        commands = [event["sentence"] for event in muster.events("commandIssued")]
-        self.assertEqual({" as learner " in each for each in commands if "addMember" in each}, {not is_old(broker)})
-        self.assertEqual(any("promoteMember" in each for each in commands), not is_old(broker))
-        # One command starts the broker for all queues. It is repeated only if it fails, or if its move is given up.
-        starts = sum("startMember" in each for each in commands)
-        self.assertIn(starts, range(1, sum("addMember" in each for each in commands)), commands)
-        return broker
-
     def keeps_sizes(self, muster, broker):
-        """Queues have the number of members that they ask for, when declared or by a policy of RabbitMQ."""
+        """Queues have the number of members that they ask for. The size at the declaration is a limit, and that of a policy is exact."""
         self.assertIn("2 groups ask for another number of replicas", muster.run("placement", "--cluster", "mq").stdout)
-        self.assertIn("its target size is 4, as its own settings ask", muster.run("why", "wide", "--cluster", "mq").stdout)
+        self.assertIn("its target size is 4, as its own settings ask for at most 5", muster.run("why", "wide", "--cluster", "mq").stdout)
+        self.assertNotIn("degraded", muster.status())
         if not is_old(broker):
             broker.ask("policies/%2F/sizes", {"pattern": "^lone$", "apply-to": "queues", "definition": {"target-group-size": 2}}, "PUT")
             until("the queue has the members of its policy", lambda: len(muster.voters()["lone"]) == 2)
-        for name in SIZES:
-            broker.ask(f"queues/%2F/{name}", method="DELETE")
-        until("their groups are gone", lambda: {*muster.voters()} == {*QUEUES.values()})
-
-    def has_its_share(self, muster, cluster, broker):
-        until("it has replicas", lambda: any(broker.name in voters for group, voters in muster.voters().items() if group not in SIZES))
-        until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
+        broker.ask("queues/%2F/lone", method="DELETE")
+        until("its group is gone", lambda: "lone" not in muster.voters())
 
     def is_cut_off_and_emptied(self, muster, cluster, broker):
         """A broker that does not work is named. Its replicas move when somebody asks for that, also if an agent is killed meanwhile."""
@@ -320,64 +431,70 @@ class BrokerTests(unittest.TestCase):
 
     def freezes_and_is_lost(self, muster, victim, other, rest):
         """A frozen broker is named. When it is lost, a queue without a majority is named, and all others get new members."""
-        rest[0].declare(["wide"], size=SIZES["wide"])
-        until("the queue has its members", lambda: len(muster.groups().get("wide", {}).get("healthy", [])) == SIZES["wide"])
-        until("all moves are done", lambda: muster.is_placed(on=[victim, *rest]))
+        until("the queue has its members", lambda: len(muster.groups()["wide"].get("healthy", [])) == 4)
         victim.signal(signal.SIGSTOP)
+        # The agent starts another Erlang. That notices the freeze after five seconds, and a running call only after thirty.
+        for process in children(muster.agents[victim.name].pid):
+            os.kill(process, signal.SIGKILL)
         self.names(muster, f"the broker {victim.name} does not work")
-        member = "{element(1, amqqueue:get_pid(element(2, rabbit_amqqueue:lookup({resource, <<\"/\">>, queue, <<\"wide\">>})))), node()}"
+        member = f"{{element(1, amqqueue:get_pid({record('wide')})), node()}}"
         other.evaluate(f"ra:stop_server(quorum_queues, {member})")
         muster.loses(victim)
         until("the other queues have new members", lambda: muster.is_placed(on=rest, but="wide"))
         lost = "has lost its majority and accepts no writes: only 2 of 4 voters are running"
         self.names(muster, f"group wide {lost}")
+        self.names(muster, f"{victim.name}: these streams lose a replica when the broker is removed: stream;")
         until("its history says so", lambda: f"it {lost}" in muster.run("why", "wide", "--cluster", "mq").stdout)
         other.evaluate(f"ra:restart_server(quorum_queues, {member})")
-        until("it has a majority again", lambda: (status := muster.run("status", check=False).stdout) and lost not in status)
+        until("it has a member on each of the other brokers", lambda: muster.is_placed(on=rest))
+        self.assertNotIn(lost, muster.status())
         rest[0].ask("queues/%2F/wide", method="DELETE")
-        until("RabbitMQ's cluster is without it", lambda: victim.name not in {node["name"] for node in rest[0].ask("nodes")})
+        self.is_forgotten(muster, victim, rest)
         muster.run("configure", "--cluster", "mq", *POLICY)
 
-    def loses_data(self, muster, broker, all_brokers, is_alone):
-        """A broker whose data was reset leaves its queues before it gets them again, whether it has joined its cluster or is alone."""
-        def has_new_members():
+    def is_reset_while_leaders_move(self, muster, broker, all_brokers):
+        """Each leader reports the member of a reset broker with its earlier disk, while the broker is away and when it is back."""
+        def moves_leader():
+            term = int(muster.groups()["orders"]["term"])
+            others = ", ".join(f"'{each.name}'" for each in all_brokers if each != broker)
+            transfer = f"""try {{ok, _, {{Name, Node}} = Leader}} = ra:members({{element(1, amqqueue:get_pid({record("orders")})), node()}}),
+                ra:transfer_leadership(Leader, {{Name, hd([{others}] -- [Node])}}) =:= ok catch _:_ -> false end"""
+            until("the leadership is given away", lambda: all_brokers[0].evaluate(transfer))
+            until("the new leader has reported", lambda: int(muster.groups()["orders"]["term"]) > term)
+
+        muster.run("configure", "--cluster", "mq", "--placement", "observe")
+        until("all moves are done", lambda: muster.is_placed(on=all_brokers))
+        before, store, disputes = muster.groups(), muster.node(broker)["store"], muster.events("configurationDisputed")
+        self.resets(muster, broker, meanwhile=moves_leader)
+        until("it has a new disk", lambda: muster.node(broker)["store"] != store)
+        moves_leader()
+        self.assertEqual(muster.events("configurationDisputed"), disputes)
+        muster.run("configure", "--cluster", "mq", "--placement", "act")
+        self.has_new_members(muster, before, all_brokers)
+
+    def is_reset_and_alone(self, muster, broker, all_brokers):
+        before = muster.groups()
+        self.resets(muster, broker, is_alone=True)
+        self.has_new_members(muster, before, all_brokers)
+
+    def has_new_members(self, muster, before, all_brokers):
+        """A broker whose data was reset leaves its queues before it gets them again."""
+        def are_new():
             groups = muster.groups()
             return all(groups[name].get("version") != before[name].get("version") and len(groups[name].get("healthy", [])) == 3
                        for name in QUEUES.values())
 
-        before = muster.groups()
-        self.resets(muster, broker, is_alone)
-        until("it has its queues again", lambda: has_new_members() or self.ends_disputes(muster, broker, all_brokers[0]))
-        until("it is in RabbitMQ's cluster again", lambda: len(all_brokers[0].ask("nodes")) == len(all_brokers))
+        until("it has its queues again", are_new)
+        until("it is in RabbitMQ's cluster again", lambda: len(all_brokers[0].peers()) == len(all_brokers))
         until("all moves are done", lambda: muster.is_placed(on=all_brokers))
 
-    def ends_disputes(self, muster, broker, other):
-        """Does what the guide says if a queue stays disputed, because its leadership moved while the broker was reset."""
-        groups = muster.groups()
-        for event in muster.events("configurationDisputed"):
-            # Most disputes end with a removal that is under way.
-            is_old = time.time() - datetime.datetime.fromisoformat(event["time"]).timestamp() > 45
-            for names, group in QUEUES.items():
-                if is_old and group == event["group"] and f": version {groups[group].get('version')} " in event["sentence"]:
-                    host, queue = (f"list_to_binary({list(name.encode())})" for name in names)
-                    other.evaluate(f"rabbit_quorum_queue:delete_member({host}, {queue}, '{broker.name}') =:= ok")
-
-    def resets(self, muster, broker, is_alone=False):
+    def resets(self, muster, broker, is_alone=False, meanwhile=lambda: None):
         """Resets a broker, and waits until its agent says so."""
         said = muster.folder / f"mq-{broker.name}.txt"
         before = said.stat().st_size
-        broker.reset(is_alone)
+        broker.reset(is_alone, meanwhile)
         for sentence in ["the data of the broker was reset"] + ["is in no cluster with", "this resets the broker"] * is_alone:
             wait_for(sentence, lambda sentence=sentence: sentence.encode() in said.read_bytes()[before:])
-
-    def requests(self, muster, what, broker):
-        """Repeats a request that is refused, as it is while an agent is late."""
-        # It waits for a late answer, because a release that took effect cannot be repeated.
-        words = [what, broker.name, "--cluster", "mq", "--timeout", "5m"]
-        until(f"{what} is accepted", lambda: muster.run(*words, check=False).returncode == 0)
-
-    def names(self, muster, sentence):
-        until(sentence, lambda: sentence in muster.run("status", check=False).stdout)
 
 
 class OptionTests(unittest.TestCase):
@@ -399,7 +516,15 @@ class OptionTests(unittest.TestCase):
                     self.assertEqual(done.returncode, 64)
                     self.assertEqual({path.name for path in (muster.folder / "data").iterdir()}, names)
 
+    def test_an_erlang_that_does_not_start_says_why(self):
+        with RabbitCluster(0) as cluster, Muster() as muster:
+            options = muster.folder / "tls.config"
+            options.write_text("no term of Erlang")
+            said = muster.beside(cluster.new_broker(), more=["--rabbitmq-tls", options])
+            wait_for("the reason is shown", lambda: "bad_ssl_dist_optfile" in said.read_text())
+
 
 if __name__ == "__main__":
     test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()
+    # The first story has all steps of ReleaseTests.
+    unittest.main(defaultTest=["BrokerTests", "OptionTests"])
