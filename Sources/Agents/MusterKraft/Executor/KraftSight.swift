@@ -29,7 +29,16 @@ struct KraftSight: Sendable {
         return quorum.voters.contains { $0.seat.id == id && quorum.isRecent($0) }
     }
 
-    /// The problems that the settings of the controller cause.
+    /// What a removal leaves behind.
+    private static var registration: NodeProblem {
+        var problem = NodeProblem(
+            .other, group: KraftOptions.group,
+            "Kafka keeps a removed controller registered, without a vote")
+        problem.followsRemoval = true
+        return problem
+    }
+
+    /// The problems that the settings of the controller cause, and what its removal would cause.
     func problems(of seat: KraftSeat) -> [NodeProblem] {
         var found: [NodeProblem] = []
         if server.joinsByItself {
@@ -45,6 +54,9 @@ struct KraftSight: Sendable {
                     .other, group: KraftOptions.group,
                     "the controller \(seat.id) is also a broker, so Muster never stops or clears it",
                     advice: "run controllers and brokers as separate processes"))
+        }
+        if quorum?.voters.contains(where: { $0.seat == seat }) == true {
+            found.append(Self.registration)
         }
         let others = (quorum?.voters ?? []) + (quorum?.observers ?? [])
         let isListed = others.contains { $0.seat == seat }
