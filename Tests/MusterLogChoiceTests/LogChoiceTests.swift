@@ -52,9 +52,9 @@ struct LogChoiceTests {
     }
 
     @Test(arguments: [
-        ("", "which backend"), ("muster.db", "sqlite:PATH"), ("sqlite:", "sqlite:muster.db"),
+        ("", "which kind of log"), ("muster.db", "sqlite:PATH"), ("sqlite:", "sqlite:muster.db"),
         ("sqlite://muster.db", "sqlite:muster.db"), ("sqlite::memory:", "memory:"),
-        ("memory:x", "nothing may follow"), ("mysql://db/x", "no backend \"mysql\""),
+        ("memory:x", "nothing may follow"), ("mysql://db/x", "no kind of log \"mysql\""),
         ("kafka:///muster", "names no broker"), ("kafka://b:9092/a/b", "slash"),
         ("kafka://a:1,b:99999/p", "\"99999\" is not a port"), ("kafka://b:/p", "is not a port"),
         ("sqlite:a\0b", "NUL"),
