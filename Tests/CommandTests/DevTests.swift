@@ -13,12 +13,13 @@ struct DevTests {
         try await Scene.with(engine) { scene in
             let given = scene.muster.environment["MUSTER_LOG"]
             let run =
-                try given.map { try scene.muster.start("dev", "--log", $0) }
-                ?? scene.muster.start("dev", "--folder", "dev")
+                try given.map { try scene.muster.start("dev", "--verbose", "--log", $0) }
+                ?? scene.muster.start("dev", "--verbose", "--folder", "dev")
             let end = try await run.end()
             #expect(end.status == 0, "\(end.out) \(end.err)")
             for said in [
                 "copies g1", "is removed (silence)", "its removal is cancelled", "Try next",
+                "n4: publishes muster.nodeUp.v1", "rebuild the manager's live projection",
             ] {
                 #expect(end.out.contains(said), "\(said): \(end.out)")
             }
@@ -179,6 +180,9 @@ struct DevTests {
             let json = try JSONSerialization.jsonObject(with: Data(run.out.utf8))
             let result = try #require(json as? [String: Any])
             let url = try #require(result["log"] as? String)
+            let replayed = try #require(result["replayed"], "\(result)")
+            let past = try await scene.muster("at", "\(replayed)", "--log", url)
+            #expect(past.lines.contains { $0.hasPrefix("n4") && $0.contains("removed") })
             // On a busy machine, the fleet may be unhealthy for some seconds.
             try await eventually("the fleet is healthy") {
                 try await scene.muster("status", "--log", url).status == 0

@@ -51,5 +51,28 @@ import Testing
         ] {
             #expect(text.contains { $0.contains(sentence) }, "\(text.joined(separator: "\n"))")
         }
+        checkOutline(of: storyLines)
+        try await checkReplay(of: log, try #require(story.state))
+    }
+
+    private func checkOutline(of lines: [StoryLine]) {
+        var outline = StoryOutline()
+        let shown = lines.filter { outline.admits($0) }
+        let commands = shown.filter { $0.kind == .command && $0.subject == "n4" }
+        #expect(
+            commands.map { $0.text.prefix { $0 != " " } }
+                == ["syncGroup", "addMember", "promoteMember", "removeMember"])
+        #expect(shown.contains { $0.kind == .event && $0.text.contains("nodeUp") })
+        #expect(!shown.contains { $0.subject == "n2" && $0.text == "has joined" })
+    }
+
+    private func checkReplay(of log: MemoryLog, _ live: ClusterState) async throws {
+        let replay = try await StoryReplay(of: log, comparedWith: live)
+        #expect(replay.sequence == live.head.sequence)
+        var other = live
+        other.nodes[NodeID(unchecked: "n1")]?.stopAnnounced.toggle()
+        await #expect(throws: StoryFailure.self) { [other] in
+            _ = try await StoryReplay(of: log, comparedWith: other)
+        }
     }
 }

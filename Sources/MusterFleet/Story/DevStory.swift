@@ -22,7 +22,7 @@ package struct DevStory: Story {
     ) {
         self.fleet = fleet
         observer = StoryObserver(
-            "dev", of: Self.cluster, in: log, partitions: partitions, tell: tell)
+            "dev", of: Self.cluster, in: log, partitions: partitions, tellsFacts: true, tell: tell)
     }
 
     /// The initial fleet, without nodes.
@@ -74,16 +74,16 @@ package struct DevStory: Story {
     // MARK: Chapters
 
     private func form() async throws {
-        say("one node has two groups; the policy allows every node to join")
+        say("n1, n2 and n3 form a cluster with the Raft groups g1 and g2", as: .prelude)
         try await request(.configure(Self.policy))
         fleet.start(Self.names[0], founding: Self.found)
         try await wait("n1 leads both groups") { state in
             Self.groups.allSatisfy { state.groups[$0]?.voters == [Self.names[0]] }
         }
-        say("two more nodes start; they get the data before they become members")
+        say("two more nodes start; they get the data before they become members", as: .note)
         fleet.start(Self.names[1])
         fleet.start(Self.names[2])
-        try await wait("three voters in both groups") { votes($0, 3) }
+        try await wait("three voters in both groups") { votes($0, 3) && $0.sagas.isEmpty }
     }
 
     private func grow() async throws {

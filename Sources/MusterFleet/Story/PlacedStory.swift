@@ -23,7 +23,8 @@ package struct PlacedStory: Story {
         self.replicas = replicas
         nodes = (1...replicas + 2).map { NodeID(unchecked: "n\($0)") }
         observer = StoryObserver(
-            "dev", of: DevStory.cluster, in: log, partitions: partitions, tell: tell)
+            "dev", of: DevStory.cluster, in: log, partitions: partitions, tellsFacts: true,
+            tell: tell)
     }
 
     /// Runs the story.

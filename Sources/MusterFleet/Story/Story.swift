@@ -20,8 +20,8 @@ extension Story {
     package var state: ClusterState? { observer.state }
 
     /// Prints a line about the demonstration itself.
-    package func say(_ text: String) {
-        observer.tell(StoryLine(at: FleetService.now, subject: "story", text: text))
+    package func say(_ text: String, as kind: StoryLine.Kind = .chapter) {
+        observer.tell(StoryLine(at: FleetService.now, subject: "story", text: text, kind: kind))
     }
 
     /// - Throws: `StoryFailure` at the time limit.

@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterWire
 
 /// One line of a story: the time, the subject and the event. Names in the texts are not escaped, so
 /// a text must be escaped before it is printed.
@@ -9,17 +10,80 @@ package struct StoryLine: Sendable {
     /// A node, a group, or "story" for actions of the story itself.
     package var subject: String
     package var text: String
+    package var kind: Kind
+    /// What the line is about, for `StoryOutline`; nil for a detail.
+    package var topic: String?
 
-    package init(at: Timestamp, subject: String, text: String) {
+    /// The part that a line has in the way from an event to a command.
+    package enum Kind: String, Sendable {
+        /// The story does something, and a new chapter begins.
+        case chapter
+        /// The same for a chapter that only prepares the others.
+        case prelude
+        /// A node has published a fact.
+        case event
+        case decision
+        case command
+        case note
+    }
+
+    package init(
+        at: Timestamp, subject: String, text: String, kind: Kind = .note, topic: String? = nil
+    ) {
         self.at = at
         self.subject = subject
         self.text = text
+        self.kind = kind
+        self.topic = topic
+    }
+
+    /// Describes a published fact; nil for other inputs.
+    init?(published message: InputMessage, at moment: Timestamp) {
+        guard case .fact(let fact) = message.content, let node = message.node else { return nil }
+        let type = message.type.name
+        let meaning: String? =
+            switch fact {
+            case .nodeUp(let up): up.blank ? "it has an empty disk" : "it has data"
+            case .synced(_, let group, _): "it has the data of \(group)"
+            case .nodeStopping: "it will return"
+            default: nil
+            }
+        self.init(
+            at: moment, subject: node.text,
+            text: "publishes \(type)" + (meaning.map { ": " + $0 } ?? ""), kind: .event,
+            topic: meaning == nil ? nil : "\(node) \(type)")
     }
 
     /// Describes an event for a person; nil for events that only matter to programs.
     package init?(_ event: Event, at moment: Timestamp, _ state: ClusterState) {
         guard let (subject, text) = Self.words(event, at: moment, state) else { return nil }
-        self.init(at: moment, subject: subject, text: text)
+        self.init(
+            at: moment, subject: subject, text: text, kind: .decision,
+            topic: Self.topic(event, subject))
+        if case .command = event { kind = .command }
+    }
+
+    private static func topic(_ event: Event, _ subject: String) -> String? {
+        switch event {
+        case .command(.issued(let command, _)):
+            switch command.action {
+            case .syncGroup, .addMember, .promoteMember, .removeMember:
+                "\(subject) \(command.action.name)"
+            default: nil
+            }
+        // One move stands for all that take a replica from the same node.
+        case .move(.started(_, let move, _)):
+            "move from \(move.oldNode?.text ?? "") \(move.newNode == nil)"
+        case .saga(.started): "\(subject) change"
+        case .saga(.stalled), .removal(.blocked): "\(subject) blocked"
+        case .node(.joined), .node(.removed): "\(subject) end"
+        case .removal(.scheduled): "\(subject) deadline"
+        case .removal(.cancelled): "\(subject) cancelled"
+        case .request(.rejected(_, let refusal, _)): "refused \(refusal.code)"
+        // A stall of the machine explains why the story takes longer.
+        case .cluster(.frozen), .cluster(.timeGap): "stall"
+        default: nil
+        }
     }
 
     private static func words(
@@ -85,7 +149,7 @@ package struct StoryLine: Sendable {
             let group = command.group.map { " in \($0)" } ?? ""
             return (
                 command.node.text,
-                "command \(command.action.name)\(group) to \(command.executor.node)"
+                "\(command.action.name)\(group), sent to \(command.executor.node)"
             )
         case .step(.done(let node, let group, let name, _)):
             let place = group.map { " in \($0)" } ?? ""

@@ -13,6 +13,7 @@ package final class StoryObserver: Sendable {
     private let cluster: ClusterID
     private let log: any EventLog
     private let partition: Int32
+    private let tellsFacts: Bool
     private let seen = Mutex(Seen())
     let tell: @Sendable (StoryLine) -> Void
 
@@ -32,13 +33,15 @@ package final class StoryObserver: Sendable {
     /// - Parameters:
     ///   - name: the name of the demonstration command, which is the principal of its requests.
     ///   - partitions: the number of partitions of each topic.
+    ///   - tellsFacts: whether a decision is preceded by the published fact that caused it.
     package init(
         _ name: String, of cluster: ClusterID, in log: any EventLog, partitions: UInt32,
-        tell: @escaping @Sendable (StoryLine) -> Void
+        tellsFacts: Bool = false, tell: @escaping @Sendable (StoryLine) -> Void
     ) {
         self.name = name
         self.cluster = cluster
         self.log = log
+        self.tellsFacts = tellsFacts
         self.tell = tell
         partition = Partitioner.partition(of: cluster, count: partitions)
     }
@@ -71,13 +74,14 @@ package final class StoryObserver: Sendable {
         reader.assign(journal, from: try await log.range(of: journal).lowerBound)
         reader.assign(heartbeats, from: try await log.range(of: heartbeats).upperBound)
         var fold = JournalReader()
+        fold.withEvents = tellsFacts
         let inputs = InputReader()
         while !Task.isCancelled {
             for batch in try await reader.next(max: 512, waitingUpTo: .milliseconds(500)) {
                 for index in batch.indices {
                     let record = batch.record(at: index)
                     if batch.partition.topic == .journal {
-                        try follow(record, &fold)
+                        try follow(record, &fold, inputs)
                     } else {
                         hear(record, inputs)
                     }
@@ -87,19 +91,29 @@ package final class StoryObserver: Sendable {
         await reader.close()
     }
 
-    private func follow(_ record: LogRecord, _ fold: inout JournalReader) throws {
+    private func follow(_ record: LogRecord, _ fold: inout JournalReader, _ inputs: InputReader)
+        throws
+    {
         guard
             case .accepted(let accepted) = try fold.read(
                 record.value, at: record.position.offset, of: partition),
             fold.clusters[accepted.index].state.id == cluster
         else { return }
         let (state, decision) = (fold.clusters[accepted.index].state, accepted.decision)
-        seen.withLock { seen in
-            seen.state = state
-            seen.events += decision.events.map { Moment(at: decision.at, event: $0) }
+        // A cause that cannot be read has no line. The decision is told nevertheless.
+        if tellsFacts, case .input(let position, let appended, let event) = decision.cause,
+            let cause = try? inputs.read(position.partition.topic, causeEvent: event),
+            let line = StoryLine(published: cause.message, at: appended)
+        {
+            tell(line)
         }
         for event in decision.events {
             if let line = StoryLine(event, at: record.appended, state) { tell(line) }
+        }
+        // The story sees the state last, so that its next chapter begins after these lines.
+        seen.withLock { seen in
+            seen.state = state
+            seen.events += decision.events.map { Moment(at: decision.at, event: $0) }
         }
     }
 

@@ -1,4 +1,5 @@
 internal import MusterEngines
+package import MusterJournal
 package import MusterLog
 internal import MusterModel
 package import MusterRuntime
@@ -68,6 +69,8 @@ package struct ManagerOptions: Sendable {
     /// Called after each round of the loop with its counters and the number of its partitions. It
     /// must return quickly.
     package var onTurn: @Sendable (LoopCounts, Int) -> Void = { _, _ in }
+    /// Gets the live projection whenever `onTurn` is called.
+    package var onProjection: (@Sendable (borrowing JournalReader) -> Void)?
 
     package init() {}
 }

@@ -222,6 +222,7 @@ final class ManagerSession: Sendable {
                 }
                 try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
                 options.onTurn(loop.counts, loop.partitionCount)
+                options.onProjection?(loop.reader)
             }
             tasks.cancelAll()
         }

@@ -8,18 +8,22 @@ import MusterManager
 import MusterModel
 import MusterRuntime
 import MusterViews
+import Synchronization
 
-/// The command `dev`: a demonstration with a simulated store.
+/// The command `dev`: a demonstration with a simulated engine.
 enum DevCommand {
     static let command = Command(
         "dev", "run a demonstration with a log, a manager and simulated nodes",
         discussion: """
             Runs a demonstration of about 20 seconds. Three voters form a cluster with two groups, \
             a fourth node joins under load, one node fails and is removed after its deadline, and \
-            another one returns in time. At the end the command prints the nodes, the groups and \
-            commands to try. The first line contains the address of the web console, which shows \
-            the same data. The log is a new file in a new folder, unless --log on the command line \
-            names another one.
+            another one returns in time. The command prints the main events that the nodes \
+            publish, and the decisions and commands of the manager. At the end it rebuilds the \
+            projection from the log, and fails if that differs from the manager's.
+
+            The first line contains the address of the web console, which shows the same data. The \
+            log is a new file in a new folder, unless --log on the command line names another new \
+            log: a file, or a prefix of topics on Kafka.
 
             With --replicas, the demonstration shows eight groups that have their replicas on some \
             of the nodes.
@@ -27,10 +31,11 @@ enum DevCommand {
         examples: [
             .init("dev", "run the demonstration"),
             .init("dev --stay", "keep the fleet running afterwards"),
+            .init("dev --log kafka://localhost:9092/demo", "run it on a Kafka"),
             .init("dev --replicas 3", "show how replicas of groups are placed"),
         ],
         options: [
-            StoryStage.stay,
+            StoryStage.stay, verbose,
             CommandOption(
                 "folder", value: "FOLDER", .directory,
                 "the folder for the log and the data of the nodes; default: a new temporary "
@@ -47,6 +52,9 @@ enum DevCommand {
         let (url, folder) = try await place(call)
         return try await StoryStage.run { try await run(call, url, folder, console) }
     }
+
+    private static let verbose = CommandOption(
+        flag: "verbose", summary: "print every step, and the nodes and groups at the end")
 
     /// A log in the environment or a configuration file may be in production, so only `--log` on
     /// the command line counts.
@@ -66,7 +74,8 @@ enum DevCommand {
         guard isNew else {
             throw CommandError.usage(
                 "the log \(url) is already in use",
-                advice: "the demonstration needs a new log: omit --log, or name a new file")
+                advice:
+                    "the demonstration needs a new log: omit --log, or name a new file or prefix")
         }
         return (url, try DevFolder.make(call.text("folder"), call.context))
     }
@@ -74,41 +83,69 @@ enum DevCommand {
     private static func run(
         _ call: Invocation, _ url: String, _ folder: String, _ console: DemoConsole
     ) async throws {
-        let stage = try await StoryStage(call, url: url)
+        let live = Mutex<ClusterState?>(nil)
+        var options = ManagerOptions()
+        options.onProjection = { projection in
+            let state = projection.state(of: DevStory.cluster)
+            live.withLock { $0 = state }
+        }
+        let stage = try await StoryStage(call, url: url, options: options)
         let fleet = FleetService(
             log: stage.log, fleet: DevStory.fleet(), folder: folder + "/nodes",
             logger: call.logger.level <= .info ? call.logger : .silent)
-        let partitions = UInt32(ManagerOptions().partitions)
+        let partitions = UInt32(options.partitions)
         let services = [Service("fleet") { try await fleet.run() }] + console.services(stage.log)
         stage.tell(StoryLine(at: FleetService.now, subject: "console", text: console.url))
+        let outline = Mutex(StoryOutline())
+        let tell: @Sendable (StoryLine) -> Void = { line in
+            guard call.flag(verbose.name) || outline.withLock({ $0.admits(line) }) else { return }
+            stage.tell(line, label: line.kind == .note ? "" : line.kind.rawValue)
+        }
         try await stage.play(beside: services, staying: "the nodes continue to run") {
             if let replicas = call.number("replicas") {
                 try await PlacedStory(
                     log: stage.log, fleet: fleet, partitions: partitions, replicas: Int(replicas),
-                    tell: stage.tell
+                    tell: tell
                 ).run()
             } else {
-                try await DevStory(
-                    log: stage.log, fleet: fleet, partitions: partitions, tell: stage.tell
-                ).run()
+                try await DevStory(log: stage.log, fleet: fleet, partitions: partitions, tell: tell)
+                    .run()
             }
-            try await end(call, stage)
+            try await end(call, stage, live: live.withLock { $0 })
         }
     }
 
-    private static func end(_ call: Invocation, _ stage: StoryStage) async throws {
+    /// - Parameter live: the state of the cluster in the manager.
+    private static func end(_ call: Invocation, _ stage: StoryStage, live: ClusterState?)
+        async throws
+    {
+        guard let live else { throw StoryFailure("the manager does not know the cluster") }
+        stage.tell(
+            StoryLine(at: FleetService.now, subject: "story", text: "an auditor replays the log"))
+        let replay = try await StoryReplay(of: stage.log, comparedWith: live)
+        let text =
+            "\(replay.sequence) decisions rebuild the manager's live projection exactly "
+            + "(hash \(replay.hash.description.prefix(8)))"
+        stage.tell(
+            StoryLine(at: FleetService.now, subject: live.id.text, text: text), label: "replay")
         let query = Query(
             call: call, log: stage.log, projection: try await ProjectionLoader().load(stage.log))
-        let state =
-            query.projection.reader.state(of: DevStory.cluster)
-            ?? ClusterState(id: DevStory.cluster, genesis: .zero)
-        try stage.show(DevResult(log: stage.log.url, snapshot: try await query.snapshot(of: state)))
+        let state = query.projection.reader.state(of: live.id) ?? live
+        let result = DevResult(
+            log: stage.log.url, snapshot: try await query.snapshot(of: state), replay: replay)
+        guard call.output.form == .table, !call.flag(verbose.name) else {
+            return try stage.show(result)
+        }
+        for line in [""] + result.next { try call.output.print("\(line)") }
     }
 }
 
 private struct DevResult: ResultObject {
     let log: String
     let snapshot: ClusterSnapshot
+    let replay: StoryReplay
+
+    var next: [String] { ["Try next:"] + commands.map { "  muster --log \(log) \($0)" } }
 
     private var commands: [String] {
         snapshot.state.isPlaced
@@ -123,9 +160,10 @@ private struct DevResult: ResultObject {
         .init("groups", "the groups at the end, by name", .table("groups", empty: "no groups")) {
             GroupView.all($0.snapshot)
         },
-        .init("next", "commands to try", .lines) { result in
-            ["Try next:"]
-                + result.commands.map { "  muster --log \(result.log) \($0)" }
+        .init("replayed", "the decision after which the rebuilt state was the live one", .hidden) {
+            $0.replay.sequence
         },
+        .init("stateHash", "SHA-256 over that state", .hidden) { $0.replay.hash },
+        .init("next", "commands to try", .lines) { $0.next },
     ])
 }

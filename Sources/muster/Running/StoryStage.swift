@@ -20,9 +20,14 @@ struct StoryStage: Sendable {
     /// Empty if the demonstration starts its own manager.
     private let manager: [Service]
 
-    /// - Parameter isManaged: whether a manager runs in this process.
-    init(_ call: Invocation, url: String, isManaged: Bool = true) async throws {
-        var options = ManagerOptions()
+    /// - Parameters:
+    ///   - isManaged: whether a manager runs in this process.
+    ///   - options: those of that manager.
+    init(
+        _ call: Invocation, url: String, isManaged: Bool = true,
+        options: ManagerOptions = ManagerOptions()
+    ) async throws {
+        var options = options
         options.allowsShortRemovalDelay = true
         options.version = call.program.version
         let managed = try await LogEngines.open(url, for: .write)
@@ -116,14 +121,19 @@ struct StoryStage: Sendable {
 
     /// Prints a line of the story: on standard output for people, and on standard error if programs
     /// read the result.
-    func tell(_ line: StoryLine) {
+    func tell(_ line: StoryLine) { tell(line, label: nil) }
+
+    /// - Parameter label: a word in a column before the subject.
+    func tell(_ line: StoryLine, label: String?) {
         let tenths = max(0, line.at.milliseconds - start) / 100
         let time = "\(tenths / 10).\(tenths % 10)"
         let padding = EscapedText(trusted: String(repeating: " ", count: max(0, 5 - time.count)))
+        let column = label.map { $0 + String(repeating: " ", count: max(1, 10 - $0.count)) }
+        let what = (label == nil && line.kind == .command ? "command " : "") + line.text
         let text: EscapedText =
             line.subject == "story"
             ? "\(padding)\(time) s  -- \(line.text)"
-            : "\(padding)\(time) s  \(line.subject): \(line.text)"
+            : "\(padding)\(time) s  \(column ?? "")\(line.subject): \(what)"
         switch call.output.form {
         case .table, .wide:
             // The demonstration continues if nobody reads its output.
