@@ -274,13 +274,16 @@ class PagesTests(unittest.TestCase):
         for row in rows:
             self.assertTrue("`" in row[1] or "spec/" in row[1], row)
 
-    def test_the_readme_begins_with_for_whom_muster_is_and_what_it_replaces(self):
-        beginning, picture = (ROOT / "README.md").read_text().split("## Quick start")[0].split("![")
-        rows = [line for line in beginning.splitlines() if line.startswith("| ")]
-        for user in ("etcd on your own machines", "RabbitMQ", "your own store with Raft"):
-            (row,) = [row for row in rows if row.startswith(f"| {user} |")]
+    def test_the_readme_begins_with_what_muster_is_and_then_says_what_it_replaces(self):
+        text = (ROOT / "README.md").read_text()
+        beginning = " ".join(text.split("```")[0].split())
+        for word in ("event-sourced", "Kafka", "publish", "commands", "query", "auditors replay"):
+            self.assertIn(word, beginning)
+        rows = [line for line in text.splitlines() if line.startswith("| ")]
+        for user in ("etcd", "RabbitMQ", "your own"):
+            (row,) = [row for row in rows if row.startswith(f"| [{user}")]
             self.assertIn("It replaces ", row)
-        self.assertTrue((ROOT / re.search(r"\]\((.+?)\)", picture)[1]).is_file())
+        self.assertTrue((ROOT / re.search(r"!\[.+?\]\((.+?)\)", text)[1]).is_file())
 
     def test_each_of_the_forty_scenarios_is_a_script(self):
         scripts = (ROOT / "Tests/MusterScenarioTests/testdata").glob("scenario-*.txt")

@@ -128,6 +128,7 @@ def steps() -> list[Step]:
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "project/validate.py --log {work}/dev/muster.db {specs}'"),
         early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
         early("guides", PYTHON + "project/test_guides.py {muster}"),
+        early("readme", PYTHON + "project/test_readme.py {muster}"),
         early("docker-files", PYTHON + "installing/test_docker.py {muster}"),
         early("simulation", simulation(250)),
         # CommandTests starts thousands of programs, so it runs beside steps that mostly wait. With a broker,

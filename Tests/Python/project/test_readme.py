@@ -1,0 +1,167 @@
+#!/usr/bin/env python3
+"""Runs the commands of the README as a reader types them, and compares what they print with what it shows.
+
+  test_readme.py MUSTER      MUSTER is the built program
+
+The example with Kafka runs if MUSTER_TEST_KAFKA has the address of a broker. In a block of the type `console`, a line
+that begins with `$ ` is a command, and the lines after it are its standard output. A line `...` stands for any lines.
+"""
+import dataclasses
+import os
+import pathlib
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+import uuid
+
+from patience import PATIENCE, wait_for
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+README = (ROOT / "README.md").read_text()
+MUSTER = pathlib.Path("muster")
+KAFKA = os.environ.get("MUSTER_TEST_KAFKA")
+EXAMPLE_LOG = "kafka://localhost:9092/demo"
+# The lines of one screen, with room for the few lines that a stall of the machine adds.
+SCREEN = 40
+# What the README promises of the story, in this order.
+STORY = [
+    "event n4: publishes muster.nodeUp.v1", "decision n4: starts to join", "command n4: syncGroup", "command n4: addMember",
+    "decision n4: has joined", "command n4: removeMember", "decision n4: is removed", "rebuild the manager's live projection exactly",
+]
+# What differs between two runs: times, hashes, and the number of decisions.
+VARYING = [
+    (r"\d{4}-\d\d-\d\dT[\d:.]+Z", "TIME"),
+    (r"\b[0-9a-f]{64}\b", "HEX"),
+    (r"\b\d+(?= +TIME)", "NUMBER"),
+]
+
+
+@dataclasses.dataclass
+class Example:
+    command: str
+    shown: list[str]
+
+
+def examples() -> list[Example]:
+    found: list[Example] = []
+    for block in re.findall(r"(?ms)^```console\n(.*?)^```", README):
+        for line in block.replace("\\\n", "").splitlines():
+            if line.startswith("$ "):
+                found.append(Example(line[2:], []))
+            else:
+                found[-1].shown.append(line)
+    return found
+
+
+def steady(line: str) -> str:
+    for pattern, name in VARYING:
+        line = re.sub(pattern, name, line)
+    return " ".join(line.split())
+
+
+def agrees(shown: list[str], printed: str) -> bool:
+    pattern = "".join(r"(?:.*\n)*" if line.strip() == "..." else re.escape(steady(line)) + r"\n" for line in shown)
+    return re.fullmatch(pattern, "".join(steady(line) + "\n" for line in printed.splitlines())) is not None
+
+
+class Reader:
+    """A checkout in which the program is built, so that `scripts/run` only has to start it."""
+
+    def __init__(self, folder: str) -> None:
+        self.folder = pathlib.Path(folder)
+        (self.folder / ".build/debug").mkdir(parents=True)
+        (self.folder / ".build/debug/muster").symlink_to(MUSTER)
+        (self.folder / "scripts").mkdir()
+        start = (ROOT / "scripts/run").read_text().splitlines()[-1]
+        (self.folder / "scripts/run").write_text(f"#!/bin/bash\nbuild=.build/debug\n{start}\n")
+        (self.folder / "scripts/run").chmod(0o755)
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("MUSTER_")} | {"TMPDIR": folder}
+        self.exports: list[str] = []
+
+    def start(self, command: str) -> tuple[subprocess.Popen[bytes], pathlib.Path]:
+        """Runs a command in a terminal of its own. Returns the file with its output."""
+        output = self.folder / f"{uuid.uuid4()}.txt"
+        with output.open("w") as file:
+            return subprocess.Popen(["bash", "-c", f"exec {command}"], cwd=self.folder, env=self.environment, stdout=file), output
+
+    def type(self, command: str) -> subprocess.CompletedProcess[str]:
+        done = subprocess.run(["bash", "-c", "\n".join([*self.exports, command])], cwd=self.folder, env=self.environment,
+                              capture_output=True, text=True, timeout=PATIENCE, check=False)
+        if command.startswith("export "):
+            self.exports.append(command)
+        return done
+
+
+class ReadmeTests(unittest.TestCase):
+    """Both stories take 20 seconds, so they run at the same time."""
+
+    reader: Reader
+    stories: dict[str, tuple[subprocess.Popen[bytes], pathlib.Path]]
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.reader = Reader(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-readme-")))
+        here, on_kafka = (example.command for example in examples() if example.command.startswith("scripts/run"))
+        assert "--stay" in here and EXAMPLE_LOG in on_kafka
+        commands = {"here": here}
+        if KAFKA:
+            commands["kafka"] = on_kafka.replace(EXAMPLE_LOG, f"kafka://{KAFKA}/readme-{uuid.uuid4().hex}")
+        cls.stories = {name: cls.reader.start(command) for name, command in commands.items()}
+        for process, _ in cls.stories.values():
+            cls.addClassCleanup(process.wait)
+            cls.addClassCleanup(process.kill)
+
+    def check_story(self, name: str) -> None:
+        process, output = self.stories[name]
+        wait_for("the story is told", lambda: "Try next" in output.read_text() or process.poll() is not None)
+        told = output.read_text()
+        self.assertRegex(" ".join(told.split()), ".*".join(map(re.escape, STORY)))
+        self.assertLessEqual(len(told.splitlines()), SCREEN, told)
+
+    def test_the_story_and_the_examples_print_what_is_shown(self) -> None:
+        self.check_story("here")
+        typed = [example for example in examples() if not example.command.startswith("scripts/run")]
+        self.assertLessEqual({"publish", "why", "replay"}, {shlex.split(example.command)[1] for example in typed})
+        for example in typed:
+            # A reader types more slowly than the manager decides. So a query may be repeated, but an event is published once.
+            end = time.monotonic() + (0 if " publish " in example.command else PATIENCE / 10)
+            while not agrees(example.shown, (done := self.reader.type(example.command)).stdout) and time.monotonic() < end:
+                time.sleep(0.5)
+            said = f"{example.command}\n{done.stdout}{done.stderr}"
+            self.assertTrue(done.returncode == 0 and agrees(example.shown, done.stdout), said)
+        process, _ = self.stories["here"]
+        process.send_signal(signal.SIGINT)
+        self.assertEqual(process.wait(PATIENCE), 0)
+
+    @unittest.skipUnless(KAFKA, "MUSTER_TEST_KAFKA names no broker")
+    def test_the_story_is_the_same_on_kafka(self) -> None:
+        self.check_story("kafka")
+        process, output = self.stories["kafka"]
+        self.assertEqual(process.wait(PATIENCE), 0)
+        self.assertIn(f"muster --log kafka://{KAFKA}/", output.read_text())
+
+
+class ComparisonTests(unittest.TestCase):
+    def test_other_blocks_only_name_scripts_that_exist(self) -> None:
+        lines = [line for block in re.findall(r"(?ms)^```sh\n(.*?)^```", README) for line in block.splitlines()]
+        self.assertLessEqual({"scripts/run", "scripts/test"}, {line.split()[0] for line in lines})
+        for line in lines:
+            self.assertTrue(os.access(ROOT / line.split()[0], os.X_OK), line)
+
+    def test_only_what_varies_may_differ(self) -> None:
+        shown = ["n4 was removed at 2026-03-01T14:03:00.000Z", "..."]
+        self.assertTrue(agrees(shown, "n4 was removed at 2027-01-01T00:00:00.123Z\nmore\n"))
+        self.assertFalse(agrees(shown, "n3 was removed at 2026-03-01T14:03:00.000Z\n"))
+        self.assertFalse(agrees(["a"], "a\nb\n"))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main(verbosity=2)
