@@ -52,5 +52,5 @@ package enum Table {
                     DoctorCommand.command, QuarantineCommands.command, TopicCommands.command,
                     RebaseCommand.command,
                 ]),
-        ])
+        ], glossary: Glossary.terms)
 }

@@ -14,7 +14,9 @@ struct HelpPages {
         "\(program.name): \(program.summary)\n"
             + list("Examples", program.items(program.examples))
             + program.sections.map { list($0.title, $0.commands.map(\.item)) }.joined()
-            + "\nMore: \"\(program.name) help COMMAND\", \"\(program.name) options\"\n"
+            + "\nMore: \"\(program.name) help COMMAND\", "
+            + (program.glossary.isEmpty ? "" : "\"\(program.name) help WORD\", ")
+            + "\"\(program.name) options\"\n"
     }
 
     private func groupHelp(_ command: Command, _ full: String) -> String {

@@ -5,15 +5,26 @@ enum BuiltInCommands {
     static let all = [help, options, configuration, completion, manual, reference, version]
 
     private static let help = Command(
-        "help", "show the help of a command",
+        "help", "show the help of a command, or the meaning of a word",
+        discussion: "If a word is also the name of a command, the help of the command is shown.",
         examples: [
             .init("help", "list the commands"),
             .init("help config show", "show the help of one command"),
+            .init("help glossary", "explain all words that have a special meaning"),
         ],
-        arguments: [CommandArgument("COMMAND", .text, "the words of a command", count: .any)]
+        arguments: [
+            CommandArgument(
+                "COMMAND", .text, "the words of a command, or a word to explain", count: .any)
+        ]
     ) { call in
         let path = call.all("COMMAND")
         guard path.isEmpty || call.program.command(at: path) != nil else {
+            let glossary = GlossaryPage(program: call.program, width: call.context.width)
+            if let page = glossary.page(of: path) {
+                try call.context.writeOutput(page)
+                return .ok
+            }
+            if let error = glossary.suggestion(for: path) { throw error }
             // The parser reports the wrong word and similar ones.
             _ = try LineParser.parse(path + ["--help"], by: call.program)
             throw CommandError.usage("unknown command \"\(path.joined(separator: " "))\"")

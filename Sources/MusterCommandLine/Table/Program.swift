@@ -11,6 +11,17 @@ package struct Program: Sendable {
         }
     }
 
+    /// Words that have a special meaning in the program, with their explanation.
+    package struct Term: Sendable {
+        package let words: [String]
+        package let meaning: String
+
+        package init(words: [String], meaning: String) {
+            self.words = words
+            self.meaning = meaning
+        }
+    }
+
     /// Also the name of its configuration folders.
     package let name: String
     package let summary: String
@@ -21,17 +32,21 @@ package struct Program: Sendable {
     /// The options of every command, including the standard ones.
     package let options: [CommandOption]
     package let sections: [Section]
+    /// The terms that `help WORD` explains.
+    package let glossary: [Term]
 
     /// Adds the standard options and the built-in commands.
     package init(
         _ name: String, _ summary: String, version: String, discussion: String = "",
-        examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section]
+        examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section],
+        glossary: [Term] = []
     ) {
         self.name = name
         self.summary = summary
         self.version = version
         self.discussion = discussion
         self.examples = examples
+        self.glossary = glossary
         self.options = options + StandardOptions.all
         self.sections = sections + [Section("About \(name)", BuiltInCommands.all)]
     }
