@@ -146,7 +146,7 @@ extension GroupReport.Peer {
         var identifier: StoreID?
         if let store {
             guard let read = Identifier(hex: store) else {
-                throw .invalid("a store is 32 hex digits in lower case")
+                throw .invalid("the id of a disk (store) is 32 hex digits in lower case")
             }
             identifier = read
         }

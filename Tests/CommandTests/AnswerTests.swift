@@ -122,7 +122,7 @@ struct AnswerTests {
             let add = try await scene.muster("add", "n4", "n5", "--no-wait", "--id", "grow")
             #expect(add.status == 0, "\(add.out) \(add.err)")
             for node in ["n4", "n5"] {
-                #expect(add.out.contains("add \(node) as voter: appended"), "\(add.out)")
+                #expect(add.out.contains("add \(node) as voter: sent"), "\(add.out)")
                 try await eventually("\(node) is joining") {
                     try await scene.muster("node", node).out.contains("joining")
                 }

@@ -167,7 +167,7 @@ struct DamageTests {
             let bad = try await scene.muster("rebase", "--past", "seven")
             #expect(bad.status == 64 && bad.err.contains("SEQ:HASH"), "\(bad.err)")
             let dry = try await scene.muster("rebase", "--past", past, "--dry-run")
-            #expect(dry.status == 0 && dry.out.contains("nothing was appended"), "\(dry.err)")
+            #expect(dry.status == 0 && dry.out.contains("nothing was changed"), "\(dry.err)")
             try await expectDamage(scene, "muster rebase --past")
             let done = try await scene.muster("rebase", "--past", past, "--reason", "bad disk")
             #expect(done.status == 0 && done.out.contains("skips the damaged"), "\(done.err)")

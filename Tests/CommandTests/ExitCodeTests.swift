@@ -172,7 +172,7 @@ struct ExitCodeTests {
             #expect(pending.status == 8 && pending.out.contains("no manager"), "\(pending.out)")
             let noWait = try await scene.muster(
                 "configure", "--cluster", "orders", "--no-wait", "--id", "c2")
-            #expect(noWait.status == 0 && noWait.out.contains("appended"), "\(noWait.out)")
+            #expect(noWait.status == 0 && noWait.out.contains(": sent"), "\(noWait.out)")
             try await scene.runningWithHeartbeats {
                 try await scene.muster("wait", "--for", "cluster/orders=configured")
                 let refused = try await scene.muster("extend", "n1", "--id", "e1")

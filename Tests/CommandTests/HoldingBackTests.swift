@@ -130,7 +130,8 @@ struct HoldingBackTests {
         #expect(
             held.contains {
                 $0.hasPrefix("proof g1: removeVoter n4, now 3 of 4 healthy (3 needed): n1 n2 n3")
-                    && $0.contains("after 3 of 3 (2 needed), floor 4; refused: floor: \(words)")
+                    && $0.contains("after 3 of 3 (2 needed), at least 4 must remain; refused")
+                    && $0.contains("refused: floor: \(words)")
             }, "\(held)")
         #expect(
             held.last

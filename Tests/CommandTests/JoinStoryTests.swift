@@ -186,7 +186,7 @@ struct JoinStoryTests {
         let names = events.compactMap { $0["event"] as? String }
         #expect(names.count == 10 && names.contains("nodeJoined"), "the last ten: \(names)")
         let story = Chapter(try await scene.muster("why", "n4", "--all").out)
-        let view = "based on the view of n1 in term 3, configuration 3.8, LENGTH old"
+        let view = "based on the view of n1 in term 3, members as of entry 8, LENGTH old"
         #expect(
             try story.decision("command promoteMember") == [
                 "timer the progress of the change of n4 in g1",
@@ -194,8 +194,8 @@ struct JoinStoryTests {
                 "evidence n1 led g1 in term 3, as it reported LENGTH before; entry 100 was "
                     + "committed; n4 (learner) at entry 100, in contact, caught up for LENGTH",
                 "proof g1: promote n4, now 3 of 3 healthy (2 needed): n1 n2 n3, after 4 of 4 (3 "
-                    + "needed), floor 2; allowed; g1 will have 4 voters, which survive 1 "
-                    + "failure, as 3 would; \(view)",
+                    + "needed), at least 2 must remain; allowed; g1 will have 4 voters, which "
+                    + "survive 1 failure, as 3 would; \(view)",
                 "command promoteMember n4 in g1, by n1 (COMMAND)",
                 "rule a learner is promoted if it has caught up, and if a majority of the larger "
                     + "group is healthy without it (stabilization 1 s)",

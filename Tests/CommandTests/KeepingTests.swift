@@ -33,7 +33,7 @@ struct KeepingTests {
     @Test func `a held node is changed only with --held, and release ends the hold`() async throws {
         try await Scene.withManager { scene in
             try await expect(
-                scene, ["hold", "n3", "--dry-run"], 0, ": possible; nothing was appended")
+                scene, ["hold", "n3", "--dry-run"], 0, ": possible; nothing was changed")
             try await expect(
                 scene, ["hold", "n3", "--for", "30m", "--reason", "new disk"], 0, ": done")
             let node = try await scene.muster("node", "n3", "-o", "json").json()
@@ -58,7 +58,7 @@ struct KeepingTests {
             try await expect(scene, ["replace", "n3", "--with", "n9"], 5, "there is no node n9")
             try await expect(
                 scene, ["remove", "n3", "--held", "--dry-run"], 0,
-                ": possible; nothing was appended")
+                ": possible; nothing was changed")
             try await expect(scene, ["release", "n3", "--reason", "done"], 0, ": done")
             try await expect(scene, ["release", "n3"], 6, "n3 is not held")
         }
@@ -98,8 +98,8 @@ struct KeepingTests {
                         + "(join propose)",
                 ])
             try await expect(
-                scene, ["approve", number, "--dry-run"], 0, ": possible; nothing was appended")
-            try await expect(scene, ["approve", number, "--no-wait"], 0, ": appended")
+                scene, ["approve", number, "--dry-run"], 0, ": possible; nothing was changed")
+            try await expect(scene, ["approve", number, "--no-wait"], 0, ": sent")
             try await eventually("the join begins") {
                 try await scene.muster("node", "n4").out.contains("joining")
             }

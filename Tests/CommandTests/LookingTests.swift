@@ -337,7 +337,8 @@ struct LookingTests {
             let group = try await scene.muster("why", "g1", "--all")
             #expect(group.status == 0, "\(group.err)")
             #expect(
-                group.out.hasPrefix("g1 is led by n1 in term 3, voters n1 n2 n3 in version 3.7"))
+                group.out.hasPrefix(
+                    "g1 is led by n1 in term 3, voters n1 n2 n3 as of entry 7 of term 3"))
             #expect(group.out.contains("n1 leads g1 in term 3"), "\(group.out)")
             let named = try await scene.muster("why", "group/g1", "-o", "json").json()
             #expect(named["kind"] as? String == "group")

@@ -63,7 +63,7 @@ struct LostInputsTests {
             let both = try await scene.muster("rebase", "--lost", name, "--past", "1:2")
             #expect(both.status == 64, "\(both.err)")
             let dry = try await scene.muster("rebase", "--lost", name, "--dry-run")
-            #expect(dry.status == 0 && dry.out.contains("nothing was appended"), "\(dry.err)")
+            #expect(dry.status == 0 && dry.out.contains("nothing was changed"), "\(dry.err)")
             #expect(try await lost(scene) == name)
             let done = try await scene.muster("rebase", "--lost", name, "--reason", "cut too early")
             #expect(done.status == 0 && done.out.contains("orders"), "\(done.out) \(done.err)")

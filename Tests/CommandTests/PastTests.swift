@@ -145,7 +145,7 @@ struct PastTests {
 
     private func withoutPlaces(_ text: String) -> String {
         text.replacing(/"(offset|partition|appended)": ?("[^"]*"|\d+),?/, with: "")
-            .split(separator: "\n").filter { !$0.hasPrefix("appended") }
+            .split(separator: "\n").filter { !$0.hasPrefix("written") }
             .joined(separator: "\n")
     }
 }

@@ -157,7 +157,7 @@ struct RequestTests {
             #expect(end.status == 8, "\(end.out)")
             #expect(end.out.contains("sent to n1") && !end.out.contains("\u{1B}[1m"))
             let dumb = try scene.terminal(
-                ["wait", "--for", "saga/n3=ended", "--timeout", "500ms"],
+                ["wait", "--for", "change/n3=ended", "--timeout", "500ms"],
                 environment: ["TERM": "dumb"])
             let said = try await dumb.end()
             #expect(said.status == 8 && !said.out.contains("\u{1B}"), "\(said.out)")
@@ -200,7 +200,7 @@ struct RequestTests {
                 for said in [
                     "remove n3: refused (floor): without n3, g1 has 2 voters, but it must keep 3",
                     "3 of 3 ok", "2 of 2 ok", "no voter may fail",
-                    "seen: g1 led by n1 in term 3, configuration 3.7",
+                    "seen: g1 led by n1 in term 3, members as of entry 7",
                     "rule: a group must keep the minimum number of voters of the policy, and a "
                         + "majority of its target size (voters-min 3)",
                     #"muster remove n3 --below-floor --reason "…""#,
@@ -216,8 +216,8 @@ struct RequestTests {
             #expect(
                 block.suffix(3) == [
                     "proof g1: removeVoter n3, now 3 of 3 healthy (2 needed): n1 n2 n3, after 2 of "
-                        + "2 (2 needed), floor 3; refused: \(sentence); based on the view of n1 in "
-                        + "term 3, configuration 3.7, LENGTH old",
+                        + "2 (2 needed), at least 3 must remain; refused: \(sentence); based on "
+                        + "the view of n1 in term 3, members as of entry 7, LENGTH old",
                     "event request ID was refused: \(sentence)",
                     "rule a group must keep the minimum number of voters of the policy, and a "
                         + "majority of its target size (voters-min 3); rule 4.3",

@@ -80,7 +80,7 @@ import Testing
             world.give(.command(wrong), .command(right))
             world.settle()
             #expect(world.executed.map(\.id) == [right.id])
-            let sentence = "this node is n1 on the store \(AgentWorld.store)"
+            let sentence = "this node is n1 on the disk \(AgentWorld.store)"
             #expect(
                 world.reports(wrong.id) == [
                     .commandFailed(

@@ -127,7 +127,7 @@ struct AgentDriverTests {
             guard case .disk(let what, let problem) = error else {
                 return #expect(Bool(false), "\(String(describing: error))")
             }
-            #expect(what.contains("no new store") && problem.kind == .fault)
+            #expect(what.contains("new identity") && problem.kind == .fault)
         }
     }
 
@@ -139,7 +139,7 @@ struct AgentDriverTests {
             try files.write([1], to: "data/of-another-program")
             let old = scene.folder.mark.identity
             let run = Task { try await scene.agent { scene.commandToPrepare() }.run() }
-            try await scene.waitForEvent("has a blank store")
+            try await scene.waitForEvent("has a blank disk")
             #expect(scene.folder.mark.identity.store != old.store)
             #expect(try files.bytes("data/of-another-program") == [1])
             run.cancel()

@@ -479,7 +479,7 @@ import Testing
         world.begin()
         func others() -> [String] {
             world.remarks.filter { $0.level == .warning }.map(\.text).filter {
-                $0.contains("the cluster knows n1 with store")
+                $0.contains("the cluster knows n1 with disk")
             }
         }
         for (number, store, wanted) in [(6, 2, 1), (7, 2, 1), (8, 3, 2), (9, 2, 2)]
@@ -497,7 +497,7 @@ import Testing
             world.settle()
             #expect(others().count == wanted)
         }
-        #expect(others().first?.contains("with store \(Identifier(high: 0, low: 2)),") == true)
+        #expect(others().first?.contains("with disk \(Identifier(high: 0, low: 2)),") == true)
         #expect(world.halted == nil)
     }
 

@@ -141,7 +141,7 @@ struct EtcdAnswerTests {
         try await TemporaryFolder.with { files in
             let outcome = try await prepare(
                 files, members: [member(9, "e1", peer: 1), member(10, "", peer: 2)])
-            #expect(outcome.detail.contains("this store is the member a"))
+            #expect(outcome.detail.contains("this disk is the member a"))
             #expect(!hasRun(files))
         }
     }

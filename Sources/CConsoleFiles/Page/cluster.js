@@ -77,7 +77,7 @@ export function node(name, id) {
       const facts = [
         ['Status', [data.status, data.statusSince && [' since ', at(data.statusSince)]]], ['Role', data.role],
         ['Address', data.address], ['Zone', data.zone], ['Started', data.started && ago(data.started)], ['Start', data.start],
-        ['Held until', data.heldUntil && at(data.heldUntil)], ['Store', data.store && h('code', null, data.store)],
+        ['Held until', data.heldUntil && at(data.heldUntil)], ['Disk', data.store && h('code', null, data.store)],
         ['Removed', data.tombstone && [removedBecause[data.tombstone.reason] ?? data.tombstone.reason, ', ', at(data.tombstone.at)]],
         ['Why it does not join', data.refusal && prose(data.refusal.sentence)],
       ].filter(([, value]) => value);

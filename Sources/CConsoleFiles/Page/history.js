@@ -97,12 +97,17 @@ function differences(diff) {
   ];
 }
 
+/** What people see instead of the words for programs. */
+const plainWords = new Map([['saga', 'change of'], ['tombstone', 'removed disk'], ['store', 'disk'], ['boot', 'process'], ['damped', 'unstable'],
+  ['configuration', 'members as of term.entry']]);
+const plain = word => plainWords.get(word) ?? word;
+
 /** The changes by object: a node, a group or the policy. */
 function things(changes) {
-  const found = Map.groupBy(changes, change => `${change.kind} ${change.name}`);
+  const found = Map.groupBy(changes, change => `${plain(change.kind)} ${change.name}`);
   return h('dl.changes', null, [...found].map(([thing, list]) => {
     const isNew = list.some(change => change.aspect === 'membership' && !change.from);
-    return [h('dt', null, thing, isNew && [' ', badge('new', 'good')]), h('dd', null, list.map(change => h('p', null, h('span.quiet', null, change.aspect), ' ',
+    return [h('dt', null, thing, isNew && [' ', badge('new', 'good')]), h('dd', null, list.map(change => h('p', null, h('span.quiet', null, plain(change.aspect)), ' ',
       change.from && [h('del', null, prose(change.from)), ' → '], change.to ? h('ins', null, prose(change.to)) : h('span.quiet', null, 'none'))))];
   }));
 }

@@ -13,7 +13,7 @@ extension Agent {
     /// - Parameter tokens: as `AgentLoop` has it.
     func work(until request: StopRequest, after tokens: UInt64) async throws {
         if let reason = folder.reasonForNewStore {
-            logger.notice("\(reason), so the node starts with a new store")
+            logger.notice("\(reason), so the node starts as a new disk")
         }
         let journal: LocalJournal
         do throws(LocalProblem) {
@@ -237,7 +237,7 @@ extension Agent {
     private func strange(_ engine: String, _ known: String) -> NodeProblem {
         NodeProblem(
             .wrongServer,
-            "the server of this node belongs to the cluster \(engine), but the store of this node is "
+            "the server of this node belongs to the cluster \(engine), but the disk of this node is "
                 + "bound to \(known), so the agent does not change it",
             advice: "if the cluster was restored from a backup, `muster status` shows the request "
                 + "that accepts the data")
@@ -251,7 +251,7 @@ extension Agent {
                 try folder.bindAnew(to: engine)
             }
         } catch {
-            mailbox.send(.failed(.disk("the store cannot be bound to the new cluster", error)))
+            mailbox.send(.failed(.disk("the disk cannot be bound to the new cluster", error)))
         }
     }
 
@@ -286,7 +286,7 @@ extension Agent {
             mailbox.send(.storeRenewed(id, try await EngineThread.run(folder.renew)))
         } catch {
             mailbox.send(
-                .failed(.disk("the disk is empty, and no new store can be written", error)))
+                .failed(.disk("the disk is empty, and its new identity cannot be written", error)))
         }
     }
 

@@ -45,7 +45,7 @@ extension EtcdExecutor {
         case (_, .another(let member)):
             return .failed(
                 .preconditionFailed,
-                "\(command.node) is the member \(member.hex), with another store")
+                "\(command.node) is the member \(member.hex), with another disk")
         case (.addMember(let role), .none): return await add(work, role.member, view)
         case (.addMember(let role), .member(let member)):
             if member.isLearner == (role.member == .learner) || role.member == .learner {
@@ -92,7 +92,7 @@ extension EtcdExecutor {
         } catch {
             if !error.isLackOfSpace {
                 return .failed(
-                    .failed, "the store of the new member could not be recorded: \(error)")
+                    .failed, "the disk of the new member could not be recorded: \(error)")
             }
         }
         do throws(EtcdClient.Problem) {

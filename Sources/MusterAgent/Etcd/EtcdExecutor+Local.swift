@@ -15,7 +15,7 @@ extension EtcdExecutor {
             return .failed(.unsupported, retryable: false, "etcd has no syncGroup")
         }
         guard command.store == folder.mark.identity.store else {
-            return .failed(.rejected, retryable: false, "this disk is another store")
+            return .failed(.rejected, retryable: false, "the command is for another disk")
         }
         guard let hooks = await localHooks() else {
             let missing = "the agent was given no directory of hooks"
@@ -44,7 +44,7 @@ extension EtcdExecutor {
             return await start(work, own, asked.members, asked.bindings, hooks)
         }
         if let own {
-            return .failed(.preconditionFailed, "this store is the member \(own.hex)")
+            return .failed(.preconditionFailed, "this disk is the member \(own.hex)")
         }
         guard case .prepareNode = command.action else { return await hooks.carryOut(work) { _ in } }
         return await clear(work, hooks, unlessOf: asked.members)
@@ -72,7 +72,7 @@ extension EtcdExecutor {
         _ work: Work, _ own: EtcdMember?, _ members: [EtcdMember],
         _ bindings: [UInt64: EtcdBinding], _ hooks: HookExecutor
     ) async -> CommandOutcome {
-        guard let own else { return .failed(.preconditionFailed, "this store is not a member") }
+        guard let own else { return .failed(.preconditionFailed, "this disk is not a member") }
         if let refusal = misplaced(own, work.command, bindings) { return refusal }
         if let failure = await makeRoom(for: own, members, work, hooks) { return failure }
         let outcome = await bringUp(work, own, members, bindings, hooks)

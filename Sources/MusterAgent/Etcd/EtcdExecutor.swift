@@ -92,7 +92,7 @@ package final class EtcdExecutor: Executor {
 
     func foreign(_ own: EtcdStatus) -> String {
         "etcd at \(options.endpoint) belongs to the cluster \(own.cluster), "
-            + "but the store of this node is bound to \(folder.mark.engine ?? "none")"
+            + "but the disk of this node is bound to \(folder.mark.engine ?? "none")"
     }
 
     /// The observation if no server answers: an empty disk, or a stopped member.
@@ -220,8 +220,8 @@ package final class EtcdExecutor: Executor {
                 view.problems.append(
                     NodeProblem(
                         .wrongServer, group: options.group,
-                        "etcd's member \(me.hex) belongs to the store \(bound.store), but this disk "
-                            + "has the store \(identity.store)",
+                        "etcd's member \(me.hex) belongs to the disk \(bound.store), but this disk "
+                            + "is \(identity.store)",
                         advice: "stop etcd here and move its folder `member` away; Muster then "
                             + "replaces the member"))
             }
@@ -234,7 +234,7 @@ package final class EtcdExecutor: Executor {
             try await client.bind(options.endpoint, options.prefix, me.id, to: binding)
         } catch {
             view.problems.append(
-                problem(error, "the member could not be bound to its store in etcd"))
+                problem(error, "the member could not be bound to its disk in etcd"))
         }
     }
 

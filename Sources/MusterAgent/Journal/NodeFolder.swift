@@ -159,7 +159,7 @@ package final class NodeFolder: Sendable {
         }
         if let known = mark.member, let member, known != member {
             throw LocalProblem(
-                "the server is the member \(member), and the store in \(path) is bound to \(known)",
+                "the server is the member \(member), and the disk in \(path) is bound to \(known)",
                 .identity)
         }
         let new = Mark(

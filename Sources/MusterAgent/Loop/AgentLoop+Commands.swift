@@ -119,12 +119,12 @@ extension AgentLoop {
             return end(id, .failed(.expired, expiry(order, latest)))
         }
         guard order.executor == identity else {
-            return end(id, .failed(.rejected, "the store of the node has changed"))
+            return end(id, .failed(.rejected, "the disk of the node has changed"))
         }
         if command.action.isOnOwnNode,
             command.node != identity.node || command.store != identity.store
         {
-            let own = "this node is \(identity.node) on the store \(identity.store)"
+            let own = "this node is \(identity.node) on the disk \(identity.store)"
             return end(id, .failed(.rejected, retryable: false, own))
         }
         if let other = otherIncarnation(command) {
@@ -196,7 +196,7 @@ extension AgentLoop {
         told = SortedMap()
         groupsVersion = 1
         if phase == .working { phase = .looking }
-        end(id, .succeeded(detail: "the node has a blank store, \(new.store)"))
+        end(id, .succeeded(detail: "the node has a blank disk, \(new.store)"))
         observationDue = now
     }
 

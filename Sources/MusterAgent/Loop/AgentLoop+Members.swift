@@ -49,8 +49,8 @@ extension AgentLoop {
     private mutating func hear(_ record: MemberRecord, ofOtherDisk announced: Timestamp) {
         sayOnce(
             "store \(record.store)", .warning,
-            "the cluster knows \(identity.node) with store \(record.store), but this disk has "
-                + "store \(identity.store): another machine uses this name (a wrong --node), "
+            "the cluster knows \(identity.node) with disk \(record.store), but this disk is "
+                + "\(identity.store): another machine uses this name (a wrong --node), "
                 + "or the disk was replaced; see "
                 + "`\(CommandText("node", identity.node.text, of: settings.cluster))`, and stop the "
                 + "wrong agent")

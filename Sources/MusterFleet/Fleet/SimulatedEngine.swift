@@ -74,19 +74,19 @@ extension SimulatedEngine {
         switch command.action {
         case .prepareNode:
             guard store == command.executor.store, !hasMember(node, store, of: nil) else {
-                return .failed(.preconditionFailed, retryable: false, "the store is a member's")
+                return .failed(.preconditionFailed, retryable: false, "the disk is a member's")
             }
             self[servers: node] = SortedMap()
         case .syncGroup(let source, _): return copy(work, from: source)
         case .startMember:
             guard let group = command.group, store == command.executor.store else {
-                return .failed(.rejected, retryable: false, "it is for another store")
+                return .failed(.rejected, retryable: false, "it is for another disk")
             }
             let none = SimulatedNode.Server(isRunning: true, log: nil)
             self[servers: node].update(group, default: none) { $0.isRunning = true }
         case .stopMember:
             if hasMember(node, store, of: command.group) {
-                return .failed(.preconditionFailed, "the store is a member's")
+                return .failed(.preconditionFailed, "the disk is a member's")
             }
             for group in self[servers: node].keys where group == command.group ?? group {
                 self[servers: node].update(group) { $0.isRunning = false }
@@ -159,7 +159,7 @@ extension SimulatedEngine {
         if let refusal = check.refusal(seen) { return .ended(refusal) }
         let old = model.members[command.node]
         if let old, old.store != command.store {
-            return .failed(.preconditionFailed, "another store is the member")
+            return .failed(.preconditionFailed, "another disk is the member")
         }
         var new = old
         switch command.action {

@@ -12,7 +12,7 @@ extension KraftExecutor {
         if let misdirection = misdirection(work.command) { return misdirection }
         if work.command.action.name == "syncGroup" { return unsupported(work.command) }
         guard work.command.store == folder.mark.identity.store else {
-            return .failed(.rejected, retryable: false, "this disk is another store")
+            return .failed(.rejected, retryable: false, "the command is for another disk")
         }
         let disk: KraftDisk
         do throws(ExecutorProblem) {

@@ -118,7 +118,7 @@ extension ManagerLoop {
         let delay = Self.delay(afterFailures: pipelines[index].failures)
         pipelines[index].failures += 1
         pipelines[index].notBefore = now + delay
-        say(.warning, "a decision was not appended: \(error)", reader.clusters.span[index].state.id)
+        say(.warning, "a decision was not written: \(error)", reader.clusters.span[index].state.id)
         if !DeliberateBug.lostAppendIgnored.isOn { reset(index) }
     }
 

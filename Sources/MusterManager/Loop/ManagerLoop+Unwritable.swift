@@ -79,7 +79,7 @@ extension Subject {
         case .saga(let node): "the change of \(node)"
         case .step(let node, let group): "the change of \(node) in \(group)"
         case .placement: "the nodes of all replicas"
-        case .seats(let group): "the seats of \(group)"
+        case .seats(let group): "the wanted members of \(group)"
         case .move(let group): "the move of \(group)"
         case .blindness: "whether the manager is cut off"
         }

@@ -139,15 +139,15 @@ extension Refusal {
             + "changed until it is known"
     }
 
-    package static let closed = RefusalReason(.closed, .oneChange) { (place, version: String) in
-        "\(place) was changed, and no leader has reported a version newer than \(version) yet"
+    package static let closed = RefusalReason(.closed, .oneChange) { (place, _: String) in
+        "\(place) was changed, and no leader has reported its members since"
     }
 
     package static let disputed = RefusalReason(
         .disputed,
         .init("2.4", "a group is not changed while two different member lists are reported for it")
-    ) { (place, version: String) in
-        "two different member lists were reported for version \(version) of \(place); it is not "
+    ) { (place, _: String) in
+        "two different member lists were reported for the same version of \(place); it is not "
             + "changed until a newer version is observed"
     }
 

@@ -93,14 +93,14 @@ extension Refusal {
         .init(
             "4.1",
             "a healthy voter sends heartbeats, has contact with its leader, has caught up, and is "
-                + "neither held nor damped", \Policy.lease)
+                + "neither held nor unstable", \Policy.lease)
     ) { (place, node: NodeID) in "\(node) is not healthy in \(place)" }
 
     package static let noTransferTarget = RefusalReason(
         .noTransferTarget,
         .init(
             "4.6",
-            "only a healthy voter can take over the leadership, and not if it is held, damped, "
+            "only a healthy voter can take over the leadership, and not if it is held, unstable, "
                 + "leaving or has just returned")
     ) { (place, leader: NodeID, others: [NodeID], reasons: [Laggard]) in
         "\(leader) leads \(place), and no other voter can take over the leadership"

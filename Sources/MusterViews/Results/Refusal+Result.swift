@@ -31,7 +31,7 @@ extension Proof: ResultObject {
             majority(
                 healthy: Int($0.healthyAfter), of: Int($0.votersAfter), needed: Int($0.neededAfter))
         },
-        .init("floor", "the number of voters that must remain") { $0.floor },
+        .init("floor", "the number of voters that must remain", title: "minimum") { $0.floor },
         .init("leader", "the leader whose observation was used", .wide) { $0.leader },
         .init("term", "the Raft term", .wide) { $0.term },
         .init("version", "the version of the configuration: TERM.INDEX", .wide) { $0.version },

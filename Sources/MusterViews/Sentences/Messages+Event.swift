@@ -100,15 +100,15 @@ extension Messages {
         case .leaderObserved(let group, let leader, let term):
             "\(leader.text) leads \(group.text) in term \(term)"
         case .configurationObserved(let group, let version, let members, let pending):
-            "\(group.text) has the members \(members.map { word($0) }.joined(separator: " ")) in "
-                + "version \(version)"
+            "\(group.text) has the members \(members.map { word($0) }.joined(separator: " ")) "
+                + words(version)
                 + (pending ? ", a change is pending" : "")
         case .driftDetected(let group, let appeared, let vanished, let changed):
             "\(group.text) was changed outside of Muster:"
                 + part(" added", appeared) + part(" removed", vanished)
                 + part(" changed", changed)
         case .configurationDisputed(let group, let version, let members):
-            "\(group.text): version \(version) was also reported with other members, "
+            "\(group.text): other members were also reported \(words(version)): "
                 + members.map { word($0) }.joined(separator: " ")
                 + "; the group is not changed until a newer version is observed"
         case .deleted(let group): "\(group.text) is deleted"

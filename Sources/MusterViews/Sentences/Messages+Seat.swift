@@ -17,7 +17,7 @@ extension Messages {
             if place == wishes.count { wishes.append((text, [])) }
             if let group = seat.group { wishes[place].groups.append(group) }
         }
-        if wishes.isEmpty { return "all seats are as they are wanted" }
+        if wishes.isEmpty { return "all members are as they are wanted" }
         return wishes.map { text, groups in
             if groups.isEmpty { return text }
             if groups.count > groupsMax { return "\(text) \(counted(groups.count, "group"))" }

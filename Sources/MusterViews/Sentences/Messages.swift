@@ -22,18 +22,24 @@ package enum Messages {
         let verdict = proof.refusal.map { "refused: " + sentence($0) } ?? allowed
         return "\(proof.group.text): \(proof.change.rawValue) \(proof.node.text), now \(now) "
             + "healthy (\(proof.needed) needed)" + (names.isEmpty ? "" : ": \(names)")
-            + ", after \(after) (\(proof.neededAfter) needed), floor \(proof.floor); \(verdict)"
+            + ", after \(after) (\(proof.neededAfter) needed), at least \(proof.floor) must remain; "
+            + verdict
             + (view(of: proof).map { "; based on the view of " + $0 } ?? "")
     }
 
-    /// The view behind a proof: `n1 in term 3, configuration 3.7, 186 ms old`; nil without a
+    /// The view behind a proof: `n1 in term 3, members as of entry 7, 186 ms old`; nil without a
     /// view.
     package static func view(of proof: Proof) -> String? {
         guard let leader = proof.leader, let version = proof.version, let age = proof.age else {
             return nil
         }
-        return "\(leader.text) in term \(proof.term), configuration \(version), "
+        return "\(leader.text) in term \(proof.term), members as of entry \(version.index), "
             + "\(length(max(.zero, age))) old"
+    }
+
+    /// The version of a member list: `as of entry 7 of term 3`.
+    package static func words(_ version: ConfigurationVersion) -> String {
+        "as of entry \(version.index) of term \(version.term)"
     }
 
     /// How many failures a group tolerates.

@@ -47,7 +47,7 @@ package struct CauseView {
         case .step(let node, let group):
             ("the progress of the change of \(node.text) in \(group.text)", node)
         case .placement: ("on which nodes the replicas are", nil)
-        case .seats(let group): ("the wanted seats of \(group.text)", nil)
+        case .seats(let group): ("the wanted members of \(group.text)", nil)
         case .move(let group): ("the progress of the move of \(group.text)", nil)
         case .blindness(let blindness?):
             ("the manager may be cut off: " + Messages.words(blindness), nil)

@@ -5,7 +5,12 @@ package import MusterModel
 /// A cluster in the results of `clusters` and `status`.
 package struct ClusterView: ResultObject {
     /// Without a policy, Muster issues no commands for a cluster.
-    package enum Mode: String, CaseIterable, ResultConvertible { case standalone, cluster }
+    package enum Mode: String, CaseIterable, ResultConvertible {
+        case standalone, cluster
+
+        /// What people see instead of the words for programs.
+        package static let labels = ["standalone": "no policy"]
+    }
 
     package let state: ClusterState
 
@@ -15,7 +20,7 @@ package struct ClusterView: ResultObject {
         .init("cluster", "the cluster's name") { $0.state.id },
         .init(
             "mode", "the mode; standalone: the cluster has no policy, so Muster issues no commands",
-            minor: 4
+            labels: Mode.labels, minor: 4
         ) {
             $0.state.mode
         },
@@ -39,7 +44,7 @@ package struct ClusterView: ResultObject {
             $0.state.nodes.values.count { $0.removal != nil }
         },
         .init(
-            "membershipVersion", "a counter of the changes of members, roles, floors and policy",
+            "membershipVersion", "a counter of the changes of members, roles, sizes and policy",
             .wide,
             title: "version"
         ) { $0.state.membershipVersion },

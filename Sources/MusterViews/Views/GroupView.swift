@@ -40,7 +40,7 @@ package struct GroupView: ResultObject {
         .init("desired", "the target number of voters", .wide) {
             $0.state.isPlaced ? $0.state.replicas(of: $0.id) : Int($0.group.desired)
         },
-        .init("floor", "the number of voters that must remain", .wide) {
+        .init("floor", "the number of voters that must remain", .wide, title: "minimum") {
             $0.state.floor(of: $0.id)
         },
         .init(

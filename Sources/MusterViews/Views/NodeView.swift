@@ -76,13 +76,15 @@ package struct NodeView: ResultObject {
                 ?? view.record.refusal.map { Messages.explained($0, view.state) }
         },
         .init("refusal", "the reason why the node may not join", .hidden) { $0.record.refusal },
-        .init("store", "the identity of the node's disk", .wide) {
+        .init("store", "the identity of the node's disk", .wide, title: "disk") {
             $0.record.store == .unknown ? nil : $0.record.store
         },
         .init("start", "number of process starts on that disk", .wide) {
             $0.ifHeard($0.record.start)
         },
-        .init("boot", "the identity of the node's process", .wide) { $0.ifHeard($0.node.boot) },
+        .init("boot", "the identity of the node's process", .wide, title: "process") {
+            $0.ifHeard($0.node.boot)
+        },
         .init("address", "the address of the node", .wide) { $0.record.address.unlessEmpty },
         .init("zone", "the failure domain of the node", .wide) { $0.record.zone.unlessEmpty },
         .init("started", "the time of the last start", .wide) { $0.ifHeard($0.node.started) },
@@ -97,7 +99,7 @@ package struct NodeView: ResultObject {
         },
         .init(
             "damped", "whether the node has gone down and returned too often", .wide,
-            tones: ["yes": .warning]
+            title: "unstable", tones: ["yes": .warning]
         ) {
             $0.node.flaps.isDamped(at: $0.state.at)
         },

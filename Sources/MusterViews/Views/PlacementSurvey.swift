@@ -115,7 +115,7 @@ package struct PlacementSurvey {
             } else if state.isHeld(node, at: now) {
                 "is held"
             } else if state.isDamped(node, at: now) {
-                "is damped"
+                "has lost contact too often"
             } else if known.stopAnnounced {
                 "has announced its stop"
             } else if known.conflict != nil {

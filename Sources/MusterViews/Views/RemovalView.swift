@@ -162,7 +162,7 @@ extension RemovalView {
         .init("proposal", "the number of the proposal, for `approve`", .wide) {
             $0.proposal
         },
-        .init("store", "the identity of the node's disk", .wide) { $0.store },
+        .init("store", "the identity of the node's disk", .wide, title: "disk") { $0.store },
     ])
 }
 

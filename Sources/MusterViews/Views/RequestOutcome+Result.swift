@@ -22,15 +22,15 @@ extension RequestOutcome {
         let what = Messages.asked(request.action)
         let why = refusal.map { " (\($0.code.rawValue)): \($0.sentence)" } ?? ""
         return switch word {
-        case .possible: "\(what): possible\(already); nothing was appended"
-        case .appended: "\(what): appended; `muster log -f` shows what becomes of it"
+        case .possible: "\(what): possible\(already); nothing was changed"
+        case .appended: "\(what): sent; `muster log -f` shows what becomes of it"
         case .unanswered:
-            "\(what): appended, and no manager has answered yet; start one with `muster manager`, "
+            "\(what): sent, and no manager has answered yet; start one with `muster manager`, "
                 + "or look at `muster status`"
         case .accepted:
             "\(what): accepted and still under way; `\(wait)` waits for its end"
         case .completed: "\(what): done" + (isIdle ? already : took)
-        case .rejected: "\(what): refused\(why)" + (isDry ? "; nothing was appended" : "")
+        case .rejected: "\(what): refused\(why)" + (isDry ? "; nothing was changed" : "")
         case .failed: "\(what): accepted, and not done in the end\(why)"
         }
     }

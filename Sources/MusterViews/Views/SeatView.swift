@@ -83,8 +83,8 @@ package struct SeatView: ResultObject {
     package static let form = ResultForm<SeatView>([
         .init("node", "the node's name") { $0.node },
         .init("role", "its role in the group, for a member") { $0.role },
-        .init("want", "what is wanted of it, for a seat that is not reality yet") { $0.want },
-        .init("origin", "what brought the member in, or wants the seat") { $0.origin },
+        .init("want", "what is wanted of it, if that is not reality yet") { $0.want },
+        .init("origin", "what brought the member in, or wants it") { $0.origin },
         .init("by", "the person who asked for it") { $0.principal },
         .init("since", "when the member got its role, or the change began") { $0.since },
         .init("seq", "the decision that observed the member's role") { $0.sequence },

@@ -28,10 +28,21 @@ package struct StateChange: ResultObject {
         }
     }
 
+    // What people see instead of the words for programs.
+    private static let kinds = ["saga": "change", "tombstone": "removed"]
+    private static let properties = [
+        "store": "disk", "boot": "process", "damped": "unstable",
+        "configuration": "members as of term.entry",
+    ]
+
     package static let form = ResultForm<StateChange>([
-        .init("kind", "the kind of thing that changed", width: 5) { $0.property.kind },
+        .init("kind", "the kind of thing that changed", labels: kinds, width: 5) {
+            $0.property.kind
+        },
         .init("name", "the name of the changed thing", width: 6) { $0.property.name },
-        .init("aspect", "the property that changed", title: "property", width: 10) {
+        .init(
+            "aspect", "the property that changed", title: "property", labels: properties, width: 10
+        ) {
             $0.property.property
         },
         .init("from", "the old value; empty: none", width: 10) { $0.from },

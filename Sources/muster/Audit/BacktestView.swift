@@ -159,7 +159,7 @@ private struct ComparedRemoval: ResultObject {
         .init("journal", "the time of the removal according to the journal", .wide) {
             $0.comparison.journal?.began
         },
-        .init("store", "the identity of the node's disk", .wide) {
+        .init("store", "the identity of the node's disk", .wide, title: "disk") {
             "\($0.comparison.decision?.store ?? .unknown)"
         },
     ])

@@ -43,13 +43,15 @@ private struct PastCluster: ResultObject {
         .init("cluster", "the cluster's name") { $0.state.id },
         .init("seq", "the number of the decision", title: "decision") { $0.state.head.sequence },
         .init("at", "the time of the decision", title: "decided") { $0.state.at },
-        .init("appended", "the time of the decision's record") { $0.past.entry.appended },
-        .init("membershipVersion", "a counter of the changes of members, roles, floors and policy")
-        {
+        .init("appended", "the time of the decision's record", title: "written") {
+            $0.past.entry.appended
+        },
+        .init("membershipVersion", "a counter of the changes of members, roles, sizes and policy") {
             $0.state.membershipVersion
         },
         .init(
-            "mode", "the mode; standalone: the cluster had no policy, so Muster issued no commands"
+            "mode", "the mode; standalone: the cluster had no policy, so Muster issued no commands",
+            labels: ClusterView.Mode.labels
         ) {
             $0.state.mode
         },
@@ -132,7 +134,9 @@ struct PastState: ResultObject {
     static let form = ResultForm<PastState>([
         .init("seq", "the number of the decision", title: "decision") { $0.state.head.sequence },
         .init("at", "the time of the decision", .hidden) { $0.state.at },
-        .init("appended", "the time of the decision's record") { $0.entry.appended },
+        .init("appended", "the time of the decision's record", title: "written") {
+            $0.entry.appended
+        },
         .init("offset", "the offset of the decision's record", .hidden) {
             $0.entry.position.offset
         },
@@ -143,7 +147,7 @@ struct PastState: ResultObject {
     static let discussion = """
         A point in the past is the number of a decision, a time, an offset of the journal \
         partition (offset:120), or a head that `muster verify` has printed (SEQ:HASH). The head \
-        must exist. A time selects the last decision whose record was appended until then. A time \
+        must exist. A time selects the last decision whose record was written until then. A time \
         without a zone is in UTC.
         """
 

@@ -13,9 +13,9 @@ enum WaitCommand {
         discussion: """
             The conditions are: node/NAME=joined, or =WORD with a membership (known, joining, \
             member, leaving, removing, removed) or a status (up, suspect, down); \
-            group/NAME=leader, or =healthy if all voters are healthy; saga/NODE=ended if no change \
-            of the node is in progress; request/ID=answered or =ended; cluster/NAME=configured, \
-            =thawed or =quiet; seq=NUMBER for a decision.
+            group/NAME=leader, or =healthy if all voters are healthy; change/NODE=ended if no \
+            change of the node is in progress (saga/NODE means the same); request/ID=answered or \
+            =ended; cluster/NAME=configured, =thawed or =quiet; seq=NUMBER for a decision.
 
             If there are several conditions, they must be met at the same time. Clusters, nodes \
             and groups need not exist yet. The command ends with exit code 8 at the time limit.
@@ -25,7 +25,7 @@ enum WaitCommand {
             .init(
                 "wait --for node/n3=removed --for group/g1=healthy",
                 "wait until both conditions are met"),
-            .init("wait --for saga/n4=ended", "wait until the change of n4 has ended or failed"),
+            .init("wait --for change/n4=ended", "wait until the change of n4 has ended or failed"),
             .init("wait --for seq=41", "wait until decision 41 exists"),
         ],
         options: [
@@ -138,7 +138,7 @@ struct WaitCondition {
             ["joined"] + Membership.allCases.map(\.rawValue)
                 + NodeState.Liveness.allCases.map(\.rawValue)
         ),
-        ("group/NAME", ["leader", "healthy"]), ("saga/NODE", ["ended"]),
+        ("group/NAME", ["leader", "healthy"]), ("change/NODE", ["ended"]),
         ("request/ID", ["answered", "ended"]),
         ("cluster/NAME", ["configured", "thawed", "quiet"]),
     ]
@@ -147,7 +147,8 @@ struct WaitCondition {
         self.text = text
         let sides = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         let path = sides[0].split(separator: "/", maxSplits: 1).map(String.init)
-        guard sides.count == 2, let kind = path.first else { throw Self.error(text, nil) }
+        guard sides.count == 2, let first = path.first else { throw Self.error(text, nil) }
+        let kind = first == "saga" ? "change" : first
         let word = String(sides[1])
         needsEvidence = kind == "group" && word == "healthy"
         if path == ["seq"] {
@@ -172,7 +173,7 @@ struct WaitCondition {
         case "group":
             let group: GroupID = try call.name(path[1], "group")
             check = { Self.check(group, word, $0) }
-        case "saga":
+        case "change":
             let node: NodeID = try call.name(path[1], "node")
             check = { Self.checkSaga(of: node, $0.state) }
         case "request":

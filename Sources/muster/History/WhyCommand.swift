@@ -15,7 +15,7 @@ enum WhyCommand {
             values of the policy at that time, the proof, the events, and the commands with their \
             outcomes. Refusals are decisions, too.
 
-            For a group, one sentence explains each member and each wanted seat.
+            For a group, one sentence explains each member, and each node that is to become one.
 
             For a node or a group, the newest decisions come first. With --all, the command shows \
             all decisions, oldest first. For a decision or a command, it shows the start of the \
@@ -96,7 +96,7 @@ private struct WhyPage: ResultObject {
         .init("kind", "the kind of subject", .hidden) { $0.subject.kind },
         .init("name", "the name, number or id of the subject", .hidden) { $0.subject.name },
         .init("answer", "the answer in one sentence", .hidden) { $0.answer },
-        .init("seats", "each member and wanted seat of a group", .hidden) { $0.seats },
+        .init("seats", "the members of a group, and those that are wanted", .hidden) { $0.seats },
         .init("shown", "the answer and the newest decisions, for people", .lines) { $0.shown },
         .init("story", "all decisions as text, for people", .hidden) { $0.story },
         .init("decisions", "the decisions, oldest first", .hidden) { $0.chain.decisions },
@@ -149,7 +149,7 @@ private struct WhyPage: ResultObject {
         }
         let leader = group.leader.map { "is led by \($0.text) in term \(group.term)" }
         let voters = group.voters.map(\.text).joined(separator: " ")
-        let version = group.configuration.map { " in version \($0.version)" } ?? ""
+        let version = group.configuration.map { " " + Messages.words($0.version) } ?? ""
         var size = "\(group.desired)"
         if state.isPlaced {
             size =

@@ -11,7 +11,7 @@ enum DoctorCommand {
         "doctor", "check the installation: log, topics, permissions, clocks, managers, quarantine",
         discussion: """
             The command performs all checks, even if one of them fails. Without --write, it \
-            changes nothing. With --write, it appends a record without a value to the topics \
+            changes nothing. With --write, it writes a record without a value to the topics \
             members and snapshots, where the record has no effect. This checks the write access of \
             the user and compares this machine's clock with the clock of the log.
             """,
@@ -21,7 +21,7 @@ enum DoctorCommand {
         ],
         options: [
             CommandOption(
-                flag: "write", summary: "also append two empty records, to check write access")
+                flag: "write", summary: "also write two empty records, to check write access")
         ],
         exitCodes: [.unhealthy, .unreachable, .notPermitted],
         result: .page(Checkup.self, rows: "checks", name: "check")

@@ -102,7 +102,10 @@ private struct PublishedMessage: ResultObject {
         .init("topic", "the topic of the record") { $0.position.partition.topic.name },
         .init("partition", "the partition of the record") { $0.position.partition.partition },
         .init("offset", "the offset of the record") { $0.position.offset },
-        .init("appended", "the time of the append, on which all decisions are based", .wide) {
+        .init(
+            "appended", "the time of the record, on which all decisions are based", .wide,
+            title: "written"
+        ) {
             $0.appended
         },
     ])
@@ -111,12 +114,12 @@ private struct PublishedMessage: ResultObject {
 extension PublishCommands {
     static let node = CommandOption("node", "n", value: "NODE", .text, "the name of the node")
     static let store = CommandOption(
-        "store", value: "STORE", .text, "the identity of the node's disk: 32 hex digits")
+        "store", value: "DISK", .text, "the identity of the node's disk: 32 hex digits")
     static let start = CommandOption(
         "start", value: "NUMBER", .natural,
         "number of process starts on that disk", default: "1")
     static let boot = CommandOption(
-        "boot", value: "BOOT", .text,
+        "boot", value: "PROCESS", .text,
         "the identity of the node's process: 32 hex digits; default: zeros")
     static let group = CommandOption("group", "g", value: "GROUP", .text, "the name of the group")
     static let reason = CommandOption(

@@ -222,6 +222,6 @@ private struct OutstandingCommand: ResultObject {
         .init("notAfter", "the agent must start it before this time", .wide, title: "start before")
         { $0.outstanding.command.notAfter },
         .init("attempt", "the number of the attempt, from 1") { $0.outstanding.command.attempt },
-        .init("saga", "the kind of change that it belongs to", .wide) { $0.saga },
+        .init("saga", "the kind of change that it belongs to", .wide, title: "change") { $0.saga },
     ])
 }

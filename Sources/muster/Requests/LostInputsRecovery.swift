@@ -118,7 +118,7 @@ struct LostInputsRecovery {
         }
         let lost = all.map { lost, _ in "\(lost.place):\(lost.from)-\(lost.next)" }
         return RebaseResult(
-            sentence: sentences.joined(separator: "; ") + (isDry ? "; nothing was appended" : ""),
+            sentence: sentences.joined(separator: "; ") + (isDry ? "; nothing was changed" : ""),
             lost: lost.joined(separator: ","), decisions: all.flatMap(\.decisions))
     }
 }

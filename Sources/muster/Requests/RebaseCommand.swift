@@ -49,7 +49,7 @@ enum RebaseCommand {
                 "lost", value: "TOPIC/PARTITION:NEXT", .text,
                 "the lost inputs: all before the offset NEXT; separate several by commas"),
             CommonOptions.reason, CommonOptions.principal,
-            CommandOption(flag: "dry-run", summary: "print the change and append nothing"),
+            CommandOption(flag: "dry-run", summary: "print the change and write nothing"),
         ],
         exitCodes: [.notFound, .conflict, .notPermitted],
         result: .page(RebaseResult.self, name: "seq")
@@ -93,7 +93,7 @@ enum RebaseCommand {
         let sentence =
             isDry
             ? "decision \(sequence) of cluster \(state.id.text) would skip the damaged "
-                + "\(past.sequence); nothing was appended"
+                + "\(past.sequence); nothing was changed"
             : "decision \(sequence) of cluster \(state.id.text) skips the damaged "
                 + "\(past.sequence); managers continue after it"
         try call.show(

@@ -60,7 +60,7 @@ enum RequestCommands {
                 "group", "g", value: "GROUP", .listed(by: ["groups"]),
                 "a group to join; default: all", repeats: true),
             CommandOption(
-                "wipe", value: "STORE", .text,
+                "wipe", value: "DISK", .text,
                 "the identity of a disk whose data may be deleted: 32 hex digits"),
         ] + RequestOptions.ofJoining
     ) { call in

@@ -74,14 +74,14 @@ struct RequestRun {
             call.output.note(
                 """
                 the request id \(request.id.text) was used before, to \(Messages.asked(first)): \
-                nothing was appended; leave --id out, or choose another one
+                nothing was sent; leave --id out, or choose another one
                 """)
             (outcome.word, outcome.refusal) = (.rejected, Refusal.duplicate())
             return outcome
         }
         call.output.note(
             """
-            the request id \(request.id.text) was used before: nothing was appended, this is its \
+            the request id \(request.id.text) was used before: nothing was sent, this is its \
             outcome
             """)
         (outcome.word, outcome.refusal) =

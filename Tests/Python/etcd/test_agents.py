@@ -291,7 +291,7 @@ class AgentTests(unittest.TestCase):
                 etcd.mode = "good"
             muster.wait("kv", "node/s1=up")
             etcd.mode = "other"
-            sentence = "belongs to the cluster 8, but the store of this node is bound to 7"
+            sentence = "belongs to the cluster 8, but the disk of this node is bound to 7"
             wait_for("another cluster's is said", lambda: sentence in muster.text_of("s1"))
             etcd.heard.clear()
             wait_for("it is looked at again and again", lambda: len(etcd.heard) > 3)
