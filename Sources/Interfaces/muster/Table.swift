@@ -54,7 +54,7 @@ package enum Table {
                     DoctorCommand.command, QuarantineCommands.command, TopicCommands.command,
                     RebaseCommand.command,
                 ]),
-        ])
+        ], glossary: Glossary.terms)
 
     /// The commands that the HTTP API offers.
     package static let api: APICommands = .init(

@@ -48,7 +48,7 @@ package struct CauseView {
         case .placement: ("on which nodes the replicas are", nil)
         case .seats(let group):
             mover.map { ("the progress of the change of \($0.text) in \(group.text)", $0) }
-                ?? ("the wanted seats of \(group.text)", nil)
+                ?? ("the wanted members of \(group.text)", nil)
         case .old(let old): (Messages.words(old), old.node)
         case .blindness(let blindness?):
             ("the manager may be cut off: " + Messages.words(blindness), nil)

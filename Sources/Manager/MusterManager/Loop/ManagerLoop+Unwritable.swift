@@ -78,8 +78,8 @@ extension Subject {
         case .removal(let node): "the removal of \(node)"
         case .saga(let node): "the change of \(node)"
         case .placement: "the nodes of all replicas"
-        case .seats(let group): "the seats of \(group)"
-        case .old(let old): "the seats of \(old.group)"
+        case .seats(let group): "the wanted members of \(group)"
+        case .old(let old): "the wanted members of \(old.group)"
         case .blindness: "whether the manager is cut off"
         }
     }

@@ -1,3 +1,4 @@
+package import MusterJournal
 package import MusterLog
 internal import MusterLogChoice
 internal import MusterModel
@@ -68,6 +69,8 @@ package struct ManagerOptions: Sendable {
     /// Called after each round of the loop with its counters and the number of its partitions. It
     /// must return quickly.
     package var onTurn: @Sendable (LoopCounts, Int) -> Void = { _, _ in }
+    /// Gets the live projection whenever `onTurn` is called.
+    package var onProjection: (@Sendable (borrowing JournalReader) -> Void)?
 
     package init() {}
 }
