@@ -3,7 +3,7 @@ package import MusterCommandLine
 package import MusterFleet
 package import MusterLog
 import MusterLogChoice
-import MusterManager
+package import MusterManager
 import MusterModel
 import MusterReading
 package import MusterRuntime
