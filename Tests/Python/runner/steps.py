@@ -107,7 +107,7 @@ def of_claims() -> list[Step]:
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
         claim("demo-kafka", PYTHON + "kafka_controllers/test_kraft_demo.py {muster}", needs=KAFKA),
-        claim("rabbitmq-agents", PYTHON + "rabbitmq/test_rabbitmq.py {muster}", without="ReleaseTests"),
+        claim("rabbitmq-agents", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
