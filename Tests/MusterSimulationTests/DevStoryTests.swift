@@ -71,8 +71,9 @@ import Testing
         #expect(replay.sequence == live.head.sequence)
         var other = live
         other.nodes[NodeID(unchecked: "n1")]?.stopAnnounced.toggle()
-        await #expect(throws: StoryFailure.self) { [other] in
-            _ = try await StoryReplay(of: log, comparedWith: other)
+        let changed = other
+        await #expect(throws: StoryFailure.self) {
+            _ = try await StoryReplay(of: log, comparedWith: changed)
         }
     }
 }

@@ -106,7 +106,7 @@ class Muster(test_etcd.Muster):
 
     def loses(self, broker):
         """Kills a broker and its agent. The removal delay becomes short."""
-        self.run("configure", "--cluster", "mq", "--removal-delay", "8s")
+        self.run("configure", "--cluster", "mq", "--removal-delay", "12s")
         broker.kill()
         self.agents[broker.name].kill()
 

@@ -21,10 +21,12 @@ struct GlossaryPage {
     func suggestion(for words: [String]) -> CommandError? {
         let wanted = words.joined(separator: " ")
         // The parser knows better what is wrong with the name of a command.
-        let isCommand = program.leaves.contains {
-            $0.path.first == words.first || $0.path.last == wanted
-        }
+        let isCommand = program.leaves.contains { $0.path.first == words.first }
         if isCommand || program.glossary.isEmpty { return nil }
+        if let leaf = program.leaves.first(where: { $0.path.last == wanted }) {
+            let command = ([program.name] + leaf.path).joined(separator: " ")
+            return .usage("unknown word \"\(wanted)\"; did you mean \"\(command)\"?")
+        }
         let commands = program.commands.map(\.name)
         let terms = program.glossary.flatMap(\.words) + [Self.all]
         guard let near = NearestWord.find(wanted, among: commands + terms) else {
