@@ -201,6 +201,16 @@ class Steps(unittest.TestCase):
         broker.evaluate("rabbit_maintenance:revive()")
         until("its members run again", lambda: all(each.get("healthy") == each["voters"] for each in muster.groups().values()))
 
+    def confirms_a_leader_that_counts_anew(self, broker):
+        """The members have answered many more queries than their leader has asked, as after its restart."""
+        leader = f'element(3, ra:members(amqqueue:get_pid({record("orders")})))'
+        broker.evaluate(f"""begin sys:replace_state({leader}, fun({{Role, Data}}) ->
+            #{{cluster := Cluster}} = State = element(3, Data),
+            Later = maps:map(fun(_, Peer) -> Peer#{{query_index => 1000000}} end, Cluster),
+            {{Role, setelement(3, Data, State#{{cluster := Later}})}} end), ok end""")
+        query = f"element(1, ra:consistent_query({leader}, fun(_) -> ok end, 500))"
+        until("it answers queries again", lambda: broker.evaluate(query) == "ok")
+
     def foresees_the_loss_of_a_replica(self, muster, victim, other):
         """The dry run of a removal names the stream. It is no problem as long as the broker stays."""
         def dry_run(broker):
@@ -261,6 +271,8 @@ class ReleaseTests(Steps):
             fourth = self.joins(muster, cluster)
             self.foresees_the_loss_of_a_replica(muster, second, fourth)
             self.is_in_maintenance(muster, third)
+            if is_old(first):
+                self.confirms_a_leader_that_counts_anew(first)
             muster.loses(second)
             self.is_forgotten(muster, second, [first, third])
             until("the queues have new members", lambda: muster.is_placed(on=[first, third, fourth]))

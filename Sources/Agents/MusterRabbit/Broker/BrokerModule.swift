@@ -287,8 +287,24 @@ package enum BrokerModule {
           %% RabbitMQ 4.3 refuses a function, and the earliest releases know nothing else.
           Query = case is_new() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end,
           each(fun(Id) ->
-            case catch ra:consistent_query(Id, Query, 1500) of {ok, _, Id} -> true; _ -> false end
+            case catch ra:consistent_query(Id, Query, 1500) of
+              {ok, _, Id} -> true;
+              {timeout, Id} -> catch_up(Id), false;
+              _ -> false
+            end
           end, Ids).
+
+        %% A leader numbers its queries, and asks only members that have not answered a later one. If it was
+        %% elected right after its restart, they have the numbers of an earlier term, and it answers no query
+        %% until it has counted as far. Skipping numbers confirms nothing: each query still needs a majority.
+        catch_up(Id) ->
+          Skip = fun({leader, Data}) ->
+            #{query_index := Own, cluster := Cluster} = State = element(3, Data),
+            Newest = lists:max([maps:get(query_index, Peer, 0) || Peer <- maps:values(Cluster)]),
+            true = Newest > Own,
+            {leader, setelement(3, Data, State#{query_index := Newest})}
+          end,
+          catch sys:replace_state(Id, Skip, 500).
 
         view_now(Id, Confirmed) -> [State] = look([Id]), view(Id, State, Confirmed).
 
