@@ -63,7 +63,7 @@ struct Rendered {
                     if isDuration(shape[column.path]) || ["rate", "asOf"].contains(column.path) {
                         continue
                     }
-                    let line = squeezed(column.title + "  " + cell(value, shape[column.path]))
+                    let line = squeezed(column.title + "  " + cell(value, column, shape))
                     if !lines.contains(line) { missing.append(line) }
                 }
             case .table(_, let rows, let columns, let empty):
@@ -93,7 +93,7 @@ struct Rendered {
     ) -> [String] {
         let cells = columns.map { column -> String? in
             isDuration(shape[column.path])
-                ? nil : lookUp(row, column.path).map { cell($0, shape[column.path]) } ?? "-"
+                ? nil : lookUp(row, column.path).map { cell($0, column, shape) } ?? "-"
         }
         let isThere = lines.contains { line in
             var rest = Substring(" " + line + " ")
@@ -105,6 +105,12 @@ struct Rendered {
             return true
         }
         return isThere ? [] : ["the row \(cells.map { $0 ?? "…" })"]
+    }
+
+    /// A column may have plain words for the values of programs.
+    private func cell(_ value: Any, _ column: ResultLayout.Column, _ shape: ResultShape) -> String {
+        let text = cell(value, shape[column.path])
+        return column.labels[text] ?? text
     }
 
     /// Whether the value is a duration, which changes between two runs.

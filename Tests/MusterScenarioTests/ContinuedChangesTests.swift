@@ -86,6 +86,16 @@ import Testing
         }
     }
 
+    /// Whether a step is done or says why it waits. The outcome of a command stays unknown as long
+    /// as its group has no majority, and `muster status` reports that.
+    private static func hasReason(_ step: Step, in group: GroupID, _ state: ClusterState) -> Bool {
+        if step.name == .done || step.blocked != nil { return true }
+        guard case .inDoubt = step.phase, let voters = state.groups[group]?.voters else {
+            return false
+        }
+        return 2 * voters.count { state.nodes[$0]?.liveness == .up } <= voters.count
+    }
+
     /// The errors of a cluster after a quarter of an hour.
     private static func errors(of state: ClusterState) -> [String] {
         var world = ScriptWorld(continuing: state)
@@ -93,7 +103,7 @@ import Testing
         let waiting = world.state.allChanges.flatMap { saga in
             saga.isStalled || world.state.proposals.contains { $0.node == saga.node }
                 ? []
-                : saga.steps.filter { $0.value.name != .done && $0.value.blocked == nil }.map {
+                : saga.steps.filter { !hasReason($0.value, in: $0.key, world.state) }.map {
                     "\(saga.kind) of \(saga.node) waits in \($0.key) without a reason: \($0.value)"
                 }
         }

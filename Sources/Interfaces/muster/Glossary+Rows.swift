@@ -25,7 +25,7 @@ extension Glossary {
         membership, standing | how far a node is in or out: known, joining, member, leaving, \
         removing, removed
         tombstone, tombstoned | the record of why a disk was removed. It is kept forever. The \
-        refusal `tombstoned` means that this disk returns only by request, with `muster add`
+        refusal `tombstoned` means that this disk returns only by request, with `muster add NODE`
         policy | the settings of a cluster: who may join, delays, limits, and what automation may \
         do. `muster configure` sets it
         standalone | a cluster without a policy: facts are recorded, nothing is commanded. `muster \
