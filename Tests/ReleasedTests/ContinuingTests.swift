@@ -110,6 +110,8 @@ import Testing
         try await log.withCopy { program in
             let data = program.folder.appending(path: "data")
             try FileManager.default.copyItem(at: release.folder.appending(path: "agent"), to: data)
+            // Without any data of the server, the disk would count as lost.
+            try Data("raft".utf8).write(to: data.appending(path: "state"))
             let marker = try String(
                 contentsOf: data.appending(path: "muster-node"), encoding: .utf8)
             let name = String(try #require(marker.firstMatch(of: /"node":"(\w+)"/)).output.1)

@@ -27,9 +27,9 @@ extension Glossary {
         tombstone, tombstoned | the record of why a disk was removed. It is kept forever. The \
         refusal `tombstoned` means that this disk returns only by request, with `muster add NODE`
         policy | the settings of a cluster: who may join, delays, limits, and what automation may \
-        do. `muster configure` sets it
+        do. `muster configure --cluster NAME` sets it
         standalone | a cluster without a policy: facts are recorded, nothing is commanded. `muster \
-        configure` ends this
+        configure --cluster NAME` ends this
         event | a fact that was published, or a part of a decision: one change of the state
         fact | an event reported by a node, an agent or an observer
         observation, view | a leader's report about its group. Confirmed: the leader checked with \
@@ -98,8 +98,8 @@ extension Glossary {
         systemd
         audit, finding | a check whether the journal contains what was decided; a difference that \
         it found
-        auditor | whoever checks the journal: with `muster replay`, `muster verify` and `muster \
-        at`
+        auditor | whoever checks the journal: with `muster replay`, `muster verify` and `muster at \
+        14:03`
         back-test | a replay of the recorded inputs under another policy
         """
 }

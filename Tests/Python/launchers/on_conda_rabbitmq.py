@@ -18,6 +18,8 @@ import subprocess
 import sys
 import tempfile
 
+from step import leave_out
+
 
 def install(release: str, folder: pathlib.Path) -> pathlib.Path:
     """Installs a release with its Erlang, unless an earlier run has completed that. Returns the directory with a program for each one of them."""
@@ -44,8 +46,7 @@ def main() -> int:
     if not releases or not command:
         sys.exit(__doc__)
     if not shutil.which("micromamba"):
-        print("skipped: there is no micromamba")
-        return 0
+        leave_out("there is no micromamba")
     with tempfile.TemporaryDirectory(prefix="muster-rabbitmq-") as name:
         folder = pathlib.Path(os.environ.get("MUSTER_TEST_RELEASES", name)).resolve()
         folder.mkdir(parents=True, exist_ok=True)

@@ -158,6 +158,7 @@ class Steps(unittest.TestCase):
     def observes(self, muster, cluster):
         """Nothing is changed by itself. Returns the files with what the agents write."""
         first = cluster.brokers[0]
+        print("RabbitMQ", first.ask("overview")["rabbitmq_version"], file=sys.stderr)
         declare(first)
         self.assertTrue(all(first.publish("orders", text) for text in self.TEXTS))
         said = [muster.beside(broker) for broker in cluster.brokers]
@@ -449,6 +450,7 @@ class BrokerTests(Steps):
         for process in children(muster.agents[victim.name].pid):
             os.kill(process, signal.SIGKILL)
         self.names(muster, f"the broker {victim.name} does not work")
+        until("another broker leads the queue", lambda: muster.groups()["wide"].get("leader") not in (None, victim.name))
         member = f"{{element(1, amqqueue:get_pid({record('wide')})), node()}}"
         other.evaluate(f"ra:stop_server(quorum_queues, {member})")
         muster.loses(victim)
