@@ -25,11 +25,11 @@ extension Glossary {
         membership, standing | how far a node is in or out: known, joining, member, leaving, \
         removing, removed
         tombstone, tombstoned | the record of why a disk was removed. It is kept forever. The \
-        refusal `tombstoned` means that this disk returns only by request, with `muster add NODE`
+        refusal `tombstoned` means that this disk returns only by request, with the command `add`
         policy | the settings of a cluster: who may join, delays, limits, and what automation may \
-        do. `muster configure --cluster NAME` sets it
-        standalone | a cluster without a policy: facts are recorded, nothing is commanded. `muster \
-        configure --cluster NAME` ends this
+        do. The command `configure` sets it
+        standalone | a cluster without a policy: facts are recorded, nothing is commanded. The \
+        command `configure` ends this
         event | a fact that was published, or a part of a decision: one change of the state
         fact | an event reported by a node, an agent or an observer
         observation, view | a leader's report about its group. Confirmed: the leader checked with \
@@ -98,8 +98,7 @@ extension Glossary {
         systemd
         audit, finding | a check whether the journal contains what was decided; a difference that \
         it found
-        auditor | whoever checks the journal: with `muster replay`, `muster verify` and `muster at \
-        14:03`
+        auditor | whoever checks the journal: with the commands `replay`, `verify` and `at`
         back-test | a replay of the recorded inputs under another policy
         """
 }
