@@ -90,7 +90,8 @@ import Testing
         let changes: [(String, (inout GroupReport) -> Void)] = [
             ("the term is 8, required is 7", { $0.term = Term(8) }),
             (
-                "the configuration changed: it is \(members) as of 7.5, required is 7.4",
+                "the configuration changed: it is \(members) as of entry 5 of term 7, "
+                    + "required is entry 4 of term 7",
                 { $0.view?.version.index = LogIndex(5) }
             ),
             ("a change is pending: \(members)", { $0.view?.pending = true }),

@@ -63,8 +63,9 @@ package struct Precondition: Sendable {
         if view.pending { return "a change is pending: \(members)" }
         if !view.changePermitted { return "the leader permits no change now: \(members)" }
         if !isInForce {
-            return "the configuration changed: it is \(members) as of \(view.version), "
-                + "required is \(require.version)"
+            let (seen, wanted) = (view.version, require.version)
+            return "the configuration changed: it is \(members) as of entry \(seen.index) of term "
+                + "\(seen.term), required is entry \(wanted.index) of term \(wanted.term)"
         }
         return nil
     }

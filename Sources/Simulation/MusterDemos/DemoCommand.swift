@@ -20,7 +20,7 @@ package enum DemoCommand {
             part does not end as expected. All parts together take about three minutes. --part \
             selects single parts.
 
-            The programs etcd (3.4 or later) and etcdctl must be on the PATH. In Debian, they are \
+            The programs etcd (3.4 or 3.5) and etcdctl must be on the PATH. In Debian, they are \
             in the packages etcd-server and etcd-client. All files are in one folder, and all \
             processes end with the command.
             """,
@@ -64,7 +64,7 @@ package enum DemoCommand {
             fails if a part does not end as expected. All parts together take about two minutes.
 
             Java 17 or later must be on the PATH, and --kafka-home names the folder of an unpacked \
-            Apache Kafka 4.0 or later. All files are in one folder, and all processes end with the \
+            Apache Kafka 4.3. All files are in one folder, and all processes end with the \
             command.
             """,
         examples: [
@@ -115,7 +115,7 @@ package enum DemoCommand {
             that no confirmed message is lost. It fails if a part does not end as expected. All \
             parts together take several minutes.
 
-            RabbitMQ 3.10 or later must be installed. In Debian, it is in the package \
+            A supported RabbitMQ must be installed. In Debian, it is in the package \
             rabbitmq-server. The demonstration does not use the installed service. All files are \
             in one folder, and all processes end with the command.
             """,

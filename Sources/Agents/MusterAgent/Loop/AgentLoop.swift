@@ -193,7 +193,8 @@ package struct AgentLoop: Sendable {
             sayOnce(
                 "observation", .warning,
                 "the servers of the node cannot be observed\(what): \(problem.sentence)")
-            publish([problem])
+            // What a removal would cause matters most when the servers have failed.
+            publish([problem] + (seen?.problems.filter(\.followsRemoval) ?? []))
         case .diskReplaced(let reason):
             isObserving = false
             // A command that clears the disk has not ended yet.

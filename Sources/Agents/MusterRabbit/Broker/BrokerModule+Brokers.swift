@@ -61,7 +61,8 @@ extension BrokerModule {
           HasLeft = IsLost orelse leave_streams(Node),
           case {lists:member(Node, nodes_known()), needing(Node), Held} of
             _ when not HasLeft -> has_replicas;
-            {false, _, _} -> ok;
+            {false, _, []} -> ok;
+            {false, _, _} -> needed;
             {true, [], []} ->
               Result = forget_known(node(), Node),
               Result =:= ok andalso not IsLost andalso leave_coordinator(Node),

@@ -22,16 +22,17 @@ extension BrokerModule {
           Others = [Q || Q <- queues(), is_quorum(Q), not lists:member(Node, recorded(Q))],
           %% A queue may be declared while the others are asked.
           IsFree = needing(Node) =:= [] andalso
-            not lists:member(true, each(fun(Q) -> is_listed(Q, Node) end, Others)) andalso
+            lists:all(fun(Is) -> Is =:= false end, each(fun(Q) -> is_listed(Q, Node) end, Others)) andalso
             needing(Node) =:= [],
           case IsFree of true -> record(Edits); false -> has_members end.
 
-        %% Whether a running member has the broker in its list. RabbitMQ changes a queue's record before
+        %% Whether a running member may have the broker in its list. RabbitMQ changes a queue's record before
         %% the removal of a member is committed, and the next leader may not have that removal.
         is_listed(Q, Node) ->
           lists:any(fun(Other) ->
             case catch ra:members({local, {server(Q), Other}}, 2000) of
               {ok, Members, _} -> lists:keymember(Node, 2, Members);
+              {timeout, _} -> true;
               _ -> false
             end
           end, running(recorded(Q), Node)).

@@ -48,12 +48,23 @@ extension RabbitExecutor {
             _ = try await client.forget(gone, isLost: false)
             return []
         } catch {
-            let problem = NodeProblem(
-                .other, "the removed broker \(gone) is still in RabbitMQ's cluster: \(error)",
-                advice: "if you do not need its queues, run `rabbitmqctl forget_cluster_node "
-                    + "\(gone)`")
+            let problem = Self.problem(ofStaying: gone, error, sight)
             dismissal.withLock { $0 = FailedDismissal(problem: problem, node: gone, at: now) }
             return [problem]
         }
+    }
+
+    private static func problem(
+        ofStaying gone: NodeID, _ cause: ErlangProblem, _ sight: BrokerSight
+    ) -> NodeProblem {
+        guard sight.nodes.contains(gone) else {
+            return NodeProblem(
+                .other, "streams still list the removed broker \(gone): \(cause)",
+                advice: "start their other brokers, or run `rabbitmq-streams delete_replica "
+                    + "STREAM \(gone)`")
+        }
+        return NodeProblem(
+            .other, "the removed broker \(gone) is still in RabbitMQ's cluster: \(cause)",
+            advice: "if you do not need its queues, run `rabbitmqctl forget_cluster_node \(gone)`")
     }
 }

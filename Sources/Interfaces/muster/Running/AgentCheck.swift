@@ -50,7 +50,7 @@ enum AgentCheck {
         let engine = ["etcd", "rabbitmq", "kafka-controller"].first { call.text($0) != nil }
         if let engine {
             throw CommandError.usage(
-                "--check tests the programs of a store of your own, not those beside --\(engine)")
+                "--check tests the programs of your own engine, not those beside --\(engine)")
         }
         let report = Mutex<CheckReport?>(nil)
         let service = Service("check") {

@@ -27,7 +27,8 @@ extension HookCheck {
         }
         if able.startsAfterAdd && able.learnersMax == 0 && (report.view?.members.count ?? 0) < 3 {
             throw Halt(
-                reason: "a store without learners that starts members after they were added needs "
+                reason:
+                    "an engine without learners that starts members after they were added needs "
                     + "a running group of three voters for this check")
         }
         try await observeTwice(node)

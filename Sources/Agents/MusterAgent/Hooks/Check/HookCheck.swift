@@ -139,10 +139,10 @@ package struct HookCheck: Sendable {
         }
         guard let trial = result, trial.verdict != .unsupported else {
             let sentence =
-                result.map { "answers that the store does not support it: it \($0.sentence)" }
+                result.map { "answers that the engine does not support it: it \($0.sentence)" }
                 ?? "there is no program \(name) and no program default in \(bench.hooks.path)"
             if hook == nil { note(.missing, name, sentence, result) }
-            throw Halt(reason: "the store has no \(name)")
+            throw Halt(reason: "the engine has no \(name)")
         }
         if !isKilled, times[name] == nil { times[name] = trial.duration }
         return trial
