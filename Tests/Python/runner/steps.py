@@ -30,7 +30,7 @@ def claim(name: str, command: str, **more) -> Step:
 
 
 def search(name: str, command: str, limit: int, **more) -> Step:
-    """A random search with a new seed in each run."""
+    """A long search. A random one has a new seed in each run."""
     return Step(name, command, limit, level=Level.SEARCH, **more)
 
 
@@ -171,7 +171,6 @@ def of_muster() -> list[Step]:
         Step("external-package", PYTHON + "installing/test_external_package.py {muster}"),
         Step("agents", PYTHON + "agent/test_agent_input.py {muster}"),
         Step("hook-mistakes", PYTHON + "agent/test_own_store.py {muster} -k each_of_ten_mistakes"),
-        Step("specification", PYTHON + "manager/test_specification.py {tla_home}/tlc", needs=("TLA_HOME",)),
         Step("managers-killed", PYTHON + "manager/test_managers.py {muster} {build}/EmbeddedManager", has_long_form=True),
         Step("managers-killed-in-steps", PYTHON + "manager/test_steps.py {muster}"),
     ]
@@ -186,6 +185,7 @@ def of_searches() -> list[Step]:
         search("generated-documents", PYTHON + "project/generate.py --seed {seed} {work}/generated {swift_test} "
                "--filter ^MusterWireTests[.]GeneratedDocument", 900, judge=ran_tests),
         search("damaged-logs", PYTHON + "manager/test_damage.py {muster} --variants 1000 --seed {seed}", 900),
+        search("specification", PYTHON + "manager/test_specification.py {tla_home}/tlc", 1800, needs=("TLA_HOME",)),
         search("fuzz", "{build}/muster-fuzz --inputs 1000000 --jobs 2 --seed {seed}", 900),
         search("fuzz-coverage", "scripts/fuzz --runs 1000000 --seed {seed}", 1800),
     ]
