@@ -187,14 +187,14 @@ class RabbitCluster:
     """Brokers named r1@localhost, r2@localhost and so on. The end of the context kills them, checks that the files
     of others are untouched, and deletes the data."""
 
-    def __init__(self, count=3, **settings):
+    def __init__(self, count=3, space=" ", **settings):
         """`settings` are additional lines for the rabbitmq.conf of every broker, with _ instead of a point."""
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-rabbitmq-"))
         self.neighbours = Neighbours(self.folder)
         self.settings = {name.replace("_", "."): value for name, value in settings.items()}
         self.cookie = self.folder / ".erlang.cookie"
-        # Erlang allows spaces, also at the end.
-        self.cookie.write_text(f"{secrets.token_hex(8)} {secrets.token_hex(8)} ")
+        # Erlang allows spaces, also at the end. Agents of earlier releases do not.
+        self.cookie.write_text(f"{secrets.token_hex(8)}{space}{secrets.token_hex(8)}{space}")
         self.cookie.chmod(0o400)
         (self.names_port,) = free_ports(1)
         # Without the settings of an installed broker, but with the mark by which `scripts/test` finds what a step has started.

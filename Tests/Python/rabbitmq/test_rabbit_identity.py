@@ -153,7 +153,7 @@ class QueueTests(unittest.TestCase):
 class BackupTests(unittest.TestCase):
     def test_agents_are_upgraded_one_after_another_while_disks_are_lost_and_a_backup_is_restored(self):
         old = os.environ.get("MUSTER_RELEASED") or released.program_of("0af09c1")
-        with RabbitCluster(3) as cluster, Muster() as muster:
+        with RabbitCluster(3, space="") as cluster, Muster() as muster:
             first, second, last = brokers = cluster.brokers
             first.declare(["orders"])
             self.assertTrue(first.publish("orders", "kept"))

@@ -305,6 +305,7 @@ class BrokerTests(Steps):
             self.is_in_maintenance(muster, third)
             self.is_cut_off_and_emptied(muster, cluster, fourth)
             self.is_reset_during_moves(muster, cluster, fourth)
+            self.leaves_the_stream_coordinator(first, fourth)
             rest = [first, third, fourth]
             self.freezes_and_is_lost(muster, second, third, rest)
             self.is_reset_while_leaders_move(muster, third, rest)
@@ -485,6 +486,11 @@ class BrokerTests(Steps):
         self.assertEqual(muster.events("configurationDisputed"), disputes)
         muster.run("configure", "--cluster", "mq", "--placement", "act")
         self.has_new_members(muster, before, all_brokers)
+
+    def leaves_the_stream_coordinator(self, other, broker):
+        """RabbitMQ keeps a reset broker there as a stopped member. With a dead one too, no stream could be changed."""
+        leave = f"ra:remove_member({{rabbit_stream_coordinator, node()}}, {{rabbit_stream_coordinator, '{broker.name}'}})"
+        until("it has left", lambda: other.evaluate(f"case {leave} of {{ok, _, _}} -> true; Else -> Else =:= {{error, not_member}} end"))
 
     def is_reset_and_alone(self, muster, broker, all_brokers):
         before = muster.groups()
