@@ -1,4 +1,5 @@
 """The steps of `scripts/test`, by level. Within a level, the longest steps come first."""
+import itertools
 import re
 from typing import Optional
 
@@ -192,6 +193,7 @@ def of_searches() -> list[Step]:
 
 
 def steps() -> list[Step]:
-    every = [*of_every_run(), *of_claims(), *of_installations(), *of_etcd(), *of_kafka(), *of_rabbitmq(), *versions.own_steps(),
-             *of_muster(), *of_searches()]
-    return [versions.checked(step) for step in every]
+    # Each list begins with its longest steps, so they take turns.
+    turns = itertools.zip_longest(of_installations(), of_rabbitmq(), of_muster(), of_kafka(), of_etcd(), versions.own_steps())
+    long = [step for turn in turns for step in turn if step]
+    return [versions.checked(step) for step in (*of_every_run(), *of_claims(), *long, *of_searches())]
