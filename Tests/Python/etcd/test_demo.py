@@ -230,8 +230,7 @@ class DemoTests(DemoCase):
 
         It must exit with the status, print the path of its log, and leave no process.
         """
-        shutil.rmtree(self.folder)
-        self.folder.mkdir()
+        self.neighbours.lose(self.folder)
         words = [word for part in parts for word in ("--part", part)]
         process = subprocess.Popen([*self.words, *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
         try:
