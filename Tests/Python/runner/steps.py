@@ -75,7 +75,6 @@ def of_every_run() -> list[Step]:
         quick("rabbitmq-unit", PYTHON + "rabbitmq/test_rabbit_unit.py", after=()),
         quick("runner", PYTHON + "runner/test_runner.py", after=()),
         # Tests with real servers.
-        early("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster} ReleaseTests"),
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),
         early("etcd-neighbours", PYTHON + "etcd/test_etcd_disks.py {muster} -k keeps_everything_beside"),
         early("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
@@ -94,7 +93,6 @@ def of_every_run() -> list[Step]:
         early("guides", PYTHON + "project/test_guides.py {muster}"),
         early("readme", PYTHON + "project/test_readme.py {muster}"),
         early("docker-files", PYTHON + "installing/test_docker.py {muster}"),
-        early("simulation", simulation(250)),
         # CommandTests starts thousands of programs, so it runs beside steps that mostly wait. With a broker,
         # MusterLogTests also runs the contract tests of the log on Kafka.
         suite("CommandTests"),
@@ -108,9 +106,10 @@ def of_claims() -> list[Step]:
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
         claim("demo-kafka", PYTHON + "kafka_controllers/test_kraft_demo.py {muster}", needs=KAFKA),
-        claim("rabbitmq-agents", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
+        claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
+        claim("simulation", simulation(250)),
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
         claim("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
         claim("benchmarks-kafka", "{build}/muster-benchmarks --divide 2000 --long --brokers {kafka}", needs=KAFKA, judge=printed_figures),
