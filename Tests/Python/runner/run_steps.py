@@ -144,19 +144,27 @@ class Run:
                 print(f"the steps of `{name}` have ended after {(time.monotonic() - self.begun) / 60:.1f} minutes", flush=True)
 
     def together(self, lanes: int, wanted: list[Step]) -> None:
-        """Runs the steps in their order, at most `lanes` at a time. A step waits for the builds that it needs.
+        """Runs the steps in their order, as many at a time as fit into the lanes. A step waits for the builds that it needs.
 
         An interrupted run ends the processes that it started.
         """
         waiting, lanes = list(wanted), 1 if self.options.one_by_one else lanes
+        begun: list[Step] = []
+
+        def has_room(step: Step) -> bool:
+            taken = sum(each.lanes for each in begun if each.name not in self.outcomes)
+            return taken == 0 or taken + step.lanes <= lanes
 
         def next_step() -> Optional[Step]:
             with self.changed:
                 while waiting and not self.is_ending:
-                    for step in waiting:
-                        if all(self.outcome(name) for name in step.after):
-                            waiting.remove(step)
-                            return step
+                    # No later step overtakes one that waits for lanes.
+                    step = next((each for each in waiting if all(map(self.outcome, each.after))), None)
+                    if step and has_room(step):
+                        waiting.remove(step)
+                        begun.append(step)
+                        self.changed.notify_all()
+                        return step
                     self.changed.wait()
             return None
 

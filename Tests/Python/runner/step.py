@@ -41,6 +41,8 @@ class Step:
     level: Level = Level.ALL
     # Whether MUSTER_LONG gives it more rounds, so that --search runs it too.
     has_long_form: bool = False
+    # How many of the runner's lanes it takes. Servers use processor time while they wait, so too many at once finish nothing.
+    lanes: int = 1
     # The steps that must have passed before.
     after: tuple[str, ...] = ("build-tests",)
     # "kafka": a broker with its address in MUSTER_TEST_KAFKA. Otherwise the name of a variable that must be set.

@@ -119,7 +119,7 @@ def of_claims() -> list[Step]:
 def of_installations() -> list[Step]:
     """Steps that build Muster again. If the tools cannot be installed, the step `image` says which are missing."""
     return [
-        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'"),
+        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", lanes=3),
         Step("debian-package", PYTHON + f"installing/test_deb.py {RELEASE_BUILD}", after=("image",)),
         Step("large-clusters", PYTHON + f"manager/test_large_clusters.py {RELEASE_BUILD}", after=("image",)),
     ]
@@ -127,7 +127,8 @@ def of_installations() -> list[Step]:
 
 def of_etcd() -> list[Step]:
     return [
-        Step("etcd-stories", ETCD_STORIES),
+        # Three clusters run at a time, and their evidence is valid for seconds.
+        Step("etcd-stories", ETCD_STORIES, lanes=4),
         Step("etcd-systemd", PYTHON + "etcd/test_systemd_etcd.py {muster}"),
         Step("etcd-servers", PYTHON + "etcd/test_etcd_servers.py {muster}"),
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),
@@ -139,7 +140,7 @@ def of_etcd() -> list[Step]:
 
 def of_kafka() -> list[Step]:
     return [
-        Step("kafka-real-controllers", PYTHON + "kafka_controllers/test_kraft_controllers.py {muster}", needs=KAFKA),
+        Step("kafka-real-controllers", PYTHON + "kafka_controllers/test_kraft_controllers.py {muster}", needs=KAFKA, lanes=2),
         Step("kafka-brokers-killed", PYTHON + "kafka_log/test_brokers.py {muster}", needs=KAFKA, has_long_form=True),
         Step("kafka-installations", PYTHON + "kafka_log/test_installation.py {muster}", needs=KAFKA),
         Step("kafka-services", PYTHON + "kafka_log/test_kafka_services.py {muster}", needs=KAFKA),
@@ -159,7 +160,7 @@ def of_kafka() -> list[Step]:
 
 def of_rabbitmq() -> list[Step]:
     return [
-        Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}"),
+        Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2),
         Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}"),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
     ]
@@ -167,8 +168,8 @@ def of_rabbitmq() -> list[Step]:
 
 def of_muster() -> list[Step]:
     return [
-        *(Step(f"rolling-upgrade-{number}", PYTHON + f"manager/test_released.py {{muster}} {number}") for number in released.RELEASES),
-        Step("external-package", PYTHON + "installing/test_external_package.py {muster}"),
+        *(Step(f"rolling-upgrade-{number}", PYTHON + f"manager/test_released.py {{muster}} {number}", lanes=2) for number in released.RELEASES),
+        Step("external-package", PYTHON + "installing/test_external_package.py {muster}", lanes=2),
         Step("agents", PYTHON + "agent/test_agent_input.py {muster}"),
         Step("hook-mistakes", PYTHON + "agent/test_own_store.py {muster} -k each_of_ten_mistakes"),
         Step("managers-killed", PYTHON + "manager/test_managers.py {muster} {build}/EmbeddedManager", has_long_form=True),

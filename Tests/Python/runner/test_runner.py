@@ -251,6 +251,14 @@ class RunnerTests(unittest.TestCase):
             self.assertIn(part, line)
         self.assertIn("0 passed, 0 failed, 3 skipped", output)
 
+    def test_a_step_that_takes_all_lanes_runs_alone(self):
+        def noted(name, lanes):
+            return f"""quick("{name}", "sh -c 'echo {name} >>order; sleep 0.3; echo {name} >>order'", after=(), lanes={lanes})"""
+
+        self.plant(noted("one", 1), noted("wide", 4), noted("last", 1))
+        self.run_steps(code=0)
+        self.assertEqual((self.root / "order").read_text().split(), ["one", "one", "wide", "wide", "last", "last"])
+
     def test_a_step_leaves_out_the_tests_of_another(self):
         self.plant('quick("planted", PYTHON + "planted.py {muster}", after=(), without="test_sum")')
         output = self.run_steps()
