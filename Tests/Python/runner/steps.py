@@ -161,7 +161,7 @@ def of_kafka() -> list[Step]:
 def of_rabbitmq() -> list[Step]:
     return [
         Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2),
-        Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}"),
+        Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=3),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
     ]
 

@@ -39,7 +39,7 @@ def launcher(program: str, *words: str) -> str:
 
 def etcd(version: str, source: str, test: str) -> Release:
     command = launcher("on_etcd.py", DEBIAN.get(source, version), f"{PYTHON}etcd/{test}")
-    return Release(version, source, Step(f"etcd-{version}", command))
+    return Release(version, source, Step(f"etcd-{version}", command, lanes=3 if test == ETCD_STORIES else 1))
 
 
 def rabbitmq(version: str, source: str, tests: str = "ReleaseTests") -> Release:
