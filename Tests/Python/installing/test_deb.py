@@ -98,6 +98,8 @@ class Debian12Tests(TemporaryFolderTests):
         self.debian.mkdir()
         run("tar", "--extract", "--file", debian_root.archive(self.name), "--directory", self.debian)
         shutil.copy("/etc/resolv.conf", self.debian / "etc/resolv.conf")
+        # This machine may use a snapshot of the archive. Its apt then knows that the dates are old.
+        (self.debian / "etc/apt/apt.conf.d/50dates").write_text(run("apt-config", "dump", "Acquire::Check-Valid-Until", "Acquire::Check-Date"))
 
     def inside(self, command, seconds=600):
         """Runs a shell command in the Debian, as root."""
