@@ -8,7 +8,7 @@ import functools
 
 from step import PYTHON, Step, ran_tests
 
-NEW_LIBRDKAFKA = "2.16.2"
+NEW_LIBRDKAFKA = "2.16.0"
 DEBIAN = {"Debian 13": "trixie", "Debian sid": "sid"}
 
 
