@@ -151,7 +151,10 @@ struct KafkaBenchmark {
             managers.remove(at: owner)
             start += 1
             _ = try await field.log.append(service.restarted(start))
-            gaps.append(Double(try await journal.find(key).milliseconds - killed))
+            // In a long run the killed manager has also decided that the node is silent.
+            var decided = try await journal.find(key).milliseconds
+            while decided < killed { decided = try await journal.find(key).milliseconds }
+            gaps.append(Double(decided - killed))
         }
         await journal.close()
         return gaps
