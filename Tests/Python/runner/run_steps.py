@@ -34,8 +34,8 @@ HOW_TO_GET = {"kafka": "for Kafka, unpack a binary release from https://kafka.ap
                        "to that folder",
               "TLA_HOME": "for the specification, set TLA_HOME to a folder with `tlc`"}
 
-LEVELS = {Level.CI: "also the demos, benchmarks and guides that the README names; up to 30 minutes",
-          Level.ALL: "also every other step, except random searches; up to 90 minutes",
+LEVELS = {Level.CI: "also the demos, benchmarks and guides that the README names",
+          Level.ALL: "also every other step, except long searches",
           Level.SEARCH: "the random searches and the long forms of tests, in release mode; takes hours"}
 
 
