@@ -105,7 +105,6 @@ def of_claims() -> list[Step]:
     return [
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
-        claim("demo-kafka", PYTHON + "kafka_controllers/test_kraft_demo.py {muster}", needs=KAFKA),
         claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
@@ -113,6 +112,8 @@ def of_claims() -> list[Step]:
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
         claim("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
         claim("benchmarks-kafka", "{build}/muster-benchmarks --divide 2000 --long --brokers {kafka}", needs=KAFKA, judge=printed_figures),
+        # It starts four Java processes at once, and its broker may not start on a busy machine.
+        claim("demo-kafka", PYTHON + "kafka_controllers/test_kraft_demo.py {muster}", needs=KAFKA, lanes=4),
     ]
 
 
