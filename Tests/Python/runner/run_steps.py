@@ -28,6 +28,8 @@ from step import LEFT_OUT, ROOT, Level, Step
 LOGS = ROOT / ".build/logs"
 PASSED = ROOT / ".build/passed.json"
 MARK = "MUSTER_TEST_RUN"
+# Linux may share the processor among sessions first, and each step has its own. So the session needs the low priority too.
+AT_LOWEST_PRIORITY = ["nice", "-n", "19", "sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec "$@"', "sh"]
 # The number of failures of a step that are explained.
 TOLD_MAX = 10
 HOW_TO_GET = {"kafka": "for Kafka, unpack a binary release from https://kafka.apache.org/downloads, install Java 17, and set KAFKA_HOME "
@@ -172,8 +174,9 @@ class Run:
             while step := next_step():
                 self.run(step)
 
-        with concurrent.futures.ThreadPoolExecutor(lanes) as threads:
-            running = [threads.submit(lane) for _ in range(lanes)]
+        at_once = lanes + (0 if self.options.one_by_one else sum(step.lanes == 0 for step in wanted))
+        with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
+            running = [threads.submit(lane) for _ in range(at_once)]
             try:
                 for each in running:
                     each.result()
@@ -218,6 +221,8 @@ class Run:
     def attempt(self, step: Step) -> Optional[str]:
         """Returns what is wrong; None if the step has passed."""
         words = command(step, self.options.only, self.values)
+        if step.lanes == 0:
+            words = [*AT_LOWEST_PRIORITY, *words]
         more = {name: value.format_map(self.values) for name, value in step.environment.items()}
         wrong = self.execute(step.name, words, step.limit * (4 if self.options.level is Level.SEARCH else 1), step.grace, more)
         output = (LOGS / f"{step.name}.txt").read_text(errors="replace")

@@ -42,6 +42,7 @@ class Step:
     # Whether MUSTER_LONG gives it more rounds, so that --search runs it too.
     has_long_form: bool = False
     # How many of the runner's lanes it takes. Servers use processor time while they wait, so too many at once finish nothing.
+    # A long build takes none: it runs at the lowest priority, in the time that the servers leave.
     lanes: int = 1
     # The steps that must have passed before.
     after: tuple[str, ...] = ("build-tests",)

@@ -13,6 +13,9 @@ ETCD_STORIES = PYTHON + "etcd/test_etcd_stories.py {muster}"
 # The release build of the step `image`, which contains the Swift runtime.
 RELEASE_BUILD = ".build/image/static/release/muster"
 KAFKA = ("kafka",)
+WITH_RELEASES = ("build-tests", "released-programs")
+# The suites that play hundreds of random schedules.
+WORLDS = "'(PlacedWorld|RoughWorld|Reach)Tests'"
 
 
 def quick(name: str, command: str, limit: int = 3600, **more) -> Step:
@@ -51,7 +54,8 @@ def suite(name: str) -> Step:
     Tests that start many programs run a few at a time. The demo runs in real time, so it is a separate step:
     simulations would leave it no processor time.
     """
-    option = {"CommandTests": " --experimental-maximum-parallelization-width 4", "MusterSimulationTests": f" --skip {STORY}"}.get(name, "")
+    option = {"CommandTests": " --experimental-maximum-parallelization-width 4",
+              "MusterSimulationTests": f" --skip {STORY} --skip {WORLDS}"}.get(name, "")
     has_long_form = any("MUSTER_LONG" in path.read_text() for path in (ROOT / "Tests" / name).rglob("*.swift"))
     return quick(name, f"{{swift_test}}{option} --filter ^{name}[.]", judge=ran_tests, has_long_form=has_long_form)
 
@@ -86,7 +90,6 @@ def of_every_run() -> list[Step]:
         early("serving", PYTHON + "serving/test_serve.py {muster}"),
         early("access", PYTHON + "serving/test_access.py {muster}"),
         early("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),
-        early("console", PYTHON + "serving/test_console.py {muster}"),
         early("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "project/validate.py --log {work}/dev/muster.db {specs}'"),
         early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
@@ -96,8 +99,10 @@ def of_every_run() -> list[Step]:
         # CommandTests starts thousands of programs, so it runs beside steps that mostly wait. With a broker,
         # MusterLogTests also runs the contract tests of the log on Kafka.
         suite("CommandTests"),
+        suite("MusterScenarioTests"),
+        suite("ReleasedTests"),
         quick("story", f"{{swift_test}} --filter {STORY}", judge=ran_tests),
-        *(suite(name) for name in suites if name != "CommandTests"),
+        *(suite(name) for name in suites if name not in ("CommandTests", "MusterScenarioTests", "ReleasedTests")),
     ]
 
 
@@ -109,6 +114,8 @@ def of_claims() -> list[Step]:
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(250)),
+        claim("simulated-worlds", f"{{swift_test}} --filter {WORLDS}", judge=ran_tests),
+        claim("console", PYTHON + "serving/test_console.py {muster}"),
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
         claim("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
         claim("benchmarks-kafka", "{build}/muster-benchmarks --divide 2000 --long --brokers {kafka}", needs=KAFKA, judge=printed_figures),
@@ -120,7 +127,8 @@ def of_claims() -> list[Step]:
 def of_installations() -> list[Step]:
     """Steps that build Muster again. If the tools cannot be installed, the step `image` says which are missing."""
     return [
-        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", lanes=3),
+        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200, lanes=0),
+        Step("released-programs", PYTHON + "fixtures/released.py", 7200, lanes=0),
         Step("debian-package", PYTHON + f"installing/test_deb.py {RELEASE_BUILD}", after=("image",)),
         Step("large-clusters", PYTHON + f"manager/test_large_clusters.py {RELEASE_BUILD}", after=("image",)),
     ]
@@ -161,7 +169,7 @@ def of_kafka() -> list[Step]:
 
 def of_rabbitmq() -> list[Step]:
     return [
-        Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2),
+        Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2, after=WITH_RELEASES),
         Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=3),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
     ]
@@ -169,7 +177,8 @@ def of_rabbitmq() -> list[Step]:
 
 def of_muster() -> list[Step]:
     return [
-        *(Step(f"rolling-upgrade-{number}", PYTHON + f"manager/test_released.py {{muster}} {number}", lanes=2) for number in released.RELEASES),
+        *(Step(f"rolling-upgrade-{number}", PYTHON + f"manager/test_released.py {{muster}} {number}", lanes=2, after=WITH_RELEASES)
+          for number in released.RELEASES),
         Step("external-package", PYTHON + "installing/test_external_package.py {muster}", lanes=2),
         Step("agents", PYTHON + "agent/test_agent_input.py {muster}"),
         Step("hook-mistakes", PYTHON + "agent/test_own_store.py {muster} -k each_of_ten_mistakes"),
@@ -196,5 +205,6 @@ def of_searches() -> list[Step]:
 def steps() -> list[Step]:
     # Each list begins with its longest steps, so they take turns.
     turns = itertools.zip_longest(of_installations(), of_rabbitmq(), of_muster(), of_kafka(), of_etcd(), versions.own_steps())
-    long = [step for turn in turns for step in turn if step]
+    # Builds take no lane, so they begin at once.
+    long = sorted((step for turn in turns for step in turn if step), key=lambda step: step.lanes > 0)
     return [versions.checked(step) for step in (*of_every_run(), *of_claims(), *long, *of_searches())]

@@ -259,6 +259,12 @@ class RunnerTests(unittest.TestCase):
         self.run_steps(code=0)
         self.assertEqual((self.root / "order").read_text().split(), ["one", "one", "wide", "wide", "last", "last"])
 
+    def test_a_step_without_a_lane_runs_beside_all_others_at_the_lowest_priority(self):
+        self.plant("""quick("beside", "sh -c 'nice >priority; until test -e wide; do sleep 0.05; done'", 20, after=(), lanes=0)""",
+                   'quick("wide", "touch wide", after=(), lanes=4)')
+        self.run_steps(code=0)
+        self.assertEqual((self.root / "priority").read_text(), "19\n")
+
     def test_a_step_leaves_out_the_tests_of_another(self):
         self.plant('quick("planted", PYTHON + "planted.py {muster}", after=(), without="test_sum")')
         output = self.run_steps()
