@@ -105,6 +105,20 @@ struct AgentProblemTests {
         #expect(Self.told(world) == [[Self.full], []])
     }
 
+    @Test func `a reason whose words always change is published before the announcement`() {
+        var world = AgentWorld()
+        for count in 1...8 {
+            let text = "observe fails in /tmp/" + String(repeating: "x", count: count)
+            world.give(.notObserved(NodeProblem(.unobserved, text)))
+            world.now += .seconds(1)
+        }
+        world.settle(steps: 200)
+        #expect(Self.told(world).first?.map(\.code) == [.unobserved])
+        guard case .groupObserved? = world.facts.first else {
+            return #expect(Bool(false), "\(world.facts)")
+        }
+    }
+
     @Test func `a node that cannot be observed says why before its announcement`() {
         var world = AgentWorld()
         for _ in 0..<8 {

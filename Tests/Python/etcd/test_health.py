@@ -205,6 +205,29 @@ class HealthTests(unittest.TestCase):
             victim.start(it.etcd.servers, "existing")
             wait_for("the problem ends by itself", lambda: it.health == "well")
 
+    def test_the_cause_is_named_if_an_agent_has_had_the_wrong_server_from_its_first_start(self) -> None:
+        with EtcdCluster(3) as etcd, tempfile.TemporaryDirectory(prefix="muster-health-") as folder:
+            it, leader = World(etcd, folder), etcd.leader()
+            wrong, other = (server for server in etcd.servers if server is not leader)
+            try:
+                it.start("manager", "manager", "--partitions", "1")
+                wait_for("the log has a journal", lambda: it.run("managers").returncode == 0)
+                it.agent(leader)
+                it.agent(other)
+                it.agent(wrong, other.client)
+                wait_for("the members are known", lambda: it.run("wait", "--timeout", "5s", "--for", f"node/{leader.name}=member").returncode == 0)
+                it.says(f"the agent of {wrong.name} runs", f"({other.name})", "correct --etcd")
+                self.assertNotIn(f"{wrong.name} has never sent a heartbeat", it.run("status").stdout)
+                started = it.run("log", "--node", wrong.name, "--event", "nodeStarted", "-o", "jsonl")
+                self.assertEqual((started.returncode, started.stdout), (0, ""), "nothing is believed of its disk")
+                it.stop(wrong.name)
+                it.agent(wrong)
+                wait_for("the node is up", lambda: it.run("wait", "--timeout", "5s", "--for", f"node/{wrong.name}=up").returncode == 0)
+                wait_for("the problem ends by itself", lambda: it.health == "well")
+            finally:
+                for name in [*it.processes]:
+                    it.stop(name)
+
     def test_the_cause_is_named_if_every_agent_uses_one_load_balancer(self) -> None:
         with world() as it, Balancer(it.etcd.servers) as balancer:
             for server in it.etcd.servers:

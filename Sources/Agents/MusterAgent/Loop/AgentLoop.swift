@@ -193,8 +193,9 @@ package struct AgentLoop: Sendable {
             sayOnce(
                 "observation", .warning,
                 "the servers of the node cannot be observed\(what): \(problem.sentence)")
+            let reason = phase == .looking ? problems.steady(problem, now: now) : problem
             // What a removal would cause matters most when the servers have failed.
-            publish([problem] + (seen?.problems.filter(\.followsRemoval) ?? []))
+            publish([reason] + (seen?.problems.filter(\.followsRemoval) ?? []))
         case .diskReplaced(let reason):
             isObserving = false
             // A command that clears the disk has not ended yet.

@@ -13,6 +13,8 @@ struct ProblemWatch: Sendable {
     private var began: Duration?
     private var told: [NodeProblem] = []
     private var toldAt: Duration = .zero
+    /// Why the node is not announced, in the words that are kept for a while.
+    private var obstacle: (problem: NodeProblem, began: Duration)?
 
     private struct Entry: Sendable {
         var problem: NodeProblem
@@ -24,6 +26,20 @@ struct ProblemWatch: Sendable {
     static let delay: Duration = .seconds(5)
     /// How long to wait for the members view before the same list is published again.
     static let patience: Duration = .seconds(60)
+
+    /// The reason why the node cannot be announced, in words that last long enough to be published.
+    ///
+    /// The text may differ in each observation, for example if it quotes a hook. No text would then
+    /// last, and nothing else shows that the agent runs.
+    mutating func steady(_ problem: NodeProblem, now: Duration) -> NodeProblem {
+        if let obstacle, obstacle.problem.code == problem.code,
+            now - obstacle.began < Self.delay * 3
+        {
+            return obstacle.problem
+        }
+        obstacle = (problem, now)
+        return problem
+    }
 
     /// Notes everything that is wrong now.
     mutating func note(_ problems: [NodeProblem], now: Duration) {

@@ -29,9 +29,10 @@ enum StatusCommand {
     ) { call in
         try await Query.run(call) { query in
             let states = try query.clusters()
-            let backlog = try await Backlog.measure(
-                query, only: try await Query.partition(call, query.log))
-            let found = try await problems(query, states, backlog)
+            let partition = try await Query.partition(call, query.log)
+            let backlog = try await Backlog.measure(query, only: partition)
+            let agents = try await UnannouncedAgent.all(query, of: states, only: partition)
+            let found = try await problems(query, states, backlog, agents)
             let status = Status(
                 query: query, states: states, backlog: backlog, problems: found.problems,
                 unknown: found.unknown,
@@ -52,7 +53,7 @@ enum StatusCommand {
     }
 
     private static func problems(
-        _ query: Query, _ states: [ClusterState], _ backlog: Backlog
+        _ query: Query, _ states: [ClusterState], _ backlog: Backlog, _ agents: [UnannouncedAgent]
     ) async throws -> (problems: [Problem], unknown: Set<ClusterID>) {
         let now = Timestamp(milliseconds: query.call.context.now())
         var problems: [Problem] = []
@@ -66,6 +67,7 @@ enum StatusCommand {
         problems += JournalTrouble.all(in: query.projection).map {
             Problem(cluster: $0.cluster, sentence: $0.sentence.text)
         }
+        problems += agents.map { $0.problem(in: query) }
         var clocks = ClockTrouble(query: query)
         // A server with many clusters keeps their problems.
         let survey = states.count >= HealthSurvey.clustersMin ? SharedLog.current?.survey : nil
@@ -84,6 +86,7 @@ enum StatusCommand {
             if found?.isUnknown == true { unknown.insert(state.id) }
             if let behind = try await clocks.problem(state) { problems.append(behind) }
         }
+        problems.removeAll { problem in agents.contains { $0.refutes(problem) } }
         // A group without a majority accepts no writes, so it comes first.
         return (problems.filter(\.isLoss) + problems.filter { !$0.isLoss }, unknown)
     }

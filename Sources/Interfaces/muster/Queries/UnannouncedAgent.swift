@@ -1,0 +1,112 @@
+import MusterCommandLine
+import MusterCore
+import MusterJournal
+import MusterLog
+import MusterModel
+import MusterReading
+import MusterViews
+import MusterWire
+
+/// An agent that runs, but cannot announce its node.
+///
+/// An announcement states the disk and the data of a node, so an agent that cannot observe them
+/// makes none. It publishes only its problems, once a minute. Managers ignore reports of a disk that
+/// they do not know, so these reports are read from the topic `events`, and no decision depends on
+/// them.
+struct UnannouncedAgent {
+    let cluster: ClusterID
+    let identity: NodeIdentity
+    let problems: [NodeProblem]
+    /// The append time of its last report.
+    let heard: Timestamp
+
+    /// Twice the interval in which an agent repeats problems that no manager has recorded.
+    private static let ageMax: Duration = .seconds(120)
+
+    /// The agents of these clusters, and of clusters without any decision.
+    ///
+    /// - Parameter only: the journal partition of the one requested cluster; nil: all clusters.
+    static func all(
+        _ query: Query, of states: [ClusterState], only: Int32?
+    ) async throws -> [UnannouncedAgent] {
+        let shown = Set(states.map(\.id))
+        let found = try await lastReports(query, only: only).filter { agent in
+            guard let state = agent.state(in: query) else { return only == nil }
+            return shown.contains(state.id) && agent.isUnknown(to: state)
+        }
+        if found.isEmpty { return [] }
+        // An agent that is heard has announced itself, though no manager may have accepted it.
+        let clusters = Set(found.map(\.cluster))
+        let evidence = try await query.evidence(of: states.filter { clusters.contains($0.id) })
+        return found.filter { agent in
+            let known = evidence[agent.cluster]?.nodes[agent.identity.node]
+            return ![known?.identity.store, known?.rival?.store].contains(agent.identity.store)
+        }
+    }
+
+    /// The last recent report of each disk, if it has problems, in the order of the names.
+    private static func lastReports(
+        _ query: Query, only: Int32?
+    ) async throws -> [UnannouncedAgent] {
+        let since = Timestamp(milliseconds: query.call.context.now()) - ageMax
+        let shares = max(1, try await query.log.partitionCounts()[.journal] ?? 1)
+        let inputs = InputReader()
+        var last: [Key: UnannouncedAgent] = [:]
+        for number in try await query.log.partitions(of: .events)
+        where only == nil || number % shares == only {
+            try await query.log.read(TopicPartition(.events, number), since: since) { record in
+                // Unreadable inputs are in quarantine.
+                guard let message = try? inputs.read(record).message,
+                    case .fact(.groupObserved(let report)) = message.content,
+                    let problems = report.problems
+                else { return }
+                let agent = UnannouncedAgent(
+                    cluster: message.cluster, identity: report.observer,
+                    problems: problems.present.limited, heard: record.appended)
+                last[Key(cluster: agent.cluster, store: agent.identity.store)] = agent
+            }
+        }
+        return last.values.filter { !$0.problems.isEmpty }.sorted {
+            ($0.cluster, $0.identity.node, $0.heard) < ($1.cluster, $1.identity.node, $1.heard)
+        }
+    }
+
+    private struct Key: Hashable {
+        let cluster: ClusterID
+        let store: StoreID
+    }
+
+    /// Nil if the cluster has no decision.
+    private func state(in query: Query) -> ClusterState? {
+        query.projection.reader.state(of: cluster).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
+    }
+
+    /// Whether the cluster does not know the disk, and the node has not started with another since.
+    private func isUnknown(to state: ClusterState) -> Bool {
+        guard let known = state.nodes[identity.node] else { return true }
+        return known.identity.store != identity.store && known.started < heard
+    }
+
+    /// What the agent reports. It is only a notice if nobody expects the node to work.
+    func problem(in query: Query) -> Problem {
+        let (node, state) = (identity.node, state(in: query))
+        let isExcused = state.map {
+            $0.isHeld(node, at: query.now) || $0.membership(of: node) == .removed
+                || $0.forgotten.contains(node) && !$0.isMember(node)
+        }
+        let name = state == nil ? "\(node.text) in cluster \(cluster.text)" : node.text
+        let what = state?.nodes[node] == nil ? "the node" : "its new disk"
+        return Problem(
+            cluster: state?.id,
+            sentence: "the agent of \(name) runs, but cannot announce \(what): "
+                + problems.map(\.sentence).joined(separator: "; ")
+                + " (reported at \(Messages.moment(heard)))",
+            weight: isExcused == true ? .notice : .trouble)
+    }
+
+    /// Whether the problem is the advice to start this agent, which the state alone suggests.
+    func refutes(_ problem: Problem) -> Bool {
+        problem.cluster == cluster
+            && problem.sentence.hasPrefix("member \(identity.node.text) has never sent a heartbeat")
+    }
+}
