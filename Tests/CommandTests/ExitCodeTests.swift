@@ -36,12 +36,13 @@ struct ExitCodeTests {
         try await Scene.withFacts { scene in
             try await scene.running {
                 try await scene.waitUntilDecided()
-                #expect(try await !scene.muster("status").out.contains("no manager runs"))
+                #expect(try await !scene.muster("status").out.contains("no manager has reported"))
             }
             try scene.sqlite("UPDATE records SET time = time - 60000 WHERE topic = 'snapshots'")
             let run = try await scene.muster("status")
-            #expect(run.status == 3 && run.out.contains("no manager runs"), "\(run.out)")
-            #expect(try await scene.muster("doctor").out.contains("none runs"))
+            #expect(run.status == 3 && run.out.contains("no manager has reported"), "\(run.out)")
+            #expect(run.out.contains("none runs, or it cannot write"), "\(run.out)")
+            #expect(try await scene.muster("doctor").out.contains("none runs, or it cannot write"))
         }
     }
 

@@ -9,7 +9,7 @@ struct UpgradeTests {
     func `managers lists the running managers with their partitions`(log: SceneLog) async throws {
         try await Scene.withFacts(log) { scene in
             let none = try await scene.muster("managers")
-            #expect(none.status == 3 && none.out.contains("no manager runs"), "\(none.out)")
+            #expect(none.status == 3 && none.out.contains("no manager reports"), "\(none.out)")
             try await scene.running {
                 var found: [String: Any] = [:]
                 try await eventually("the manager works on all partitions") {
@@ -24,7 +24,7 @@ struct UpgradeTests {
                 #expect(try await scene.muster("managers").status == 0)
             }
             let ended = try await scene.muster("managers")
-            #expect(ended.status == 3 && ended.out.contains("no manager runs"), "\(ended.out)")
+            #expect(ended.status == 3 && ended.out.contains("no manager reports"), "\(ended.out)")
         }
     }
 

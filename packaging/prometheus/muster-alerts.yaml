@@ -25,7 +25,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "No manager runs, or inputs have waited for more than 30 s."
+          summary: "No manager runs or can write to the log, or inputs have waited for more than 30 s."
           runbook_url: file:///usr/share/muster/alerts.md#musternomanager
       - alert: MusterMajorityLost
         expr: muster_cluster_health == 4

@@ -53,7 +53,7 @@ extension SharedLog {
             !live.managers.isEmpty || live.hasCheckpoint || live.isMissing
         {
             page.add(
-                "muster_managers", .gauge, "Running managers.",
+                "muster_managers", .gauge, "Managers that report to the log.",
                 Double(max(live.managers.count, live.hasCheckpoint ? 1 : 0)))
         }
         // The same applies to the quarantine.

@@ -15,11 +15,12 @@ package struct LiveManagers {
         package let heard: Timestamp
     }
 
-    /// Whether any manager has ever reported. The first release does not.
-    private(set) var isReported = true
+    /// When a manager last reported, if none has done so recently. Nil also if none has ever
+    /// reported: the first release does not.
+    package private(set) var lastReport: Timestamp?
 
-    /// Whether no manager runs, according to the log.
-    package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && isReported }
+    /// Whether no manager writes to the log. Either none runs, or it cannot write.
+    package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && lastReport != nil }
 
     /// Managers write a checkpoint within seconds after an input.
     private static let checkpointAgeMax: Duration = .seconds(30)
@@ -40,9 +41,8 @@ package struct LiveManagers {
                     }
                 }
             }
-            result.isReported = false
             try await log.read(TopicPartition(.snapshots, 0)) { record in
-                if isReport(record) { result.isReported = true }
+                if isReport(record) { result.lastReport = record.appended }
             }
         }
         return result

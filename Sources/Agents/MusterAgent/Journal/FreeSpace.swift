@@ -4,7 +4,7 @@ package import MusterModel
 /// The space on the file system of the node's data.
 package struct FreeSpace: Hashable, Sendable {
     /// In bytes, for the agent's user.
-    var free: UInt64
+    package var free: UInt64
     var total: UInt64
 
     package init(free: UInt64, total: UInt64) {

@@ -98,6 +98,7 @@ struct Checkup: ResultObject {
     private mutating func look(at log: any EventLog, since start: ContinuousClock.Instant) async {
         let took = DurationText.text(milliseconds: (.now - start).milliseconds)
         note("log", .ok, "\(log.url) answers, in \(took)")
+        if let full = LogWriting(url: log.url).fullDisk { note("log", .failed, full) }
         await lookAtTopics(log)
         await lookAtRights(log)
         if call.flag("write") {
@@ -258,8 +259,8 @@ struct Checkup: ResultObject {
     private mutating func lookAtManagers(_ log: any EventLog) async throws {
         let now = Timestamp(milliseconds: call.context.now())
         let found = try await LiveManagers.find(in: log, now: now)
-        if found.isMissing {
-            note("managers", .warning, "none runs; start one with `muster manager`")
+        if found.isMissing, let last = found.lastReport {
+            note("managers", .warning, LogWriting(url: log.url).silence(since: last))
         } else if found.managers.isEmpty {
             note(
                 "managers", .warning,

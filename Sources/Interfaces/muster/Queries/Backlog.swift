@@ -93,7 +93,7 @@ struct Backlog {
             problems.append(
                 Problem(
                     sentence: what + ", the oldest since \(Messages.moment(oldest)); check that a "
-                        + "manager runs, or start one with `muster manager`"))
+                        + "manager runs and can write to the log"))
         }
         return problems
     }

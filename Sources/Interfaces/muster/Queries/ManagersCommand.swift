@@ -72,7 +72,10 @@ private struct RunningManagers: ResultObject {
     static let form = ResultForm<RunningManagers>([
         .init(
             "managers", "the managers, the longest running first",
-            .table(nil, empty: "no manager runs; start one with `muster manager`")
+            .table(
+                nil,
+                empty: "no manager reports: start one with `muster manager`; if one runs, it "
+                    + "cannot write to the log")
         ) { $0.managers },
         .init("partitions", "number of journal partitions", .hidden) { $0.partitions },
         .init(

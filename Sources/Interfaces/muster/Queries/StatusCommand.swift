@@ -58,10 +58,12 @@ enum StatusCommand {
         let now = Timestamp(milliseconds: query.call.context.now())
         var problems: [Problem] = []
         var unknown: Set<ClusterID> = []
-        if !states.isEmpty, try await LiveManagers.find(in: query.log, now: now).isMissing {
-            let sentence =
-                "no manager runs, so no decisions are made; start one with `muster manager`"
-            problems.append(Problem(sentence: sentence))
+        let writing = LogWriting(url: query.log.url)
+        if let full = writing.fullDisk { problems.append(Problem(sentence: full)) }
+        if !states.isEmpty, case let live = try await LiveManagers.find(in: query.log, now: now),
+            live.isMissing, let last = live.lastReport
+        {
+            problems.append(Problem(sentence: writing.silence(since: last)))
         }
         problems += backlog.problems(now: now)
         problems += JournalTrouble.all(in: query.projection).map {
