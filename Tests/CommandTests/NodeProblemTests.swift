@@ -25,6 +25,9 @@ struct NodeProblemTests {
             }
             let status = try await scene.muster("status")
             #expect(status.status == 3 && status.out.contains("muster remove n2"), "\(status.out)")
+            let summary = try await scene.muster("clusters", "-o", "json").json()["clusters"]
+            let counts = (summary as? [[String: Any]])?.first
+            #expect(counts?["up"] as? Int == 3 && counts?["serversDown"] as? Int == 1)
             let nodes = try await scene.muster("nodes").out
             #expect(nodes.contains(#/n2 +member +up .* serverDown/#), "\(nodes)")
             let sentence = "\(Self.text); \(Self.advice)"

@@ -40,7 +40,9 @@ export function cluster(name, context) {
       const notes = [...data.status.problems.map(each => ['bad', each.sentence]), ...data.status.notices.map(each => ['', each.sentence])];
       return [
         heading(name, 'now', null, health(state.health), h('ul.facts', null,
-          h('li', null, h('b', null, `${state.up} of ${state.nodes - state.gone}`), ' nodes up'), h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
+          h('li', null, h('b', null, `${state.up - (state.serversDown ?? 0)} of ${state.nodes - state.gone}`), ' nodes up'),
+          state.serversDown > 0 && h('li', null, h('b', null, state.serversDown), state.serversDown === 1 ? ' server down' : ' servers down'),
+          h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
           h('li', null, 'decision ', h('b', null, state.seq), ', ', ago(state.at)), state.pausedUntil && h('li', null, 'automation is paused, ends ', until(state.pausedUntil)))),
         attention(notes),
         h('div.split.now', null,

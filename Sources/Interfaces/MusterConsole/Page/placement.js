@@ -44,19 +44,22 @@ function head(texts) { return h('thead', null, h('tr', null, texts.map(text => h
 function summary({nodes, problems}) {
   const range = key => [...new Set([Math.min, Math.max].map(pick => pick(...nodes.map(node => node[key]))))].join(' to ');
   const away = nodes.filter(node => node.status !== 'up').length;
+  const down = nodes.filter(node => node.isServerDown).length;
   return h('p.chips', null, badge(count(nodes.length, 'node')), nodes.length > 0 && [badge(`${range('replicas')} replicas each`), badge(`${range('leads')} leaders each`)],
-    away > 0 && badge(`${away} not up`, 'bad'),
+    away > 0 && badge(`${away} not up`, 'bad'), down > 0 && badge(`${count(down, 'server')} down`, 'bad'),
     Object.entries(kinds).map(([kind, text]) => {
       const number = problems.filter(each => each.kind === kind).length;
       return number > 0 && badge(`${count(number, 'group')} with ${text}`, kind === 'short' ? 'bad' : 'warning');
     }));
 }
 
+function condition(node) { return node.isServerDown ? 'server down' : node.status ?? 'unknown'; }
+
 /** One square for each node. */
 function map(name, nodes) {
   return h('div.map', null, nodes.map(node => {
-    const text = `${node.node}: ${node.status ?? 'unknown'}, ${count(node.replicas, 'replica')}, ${node.coming} coming, ${node.going} going`;
-    const tone = node.status !== 'up' ? 'bad' : node.use !== 'ready' || node.coming || node.going ? 'warning' : null;
+    const text = `${node.node}: ${condition(node)}, ${count(node.replicas, 'replica')}, ${node.coming} coming, ${node.going} going`;
+    const tone = condition(node) !== 'up' ? 'bad' : node.use !== 'ready' || node.coming || node.going ? 'warning' : null;
     return h('a', {href: view(name, 'node', node.node), class: tone, title: text, 'aria-label': text});
   }));
 }
@@ -86,9 +89,9 @@ function problems(all) {
 }
 
 function row(name, node, most) {
-  const isAway = node.status !== 'up';
+  const isAway = condition(node) !== 'up';
   return h('tr', {'data-key': node.node},
-    h('th', {scope: 'row'}, h('a', {href: view(name, 'node', node.node)}, node.node), ' ', isAway && badge(node.status ?? 'unknown', 'bad'), uses[node.use] && badge(uses[node.use], 'warning')),
+    h('th', {scope: 'row'}, h('a', {href: view(name, 'node', node.node)}, node.node), ' ', isAway && badge(condition(node), 'bad'), uses[node.use] && badge(uses[node.use], 'warning')),
     h('td', null, node.zone ?? '–'), h('td.number', null, node.replicas),
     h('td.why', null, h('div.bar.load', {style: {'--part': node.replicas / most}, 'aria-hidden': 'true'})),
     h('td.number', null, node.leads), h('td.number', null, node.coming || '–'), h('td.number', null, node.going || '–'));

@@ -31,6 +31,11 @@ package struct ClusterView: ResultObject {
         .init("up", "number of nodes that are up") {
             $0.state.nodes.values.count { $0.liveness == .up }
         },
+        .init("serversDown", "number of nodes that are up without their server; absent: none") {
+            view -> Int? in
+            let count = view.state.nodes.keys.count { view.state.isServerDown(on: $0) }
+            return count == 0 ? nil : count
+        },
         .init("gone", "number of removed nodes that are not up", .wide) { view in
             view.state.nodes.count {
                 $0.value.liveness != .up && view.state.membership(of: $0.key) == .removed
@@ -63,6 +68,16 @@ package struct ClusterView: ResultObject {
 
 extension ClusterState {
     package var mode: ClusterView.Mode { policy == nil ? .standalone : .cluster }
+
+    /// Whether the node's agent is heard, and reports that its server does not answer. A removed
+    /// node needs no server.
+    package func isServerDown(on node: NodeID) -> Bool {
+        guard let known = nodes[node], known.liveness == .up else { return false }
+        return known.problems.present.contains {
+            $0.code == .serverDown || $0.code == .serverSilent
+        }
+            && membership(of: node) != .removed
+    }
 
     /// The known nodes, and members that were never heard, by name.
     package var allNodes: [NodeID] {

@@ -45,6 +45,7 @@ struct PlacementPage: ResultObject {
         hosts = survey.placement.hosts.map { node, host in
             HostView(
                 node: node, host: host, known: state.nodes[node],
+                isServerDown: state.isServerDown(on: node),
                 coming: survey.traffic[node]?.coming ?? 0, going: survey.traffic[node]?.going ?? 0)
         }
         (problems, zones, notes) = (survey.problems, survey.zones, survey.notes)
@@ -64,6 +65,12 @@ struct PlacementPage: ResultObject {
             + counted(problems.count, "problem") + others
     }
 
+    /// The servers that do not answer, although their nodes are up.
+    private var servers: String {
+        let down = hosts.count(where: \.isServerDown)
+        return down == 0 ? "" : "; \(counted(down, "server")) down, see `muster status`"
+    }
+
     /// The groups that ask for another number of replicas than the policy.
     private var others: String {
         let count = state.groups.values.count { state.replicas(of: $0) != state.replicas }
@@ -72,7 +79,7 @@ struct PlacementPage: ResultObject {
 
     static let form = ResultForm<PlacementPage>([
         .init("cluster", "the cluster's name", .hidden) { $0.state.id },
-        .init("sentence", "a summary", .lines) { $0.sentence },
+        .init("sentence", "a summary", .lines) { $0.sentence + $0.servers },
         .init("notes", "weaknesses of the whole cluster, and why balance waits", .lines) {
             $0.notes
         },
@@ -101,6 +108,7 @@ struct HostView: ResultObject {
     let node: NodeID
     let host: Placement.Host
     let known: NodeState?
+    let isServerDown: Bool
     let coming: Int
     let going: Int
 
@@ -128,6 +136,9 @@ struct HostView: ResultObject {
         },
         .init("status", "whether it is heard", tones: ["down": .bad, "suspect": .warning]) {
             $0.known?.liveness
+        },
+        .init("isServerDown", "whether it is up, and its server does not answer", .hidden) {
+            $0.isServerDown
         },
         .init(
             "use",
