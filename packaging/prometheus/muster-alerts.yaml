@@ -1,5 +1,7 @@
 # Alert rules for the metrics of `muster serve`. The runbook describes each alert and what to do. It is installed beside this
 # file as /usr/share/muster/alerts.md; in the repository it is docs/guides/alerts.md.
+#
+# Held nodes raise no alert when they stop. `(ALL - HELD or ALL)` subtracts them, and is ALL where HELD has no series.
 groups:
   - name: muster
     rules:
@@ -53,7 +55,7 @@ groups:
           runbook_url: file:///usr/share/muster/alerts.md#musterremovalsfrozen
       - alert: MusterTroubled
         expr: muster_cluster_health == 2
-        for: 15m
+        for: 5m
         labels:
           severity: warning
         annotations:
@@ -68,7 +70,9 @@ groups:
           summary: "{{ $labels.cluster }} has an alarm ({{ $labels.problem }}) and may accept no writes."
           runbook_url: file:///usr/share/muster/alerts.md#musterwritesrefused
       - alert: MusterServerDown
-        expr: muster_cluster_node_problems{problem=~"serverDown|serverSilent"} > 0
+        expr: >-
+          (muster_cluster_node_problems{problem=~"serverDown|serverSilent"} - muster_cluster_held_node_problems
+          or muster_cluster_node_problems{problem=~"serverDown|serverSilent"}) > 0
         for: 1m
         labels:
           severity: warning
@@ -76,7 +80,9 @@ groups:
           summary: "{{ $value }} servers of {{ $labels.cluster }} do not answer, but their agents run."
           runbook_url: file:///usr/share/muster/alerts.md#musterserverdown
       - alert: MusterNodeProblem
-        expr: muster_cluster_node_problems{problem!~"noSpace|corrupt|serverDown|serverSilent|hookMissing|other"} > 0
+        expr: >-
+          (muster_cluster_node_problems{problem!~"noSpace|corrupt|serverDown|serverSilent|hookMissing|other"} - muster_cluster_held_node_problems{problem="unobserved"}
+          or muster_cluster_node_problems{problem!~"noSpace|corrupt|serverDown|serverSilent|hookMissing|other"}) > 0
         for: 5m
         labels:
           severity: warning
@@ -84,7 +90,9 @@ groups:
           summary: "{{ $value }} nodes of {{ $labels.cluster }} report a problem: {{ $labels.problem }}."
           runbook_url: file:///usr/share/muster/alerts.md#musternodeproblem
       - alert: MusterMemberDown
-        expr: muster_cluster_members{status="down"} > 0
+        expr: >-
+          (muster_cluster_members{status="down"} - muster_cluster_held_members
+          or muster_cluster_members{status="down"}) > 0
         for: 1m
         labels:
           severity: warning
@@ -100,7 +108,9 @@ groups:
           summary: "{{ $value }} groups of {{ $labels.cluster }} have too few voters."
           runbook_url: file:///usr/share/muster/alerts.md#mustergroupsdegraded
       - alert: MusterRemovalBlocked
-        expr: muster_cluster_blocked_removals > 0
+        expr: >-
+          (muster_cluster_blocked_removals - muster_cluster_held_removals
+          or muster_cluster_blocked_removals) > 0
         for: 30m
         labels:
           severity: warning

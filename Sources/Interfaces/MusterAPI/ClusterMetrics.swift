@@ -20,8 +20,11 @@ package struct ClusterMetrics: Sendable {
         var reported: [NodeProblem.Code: Int] = [:]
         var members: [NodeState.Liveness: Int] = [:]
         var counts: [String: Double] = [:]
+        /// The parts of `reported` and `members` that are held.
+        var heldReported: [NodeProblem.Code: Int] = [:]
+        var heldMembers: [NodeState.Liveness: Int] = [:]
 
-        mutating func add(_ value: ResultValue, _ state: ClusterState?) {
+        mutating func add(_ value: ResultValue, _ state: ClusterState?, now: Timestamp) {
             let word = ClusterHealth.Word(rawValue: value["health"].word) ?? .lost
             health = .worst(of: [health, word])
             counts["degraded", default: 0] += Double(value["degraded"]?.elements.count ?? 0)
@@ -38,12 +41,25 @@ package struct ClusterMetrics: Sendable {
                     })
             }
             for (id, node) in state.nodes {
-                if state.isMember(id) { members[node.liveness, default: 0] += 1 }
-                if node.removal?.blocked != nil { counts["blocked", default: 0] += 1 }
-                if state.membership(of: id) == .removed { continue }
-                for code in Set(node.problems.present.map(\.code)) {
-                    reported[code, default: 0] += 1
-                }
+                add(id, node, state, isHeld: node.isHeld(at: max(now, state.at)))
+            }
+        }
+
+        private mutating func add(
+            _ id: NodeID, _ node: NodeState, _ state: ClusterState, isHeld: Bool
+        ) {
+            if state.isMember(id) {
+                members[node.liveness, default: 0] += 1
+                if isHeld { heldMembers[node.liveness, default: 0] += 1 }
+            }
+            if let blocked = node.removal?.blocked {
+                counts["blocked", default: 0] += 1
+                if isHeld, blocked.code == .held { counts["held", default: 0] += 1 }
+            }
+            if state.membership(of: id) == .removed { return }
+            for code in Set(node.problems.present.map(\.code)) {
+                reported[code, default: 0] += 1
+                if isHeld { heldReported[code, default: 0] += 1 }
             }
         }
     }
@@ -54,12 +70,14 @@ package struct ClusterMetrics: Sendable {
     package init(status: ResultValue, _ states: [ClusterState]) {
         let known = Dictionary(
             states.map { ($0.id.text, $0) }, uniquingKeysWith: { first, _ in first })
+        var now = Timestamp.zero
+        if case .time(let moment)? = status["asOf"] { now = Timestamp(milliseconds: moment) }
         for value in status["clusters"]?.elements ?? [] {
             let name = value["cluster"].word
             if rows.count <= Self.clustersMax {
                 rows.append(Row(name: rows.count < Self.clustersMax ? name : "(others)"))
             }
-            rows[rows.count - 1].add(value, known[name])
+            rows[rows.count - 1].add(value, known[name], now: now)
         }
     }
 
@@ -68,25 +86,13 @@ package struct ClusterMetrics: Sendable {
             "muster_cluster_health", .gauge,
             "0 well, 1 degraded, 2 troubled, 3 frozen, 4 a group has no majority, 5 unknown.",
             rows.map { .init(["cluster": $0.name], Double($0.health.number)) })
-        page.add(
-            "muster_cluster_node_problems", .gauge,
-            "Nodes whose agents report a problem, by kind. Kinds without a node are omitted.",
-            rows.flatMap { row in
-                NodeProblem.Code.allCases.filter { row.reported[$0] != nil }.map { code in
-                    .init(
-                        ["cluster": row.name, "problem": code.rawValue],
-                        Double(row.reported[code] ?? 0))
-                }
-            })
-        page.add(
-            "muster_cluster_members", .gauge, "Members by status.",
-            rows.flatMap { row in
-                NodeState.Liveness.allCases.map { status in
-                    .init(
-                        ["cluster": row.name, "status": status.rawValue],
-                        Double(row.members[status] ?? 0))
-                }
-            })
+        writeProblems(
+            "node_problems", \.reported, "Nodes whose agents report a problem", to: &page)
+        writeProblems(
+            "held_node_problems", \.heldReported, "Held nodes whose agents report a problem",
+            to: &page)
+        writeMembers("members", \.members, "Members by status.", to: &page)
+        writeMembers("held_members", \.heldMembers, "Held members by status.", to: &page)
         let gauges: [(name: String, key: String, help: String)] = [
             ("groups", "groups", "Groups."),
             ("degraded_groups", "degraded", "Groups with too few voters."),
@@ -94,6 +100,7 @@ package struct ClusterMetrics: Sendable {
             ("stalled_changes", "stalled", "Stalled changes."),
             ("removals", "removals", "Pending removals."),
             ("blocked_removals", "blocked", "Pending removals that are blocked."),
+            ("held_removals", "held", "Pending removals that a hold of their node blocks."),
             ("proposals", "proposals", "Proposals that wait for an approval."),
             ("moves", "moves", "Replicas that move to other nodes."),
             ("short_groups", "short", "Groups with fewer replicas than the policy wants."),
@@ -103,5 +110,36 @@ package struct ClusterMetrics: Sendable {
                 "muster_cluster_" + gauge.name, .gauge, gauge.help,
                 rows.map { .init(["cluster": $0.name], $0.counts[gauge.key] ?? 0) })
         }
+    }
+
+    private func writeProblems(
+        _ name: String, _ counts: (Row) -> [NodeProblem.Code: Int], _ help: String,
+        to page: inout MetricsPage
+    ) {
+        page.add(
+            "muster_cluster_" + name, .gauge,
+            help + ", by kind. Kinds without a node are omitted.",
+            rows.flatMap { row in
+                NodeProblem.Code.allCases.filter { counts(row)[$0] != nil }.map { code in
+                    .init(
+                        ["cluster": row.name, "problem": code.rawValue],
+                        Double(counts(row)[code] ?? 0))
+                }
+            })
+    }
+
+    private func writeMembers(
+        _ name: String, _ counts: (Row) -> [NodeState.Liveness: Int], _ help: String,
+        to page: inout MetricsPage
+    ) {
+        page.add(
+            "muster_cluster_" + name, .gauge, help,
+            rows.flatMap { row in
+                NodeState.Liveness.allCases.map { status in
+                    .init(
+                        ["cluster": row.name, "status": status.rawValue],
+                        Double(counts(row)[status] ?? 0))
+                }
+            })
     }
 }

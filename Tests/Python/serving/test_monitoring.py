@@ -51,6 +51,13 @@ MORE_CASES = [
     ("MusterWritesRefused", ('muster_cluster_node_problems{cluster="c",problem="corrupt"}', "1x300", "0x300")),
     ("MusterServerDown", ('muster_cluster_node_problems{cluster="c",problem="serverSilent"}', "1x300", "0x300")),
 ]
+# For each alert that ignores held nodes: the gauge of all nodes, that of the held ones, and their further labels.
+HELD_CASES = [
+    ("MusterMemberDown", "members", "held_members", ',status="down"'),
+    ("MusterRemovalBlocked", "blocked_removals", "held_removals", ""),
+    ("MusterServerDown", "node_problems", "held_node_problems", ',problem="serverDown"'),
+    ("MusterNodeProblem", "node_problems", "held_node_problems", ',problem="unobserved"'),
+]
 
 
 def rules() -> list[dict[str, Any]]:
@@ -74,6 +81,24 @@ class RuleTests(unittest.TestCase):
             for values, names, samples in ((wrong, ".+", [{"labels": firing, "value": 1}]), (well, alert, [])):
                 tests.append({"interval": "1m", "input_series": [{"series": series, "values": values}], "promql_expr_test": [
                     {"expr": f'ALERTS{{alertname=~"{names}",alertstate="firing"}}', "eval_time": "3h", "exp_samples": samples}]})
+        self.check(tests)
+
+    def test_held_nodes_raise_no_alert_and_hide_no_other_node(self) -> None:
+        def case(alert: str, whole: str, part: str, labels: str, count: int, fires: bool) -> dict[str, Any]:
+            series = [{"series": f'muster_cluster_{name}{{cluster="c"{labels}}}', "values": f"{value}x300"}
+                      for name, value in ((whole, count), (part, 1))]
+            return {"interval": "1m", "input_series": series, "promql_expr_test": [
+                {"expr": f'count(ALERTS{{alertname="{alert}",alertstate="firing"}})', "eval_time": "3h",
+                 "exp_samples": [{"labels": "{}", "value": 1}] if fires else []}]}
+
+        self.check([case(*each, count, fires=count > 1) for each in HELD_CASES for count in (1, 2)]
+                   + [case("MusterNodeProblem", "node_problems", "held_node_problems", ',problem="diskFull"', 1, fires=True)])
+
+    def test_trouble_raises_an_alert_within_minutes(self) -> None:
+        self.check([{"interval": "1m", "input_series": [{"series": 'muster_cluster_health{cluster="c"}', "values": "2x10"}], "promql_expr_test": [
+            {"expr": 'count(ALERTS{alertstate="firing"})', "eval_time": "6m", "exp_samples": [{"labels": "{}", "value": 1}]}]}])
+
+    def check(self, tests: list[dict[str, Any]]) -> None:
         with tempfile.TemporaryDirectory() as folder:
             file = pathlib.Path(folder, "tests.yaml")
             file.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": tests}))
@@ -119,7 +144,8 @@ class MonitoringTests(unittest.TestCase):
 
     def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
         # Problems of nodes have a series only while they last.
-        wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {"muster_cluster_node_problems"}
+        wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {
+            "muster_cluster_node_problems", "muster_cluster_held_node_problems"}
         self.assertGreater(len(wanted), 5)
         wait_for(f"the console has {sorted(wanted)}",
                  lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))
