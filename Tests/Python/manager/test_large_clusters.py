@@ -92,17 +92,24 @@ class LargeClusterTests(unittest.TestCase):
 
     def test_placement_shows_the_progress_and_the_end_of_a_copy(self):
         with large_fleet.LargeFleet(MUSTER, self.folder / "muster.db", 4, 1, 3, self.environment) as fleet:
-            say, copy = fleet.say, {"group": "group-00000", "bytes": "25", "bytesTotal": "100"}
+            say, begun, stalled = fleet.say, time.monotonic(), []
+
+            def copy():
+                copied = 25_000_000 + int(((stalled[0] if stalled else time.monotonic()) - begun) * 100)
+                return {"group": "group-00000", "bytes": str(copied), "bytesTotal": "100000000"}
+
             fleet.receive = lambda command: None
-            fleet.say = lambda kind, node, **data: say(kind, node, **data, **({"copies": [copy]} if (kind, node) == ("heartbeat", "n003") else {}))
+            fleet.say = lambda kind, node, **data: say(kind, node, **data, **({"copies": [copy()]} if (kind, node) == ("heartbeat", "n003") else {}))
             self.wait("the group is known", self.groups)
             self.muster("configure", "--join-policy", "open", "--replicas", "3", "--trust-delay", "1s")
             self.wait("the move is accepted", lambda: self.muster("move", "group-00000", "--from", "n001", "--to", "n003", "--no-wait", may_fail=True)
                       and self.muster("placement")["moves"])
             self.wait("the copy is shown", lambda: self.muster("placement")["moves"][0].get("copied") == 25)
+            self.wait("its end is predicted", lambda: (move := self.muster("placement")["moves"][0]).get("end", "") > move["began"])
             page = self.muster("placement")
-            self.assertGreater(page["moves"][0]["end"], page["moves"][0]["began"])
             self.assertEqual([(node["coming"], node["going"]) for node in page["nodes"]], [(0, 0), (0, 1), (0, 0), (1, 0)])
+            stalled.append(time.monotonic())
+            self.wait("a stalled copy has no end", lambda: all("end" not in move for move in self.muster("placement")["moves"]))
 
     def test_the_console_shows_the_replicas_of_5000_groups_on_100_nodes(self):
         world = World(MUSTER, members=False)

@@ -157,17 +157,18 @@ struct MoveView: ResultObject {
     let group: GroupID
     let move: Move
     let step: Step?
-    let now: Timestamp
     /// The copied part, from 0 to 1; nil if it is not known.
     let copied: Double?
+    /// When the copy ends, if it goes on as before; nil without progress.
+    let end: Timestamp?
     let obstacle: String?
 
     static func all(_ snapshot: ClusterSnapshot, _ survey: PlacementSurvey) -> [MoveView] {
         survey.moves.map { group, move in
             let step = survey.step(in: group)
             return MoveView(
-                group: group, move: move, step: step, now: snapshot.now,
-                copied: copied(snapshot, group, move),
+                group: group, move: move, step: step, copied: copied(snapshot, group, move),
+                end: end(snapshot, group, move, step),
                 obstacle: survey.obstacle(of: step, in: group))
         }
     }
@@ -189,13 +190,19 @@ struct MoveView: ResultObject {
         return min(1, Double(match.value) / Double(view.commit.value))
     }
 
-    /// When the copy ends, if it goes on as before.
-    private var end: Timestamp? {
-        guard let copied, copied > 0.01, copied < 1, let since = step?.since else {
-            return nil
-        }
-        let elapsed = Double((now - since).milliseconds)
-        return since + .milliseconds(Int64(elapsed / copied))
+    /// Only bytes that grow predict an end. The entries of a learner do not: a snapshot adds most
+    /// of them at once.
+    private static func end(
+        _ snapshot: ClusterSnapshot, _ group: GroupID, _ move: Move, _ step: Step?
+    ) -> Timestamp? {
+        guard case .issued(let attempt)? = step?.phase, attempt.succeeded == nil,
+            let node = move.newNode, let known = snapshot.evidence?.nodes[node],
+            known.identity == attempt.command.executor,
+            let copy = known.copies.first(where: { $0.progress.group == group })
+        else { return nil }
+        return CopyEstimate.end(
+            of: copy, began: attempt.issued, now: snapshot.now,
+            lease: (snapshot.state.policy ?? Policy()).lease)
     }
 
     static let form = ResultForm<MoveView>([
@@ -210,7 +217,7 @@ struct MoveView: ResultObject {
         .init("copied", "the copied part of the data, in percent", title: "copied %") { view in
             view.copied.map { Int($0 * 100) }
         },
-        .init("end", "the expected end of the copy") { $0.end },
+        .init("end", "the expected end of the copy; absent unless it makes progress") { $0.end },
         .init("waitsFor", "the obstacle of the step", title: "waits for") { $0.obstacle },
     ])
 }
