@@ -49,7 +49,7 @@ struct UnannouncedAgentTests {
 
     @Test func `a cluster without any decision is named, while the report is recent`() async throws
     {
-        try await Scene.with { scene in
+        try await Scene.with(.file) { scene in
             try await scene.prepare("topics", "create", "--partitions", "2")
             try await scene.running {
                 try await scene.publish([report(of: Scene.identity(1), cluster: "kv")])
