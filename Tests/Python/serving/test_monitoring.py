@@ -88,7 +88,7 @@ class RuleTests(unittest.TestCase):
             series = [{"series": f'muster_cluster_{name}{{cluster="c"{labels}}}', "values": f"{value}x300"}
                       for name, value in ((whole, count), (part, 1))]
             return {"interval": "1m", "input_series": series, "promql_expr_test": [
-                {"expr": f'count(ALERTS{{alertname="{alert}",alertstate="firing"}})', "eval_time": "3h",
+                {"expr": f'count(ALERTS{{alertname="{alert}",alertstate="firing"}})', "eval_time": "35m",
                  "exp_samples": [{"labels": "{}", "value": 1}] if fires else []}]}
 
         self.check([case(*each, count, fires=count > 1) for each in HELD_CASES for count in (1, 2)]
