@@ -259,6 +259,13 @@ class BrokerTests(SharingCase):
 
     def assert_no_living_node_was_touched(self, world):
         """Checks that no living node was removed. Countdowns may have started while no node was heard."""
+        deadline = time.monotonic() + LIMIT
+        while (counting := self.countdowns(world)) - {"n5"}:
+            self.assertLess(time.monotonic(), deadline, f"a living node's countdown goes on: {counting}")
+            time.sleep(0.5)
+
+    def countdowns(self, world):
+        """The nodes whose removal is pending. It fails if a living node was changed."""
         counting = set()
         for at, event in self.events(world):
             node = event.get("node") or event.get("saga", {}).get("node") or event.get("command", {}).get("node")
@@ -268,7 +275,7 @@ class BrokerTests(SharingCase):
                 counting.add(node)
             elif event["type"] == "removalCancelled":
                 counting.discard(node)
-        self.assertLessEqual(counting, {"n5"}, "a living node's countdown goes on")
+        return counting
 
     def silence(self, world):
         """The longest time without a heartbeat in the log: its start and its end."""
