@@ -49,7 +49,8 @@ struct HoldingBackTests {
         let table = try await scene.muster("removals").out
         #expect(table.withoutTimes.contains(sentence.withoutTimes), "\(table)")
         let status = try await scene.muster("status")
-        #expect(status.status == 3, "\(status.out)")
+        // Somebody works on a held node.
+        #expect(status.status == (code == "held" ? 0 : 3), "\(status.out)")
         #expect(status.out.contains("the removal of n4 is blocked: \(code): "), "\(status.out)")
         let nodes = try await scene.muster("nodes").out
         #expect(nodes.contains(#/\nn4 .* blocked .*\w+: /#), "\(nodes)")

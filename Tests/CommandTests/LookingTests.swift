@@ -362,7 +362,7 @@ struct LookingTests {
         try await Scene.withManager { scene in
             let wrong: [(wish: String, says: String)] = [
                 ("n1=up", "node/NAME=WORD"), ("node/n1", "node/NAME=WORD"),
-                ("node/n1=green", "joined, known"), ("group/g1=up", "leader, healthy"),
+                ("node/n1=green", "joined, empty, known"), ("group/g1=up", "leader, healthy"),
                 ("saga/n1=begun", "ended"), ("request/x=done", "answered, ended"),
                 ("cluster/orders=well", "configured, thawed, quiet"), ("seq=0", "seq=41"),
                 ("seq=-1", "seq=41"), ("node/a\u{1B}[31m=up", "U+001B"),

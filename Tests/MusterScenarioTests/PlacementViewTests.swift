@@ -26,7 +26,7 @@ import muster
 
     private func survey(_ script: String) throws -> PlacementSurvey {
         let world = try world(script)
-        return PlacementSurvey(world.state, at: world.now)
+        return PlacementSurvey(world.state, world.evidence, at: world.now)
     }
 
     /// Five nodes, and groups that have their replicas on the first three.
@@ -103,7 +103,7 @@ import muster
         let script = many(4, "placement=observe")
         #expect(try survey(script).notes.last?.hasSuffix("`muster place` starts the moves") == true)
         let notes = try survey(script + "silence n5\nwait 1m\npolicy placement=act").notes
-        #expect(notes.last?.hasSuffix("until these nodes are up or removed: n5") == true)
+        #expect(notes.last?.hasSuffix("these nodes are neither up nor removed: n5") == true)
     }
 
     @Test func `a crowded zone is in the problems, the zones and the metrics`() throws {
@@ -138,7 +138,7 @@ import muster
     @Test func `only moves that wait for other copies say so`() throws {
         let survey = try survey(many(3, "movesMax=1 placement=observe") + "request drain n3")
         let obstacles = survey.moves.map {
-            survey.obstacle(of: survey.step(in: $0.group), in: $0.group) ?? ""
+            survey.obstacle(in: $0.group) ?? ""
         }
         #expect(obstacles.map { $0.hasPrefix("its turn: 1 of 1") } == [false, true, true])
         #expect(survey.traffic[NodeID(unchecked: "n3")]?.going == 3)

@@ -34,6 +34,12 @@ package enum DeliberateBug: String, CaseIterable, Sendable {
     case incarnationIgnored
     /// The evidence about a group outlives the group.
     case evidenceOutlivesGroup
+    /// A wait that only a person can end is not reported.
+    case personNotCalled
+    /// The reason of a wait is recorded whenever it is judged, so the journal never comes to rest.
+    case reasonRecordedAgain
+    /// A recorded refusal counts as a problem after its cause has ended.
+    case problemOutlivesCause
 
     #if MUSTER_DELIBERATE_BUGS
         /// Owned by the process, on any thread: set once, before any simulation starts.

@@ -24,7 +24,7 @@ public enum Wish: Hashable, Sendable {
     case hold(String, lasting: Duration)
     case release(String)
     /// Move the replicas of a node to other nodes. It stays in the cluster until it is removed, and
-    /// gets replicas again when it is released.
+    /// gets replicas again when it is released. The request is done when the node has no replica.
     case drain(String)
     /// Move a group's replica to another node.
     case move(group: String, from: String, to: String)

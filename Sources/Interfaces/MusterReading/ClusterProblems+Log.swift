@@ -14,6 +14,12 @@ extension ClusterProblems {
         _ log: any EventLog
     ) async throws {
         self.init(of: state, evidence, now: now, isAlone: isAlone)
+        for index in problems.indices {
+            guard let group = problems[index].failingGroup,
+                let reason = try await FailedCommands.lastReason(in: group, state, log)
+            else { continue }
+            problems[index].add(lastReason: reason)
+        }
         problems += try await RivalPlace.problems(of: state, log)
         for step in FailingStep.all(in: state) {
             let reason = try await FailedCommands.lastReason(of: step, state, log)

@@ -11,12 +11,29 @@ enum FailedCommands {
     static func lastReason(
         of failing: FailingStep, _ state: ClusterState, _ log: any EventLog
     ) async throws -> String? {
+        try await lastReason(
+            state.nodes[failing.node]?.trail, since: failing.step.step.since, state, log)
+    }
+
+    /// The same for the moves of a group that fail again and again.
+    static func lastReason(
+        in group: GroupID, _ state: ClusterState, _ log: any EventLog
+    ) async throws -> String? {
+        guard let known = state.groups[group], let series = known.repetition else { return nil }
+        let policy = state.policy ?? Policy()
+        let since = max(series.since, series.last - series.pause(policy) - policy.stallRetry)
+        return try await lastReason(known.trail, since: since, state, log)
+    }
+
+    private static func lastReason(
+        _ trail: Trail?, since: Timestamp, _ state: ClusterState, _ log: any EventLog
+    ) async throws -> String? {
         // A command is named after its decision.
-        let decisions = Set(state.nodes[failing.node]?.trail.sequences ?? [])
+        let decisions = Set(trail?.sequences ?? [])
         let inputs = InputReader()
         var reason: String?
         for number in try await log.partitions(of: .events) {
-            try await log.read(TopicPartition(.events, number), since: failing.step.step.since) {
+            try await log.read(TopicPartition(.events, number), since: since) {
                 // Unreadable inputs are in quarantine.
                 guard let incoming = try? inputs.read($0), incoming.message.cluster == state.id,
                     case .fact(let fact) = incoming.message.content

@@ -43,7 +43,7 @@ class UpgradeTests(unittest.TestCase):
 
     def upgrades_empty(self, muster, cluster, broker):
         """A broker is upgraded while it has no replicas, and gets its share again."""
-        muster.run("drain", broker.name, "--cluster", "mq")
+        muster.run("drain", broker.name, "--cluster", "mq", "--timeout", "5m")
         until("its replicas are elsewhere", lambda: muster.is_placed(on=[each for each in cluster.brokers if each != broker]))
         self.upgrade(broker)
         muster.run("release", broker.name, "--cluster", "mq")

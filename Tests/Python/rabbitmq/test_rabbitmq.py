@@ -259,6 +259,11 @@ class Steps(unittest.TestCase):
         words = [what, broker.name, "--cluster", "mq", "--timeout", "5m"]
         until(f"{what} is accepted", lambda: muster.run(*words, check=False).returncode == 0)
 
+    def begins_to_drain(self, muster, broker):
+        """Returns while the replicas move. A drain may be repeated."""
+        words = ["drain", broker.name, "--cluster", "mq", "--timeout", "1s", "-o", "json"]
+        until("the drain is accepted", lambda: json.loads(muster.run(*words, check=False).stdout)["outcome"] in ("accepted", "completed"))
+
     def names(self, muster, sentence):
         until(sentence, lambda: sentence in muster.status())
 
@@ -424,7 +429,7 @@ class BrokerTests(Steps):
         broker.kill()
         self.names(muster, f"run `muster drain {broker.name}`")
         count = len(muster.events("commandIssued"))
-        self.requests(muster, "drain", broker)
+        self.begins_to_drain(muster, broker)
         wait_for("a command", lambda: len(muster.events("commandIssued")) > count)
         muster.ends(cluster.brokers[0])
         muster.beside(cluster.brokers[0])
@@ -437,7 +442,7 @@ class BrokerTests(Steps):
     def is_reset_during_moves(self, muster, cluster, broker):
         """The data of a broker is reset while commands about its replicas are carried out."""
         count = len(muster.events("commandIssued"))
-        self.requests(muster, "drain", broker)
+        self.begins_to_drain(muster, broker)
         wait_for("a command", lambda: len(muster.events("commandIssued")) > count)
         self.resets(muster, broker)
         self.requests(muster, "release", broker)

@@ -11,6 +11,8 @@ package struct OpenAdvice: Hashable, Sendable {
         case removal(NodeID)
         /// The change of the node is stalled.
         case change(NodeID)
+        /// The matter does not end without a person.
+        case concern(Matter)
         /// The server of the node does not work, but its agent is heard. Only a person knows whether
         /// the server can return.
         case server(NodeID)
@@ -27,7 +29,13 @@ package struct OpenAdvice: Hashable, Sendable {
 
 extension ClusterState {
     /// All advice about the nodes and their changes. For each subject, the best comes first.
-    package func openAdvice(evidence: Evidence, at moment: Timestamp) -> [OpenAdvice] {
+    ///
+    /// - Parameter verdicts: those of that moment, if the caller has them.
+    package func openAdvice(evidence: Evidence, at moment: Timestamp, _ verdicts: Verdicts? = nil)
+        -> [OpenAdvice]
+    {
+        let verdicts = verdicts ?? Verdicts(self, evidence, at: moment)
+        let decider = decider(evidence, at: max(at, moment))
         var found: [OpenAdvice] = []
         func add(_ subject: OpenAdvice.Subject, _ refusal: Refusal?, _ advice: [Advice]) {
             found += advice.map { OpenAdvice(subject: subject, refusal: refusal, advice: $0) }
@@ -37,16 +45,14 @@ extension ClusterState {
         }
         for (node, known) in nodes {
             let remove = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
-            if let refusal = known.refused, holder(of: node) == nil {
-                let asked = known.leaving ? remove : nil
-                add(
-                    known.leaving ? .removal(node) : .node(node), refusal,
-                    advice(on: refusal, to: asked, evidence: evidence, at: moment))
-            }
-            if let refusal = known.removal?.blocked {
+            if let refusal = verdicts.obstacle(toRemovalOf: node) {
                 add(
                     .removal(node), refusal,
                     advice(on: refusal, to: remove, evidence: evidence, at: moment))
+            } else if holder(of: node) == nil,
+                let refusal = wrongData(of: node) ?? standingRefusal(of: node)
+            {
+                add(.node(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
             if hasBrokenServer(node), let asked = leaveServer(of: node) {
                 add(.server(node), nil, ways(to: asked))
@@ -61,12 +67,11 @@ extension ClusterState {
         }
         for (node, saga) in sagas {
             guard case .stalled(let refusal, _) = saga.phase else { continue }
-            let decider = decider(evidence, at: max(at, moment))
-            let requests = [
-                Advice(.retry(node: node), to: "try again immediately"),
-                Advice(.cancel(node: node), to: "give it up"),
-            ]
-            add(.change(node), refusal, requests.filter(decider.accepts))
+            add(.change(node), refusal, decider.advice(onStalled: saga))
+        }
+        for concerns in verdicts.concernsByCause {
+            let first = concerns[0]
+            add(.concern(first.matter), first.wait?.refusal, decider.advice(on: first))
         }
         return found
     }

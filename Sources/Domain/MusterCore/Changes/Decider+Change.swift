@@ -4,36 +4,45 @@ internal import MusterModel
 // reality, when one has failed, or when it is not needed. It decides the order of nothing.
 
 extension Decider {
-    func decideChange(of node: NodeID) -> [Event] {
-        guard policy != nil else { return [] }
-        let ended = endedProposals(of: node)
-        if !ended.isEmpty { return ended }
-        let own = sagas[node].map { advance($0, seats.of(.saga(node))) } ?? begin(node)
-        guard own.isEmpty, let chore = seats[node, nil] else { return own }
-        return cluster.isWorking(chore) ? StepMachine(self, chore).move() : []
+    /// Judges the proposals about a node, its change, and what is wanted of its servers and its disk.
+    func judgeChange(of node: NodeID, _ listen: Listener) {
+        guard policy != nil, listen(.proposals(node), .settled(unless: endedProposals(of: node)))
+        else {
+            return
+        }
+        let saga = sagas[node]
+        // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
+        if let saga, saga.kind.isSuperseded, saga.oldFailure == nil,
+            nodes.look(node, { $0.leaving && $0.liveness == .up }) == true,
+            !listen(.removal(node), removeByItself(node, .leave, after: saga))
+        {
+            return
+        }
+        let verdict = saga.map { advance($0, seats.of(.saga(node))) } ?? begin(node)
+        guard listen(.change(node), verdict), let chore = seats[node, nil], cluster.isWorking(chore)
+        else {
+            return
+        }
+        _ = listen(Matter(chore), StepMachine(self, chore).verdict)
     }
 
-    private func advance(_ saga: Saga, _ own: [Seat]) -> [Event] {
-        if let events = endOfOldChange(saga) { return events }
-        // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
-        if saga.kind.isSuperseded,
-            nodes.look(saga.node, { $0.leaving && $0.liveness == .up }) == true
-        {
-            let leave = removeByItself(saga.node, .leave, after: saga)
-            if !leave.isEmpty { return leave }
+    private func advance(_ saga: Saga, _ own: [Seat]) -> Verdict {
+        if let events = endOfOldChange(saga) { return .act(events) }
+        if case .stalled(let refusal, let retryAt) = saga.phase {
+            return verdict(onStalled: saga, own, refusal, retryAt)
         }
-        if saga.isStalled { return decideStalled(saga, own) }
-        if let refusal = whyNeedless(saga, own) { return end(saga, refusal) }
-        if let events = onAnotherDisk(saga, own) ?? afterFailure(saga, own) { return events }
+        if let refusal = whyNeedless(saga, own) { return .act(end(saga, refusal)) }
+        if let verdict = onAnotherDisk(saga, own) ?? afterFailure(saga, own) { return verdict }
         // A group may appear at any time, and somebody may add a node that leaves to one.
-        if saga.kind == .join ? nodes[saga.node]?.liveness == .up : saga.kind.takesOut,
-            own.first?.want != .stopped
+        let followsGroups =
+            saga.kind == .join ? nodes[saga.node]?.liveness == .up : saga.kind.takesOut
+        if followsGroups, own.first?.want != .stopped,
+            let late = Events(want(seats(for: saga, isRunning: true), for: saga))
         {
-            let late = seats(for: saga, isRunning: true)
-            if !late.isEmpty { return want(late, for: saga) }
+            return .act(late)
         }
-        if own.contains(where: { $0.group != nil && cluster.isOpen($0) }) { return [] }
-        return finish(saga, chore: own.first { $0.group == nil })
+        return wait(forAnyOf: own.filter { $0.group != nil && cluster.isOpen($0) })
+            ?? finish(saga, chore: own.first { $0.group == nil })
     }
 
     /// Why the change has lost its reason; nil if it continues. A successor stays a learner.
@@ -65,22 +74,26 @@ extension Decider {
     }
 
     /// What follows if the node that comes in runs with another disk; nil if it does not.
-    private func onAnotherDisk(_ saga: Saga, _ own: [Seat]) -> [Event]? {
+    private func onAnotherDisk(_ saga: Saga, _ own: [Seat]) -> Verdict? {
         guard !saga.kind.isRemoval, isOnAnotherDisk(saga), let known = nodes[saga.joiner.node]
         else { return nil }
         // Clearing a disk gives it another store. That step ends first.
-        if own.first?.step.name == .clear, own.first?.step.outstanding != nil { return [] }
-        if saga.kind == .join, !own.contains(where: \.step.added) { return joinAgain(saga, known) }
+        if let chore = own.first, chore.step.name == .clear, chore.step.outstanding != nil {
+            return wait(for: chore)
+        }
+        if saga.kind == .join, !own.contains(where: \.step.added) {
+            return .act(joinAgain(saga, known))
+        }
         if saga.isOnOldStore && hasTakenOut(saga) && known.blank {
             // A node that leaves does not come in again.
-            if known.leaving { return end(saga, .superseded(saga.node)) }
-            return goOn(saga, with: saga.node) ?? []
+            if known.leaving { return .act(end(saga, .superseded(saga.node))) }
+            return goOn(saga, with: saga.node).map(Verdict.act) ?? waitForAgent(of: saga.node)
         }
-        return giveUp(saga, .nodeReplaced(known.identity.node))
+        return .act(giveUp(saga, .nodeReplaced(known.identity.node)))
     }
 
     /// What follows if a step has failed for good; nil if none has.
-    private func afterFailure(_ saga: Saga, _ own: [Seat]) -> [Event]? {
+    private func afterFailure(_ saga: Saga, _ own: [Seat]) -> Verdict? {
         for seat in own {
             guard let refusal = seat.step.failure else { continue }
             // A removed store gets the stop command again later.
@@ -91,12 +104,13 @@ extension Decider {
             if saga.kind == .join && refusal.code == .notMember { continue }
             // A learner that only lacks its vote stays.
             let stays = saga.kind == .join ? seat.step.name == .promote : saga.kind.isSuperseded
-            if stays || seat.group == nil { return stall(saga, refusal) }
+            if stays || seat.group == nil { return .act(stall(saga, refusal)) }
             // The other groups get the successor first, above all those that lost the old member.
             let isReplacing = saga.showing(own).steps.contains { _, step in
                 step.name != .done && step.failure == nil && (step.removed || step.blocked == nil)
             }
-            return saga.kind == .replace && isReplacing ? [] : giveUp(saga, refusal)
+            let others = saga.kind == .replace && isReplacing ? wait(forAnyOf: own) : nil
+            return others ?? .act(giveUp(saga, refusal))
         }
         return nil
     }
@@ -104,53 +118,60 @@ extension Decider {
     // MARK: The end
 
     /// The rest of a change whose groups are as it wants them.
-    private func finish(_ saga: Saga, chore: Seat?) -> [Event] {
+    private func finish(_ saga: Saga, chore: Seat?) -> Verdict {
         let node = saga.node
         switch saga.kind {
-        case .promote, .demote, .transfer: return end(saga)
+        case .promote, .demote, .transfer: return .act(end(saga))
         case .join:
-            if chore?.isDone == false { return [] }
-            let refusal = nodes[node].flatMap { cluster.boundElsewhere($0.identity) }
-            return refusal == nil ? [.node(.joined(node))] + answers(saga, nil) : end(saga, refusal)
+            if let chore, !chore.isDone { return wait(for: chore) }
+            if let refusal = nodes[node].flatMap({ cluster.boundElsewhere($0.identity) }) {
+                return .act(end(saga, refusal))
+            }
+            return .act(Events(.node(.joined(node))).then(answers(saga, nil)))
         case .remove, .leave, .replace: break
         }
         let joined: [Event] = saga.newcomer.map { [.node(.joined($0.node))] } ?? []
         if isBack(saga) {
             // Where replicas are placed, they move to other nodes first.
-            if cluster.isPlaced && joined.isEmpty { return [] }
+            if cluster.isPlaced && joined.isEmpty {
+                return .wait(Wait(.replicas(node), until: .others([.placement])))
+            }
             // Somebody has added the member again. It is not stopped, and a successor stays.
-            return [.saga(.ended(node, .superseded(node)))] + joined
-                + answers(saga, .superseded(node))
+            let ended = Events(.saga(.ended(node, .superseded(node))))
+            return .act(ended.then(joined + answers(saga, .superseded(node))))
         }
         if saga.isOnOldStore { return clear(saga, chore) }
         // Rule 6.9: a silent node gets the stop command when it is heard again.
         if !saga.isInPlace, canStop(saga.own) || chore?.step.outstanding != nil,
             chore.map(cluster.isOpen) ?? true
         {
-            return chore == nil ? stop(saga) : []
+            return chore.map(wait(for:)) ?? .act(stop(saga))
         }
-        return isRecorded(saga) && joined.isEmpty
-            ? end(saga) : removed(saga) + joined + answers(saga, nil)
+        guard !isRecorded(saga) || !joined.isEmpty, let over = Events(removed(saga) + joined) else {
+            return .act(end(saga))
+        }
+        return .act(over.then(answers(saga, nil)))
     }
 
     /// Rule 1.5: after a store that lost entries has left all groups, its servers are stopped, it is
     /// marked as removed, and its disk is cleared. A node that is down is waited for as long as a
     /// learner without progress.
-    private func clear(_ saga: Saga, _ chore: Seat?) -> [Event] {
+    private func clear(_ saga: Saga, _ chore: Seat?) -> Verdict {
         if chore?.want == .stopped && chore?.isDone == true {
             let wanted = [self.chore(.blank, saga.own, of: saga)] + seats(for: saga)
-            return removed(saga) + start(saga, wanted)
+            return .act(start(saga, wanted).after(removed(saga)))
         }
         if let policy, let known = nodes[saga.node], known.liveness == .down,
-            now >= known.livenessSince + policy.catchUpTimeout
+            hasCome(known.livenessSince + policy.catchUpTimeout)
         {
-            return stall(saga, .nodeDown(saga.node))
+            return .act(stall(saga, .nodeDown(saga.node)))
         }
-        return chore == nil && canStop(saga.own) ? stop(saga) : []
+        if let chore, !chore.isDone { return wait(for: chore) }
+        return chore == nil && canStop(saga.own) ? .act(stop(saga)) : waitForAgent(of: saga.node)
     }
 
-    private func stop(_ saga: Saga) -> [Event] {
-        want([chore(.stopped, saga.own, of: saga)], for: saga)
+    private func stop(_ saga: Saga) -> Events {
+        Events(.seats(.wanted([chore(.stopped, saga.own, of: saga)], of: saga.node)))
     }
 
     /// Whether a group has the member that the change takes out. For a removed store and in a
@@ -182,8 +203,8 @@ extension Decider {
     }
 
     /// Ends a change and answers the requests that wait for it.
-    func end(_ saga: Saga, _ refusal: Refusal? = nil) -> [Event] {
-        [.saga(.ended(saga.node, refusal))] + answers(saga, refusal)
+    func end(_ saga: Saga, _ refusal: Refusal? = nil) -> Events {
+        Events(.saga(.ended(saga.node, refusal))).then(answers(saga, refusal))
     }
 
     /// The answers to all requests that wait for a change. A stalled one has answered them.

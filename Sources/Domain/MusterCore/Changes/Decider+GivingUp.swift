@@ -5,7 +5,7 @@ internal import MusterModel
 
 extension Decider {
     /// Nobody wants the learners of the change any more, nor a server that is in no group.
-    func giveUp(_ saga: Saga, _ refusal: Refusal) -> [Event] {
+    func giveUp(_ saga: Saga, _ refusal: Refusal) -> Events {
         // A member whose store lost entries replaces itself. Outside, it could not.
         var left = refusal.code == .storeRegressed ? [] : givenUp(seats.of(.saga(saga.node)))
         let isOver = refusal.code == .superseded || refusal.code == .nodeReplaced
@@ -22,23 +22,24 @@ extension Decider {
         {
             left.append(chore(.stopped, saga.joiner, of: nil))
         }
-        return want(left, for: saga) + (isRetried ? stall(saga, refusal) : end(saga, refusal))
+        return (isRetried ? stall(saga, refusal) : end(saga, refusal)).after(want(left, for: saga))
     }
 
-    func stall(_ saga: Saga, _ refusal: Refusal) -> [Event] {
+    func stall(_ saga: Saga, _ refusal: Refusal) -> Events {
         let delay = policy?.stallRetry ?? Policy().stallRetry
-        return [.saga(.stalled(saga.node, refusal, retryAt: now + delay))] + answers(saga, refusal)
+        return Events(.saga(.stalled(saga.node, refusal, retryAt: now + delay))).then(
+            answers(saga, refusal))
     }
 
     // MARK: Cancel
 
     /// Cancels the change of the node, or its pending removal.
-    func cancel(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
+    func cancel(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(absent(node))
         let kept = Event.removal(.cancelled(node, why: .request))
         guard let saga = sagas[node] else {
             if nodes[node]?.removal == nil { throw Obstacle(nothingPending(of: node)) }
-            return [kept]
+            return Events(kept)
         }
         let (own, reason) = (seats.of(.saga(node)), Refusal.supersededBy(node, request.id.text))
         // While the node stays silent, no other removal or replacement starts.
@@ -51,7 +52,7 @@ extension Decider {
             .replace where hasTakenOut(saga):
             throw Obstacle(.tooLate(node))
         case .join, .replace:
-            return (saga.isStalled ? end(saga, reason) : giveUp(saga, reason)) + after
+            return (saga.isStalled ? end(saga, reason) : giveUp(saga, reason)).then(after)
         case .remove, .leave: break
         }
         let untouched = own.filter { $0.group != nil && !$0.isDone && !$0.hasLeft }
@@ -61,11 +62,11 @@ extension Decider {
             untouched.count == own.count || !untouched.isEmpty && saga.reason == .silence
                 || isOnlyVoter
         else { throw Obstacle(.tooLate(node)) }
-        return restore(saga, reason) + after
+        return restore(saga, reason).then(after)
     }
 
     /// Ends a removal. The node gets the seats again that it has lost, or that its join was to get.
-    func restore(_ saga: Saga, _ reason: Refusal) -> [Event] {
+    func restore(_ saga: Saga, _ reason: Refusal) -> Events {
         let (own, over) = (seats.of(.saga(saga.node)), end(saga, reason))
         guard let known = nodes[saga.node], known.identity.store == saga.store, !known.leaving,
             inadmissible(known) == nil, !own.isEmpty
@@ -75,41 +76,59 @@ extension Decider {
             && (policy?.joinPolicy == .open || policy?.listed.contains(saga.node) ?? false)
         let lost = own.filter { $0.hasLeft || $0.isDone }.compactMap(\.group)
         let join = newJoin(known, known.role, isJoining ? .all : .list(lost), .policy)
-        return isNeedless(join) ? over : over + start(join, seats(for: join))
+        return isNeedless(join) ? over : over.then(start(join, seats(for: join)).all)
     }
 
     // MARK: Stalled
 
-    func decideStalled(_ saga: Saga, _ own: [Seat]) -> [Event] {
-        guard case .stalled(let refusal, let retryAt) = saga.phase, let policy,
-            !own.contains(where: cluster.isOpen)
-        else { return [] }
-        let (known, isMember) = (nodes[saga.node], cluster.isMember(saga.node))
-        let leaves = saga.isInPlace && known?.leaving == true
+    /// A stalled change cleans up, ends if it is not needed, and is planned again when it is due.
+    func verdict(onStalled saga: Saga, _ own: [Seat], _ refusal: Refusal, _ retryAt: Timestamp)
+        -> Verdict
+    {
+        if let cleanup = wait(forAnyOf: own.filter(cluster.isOpen)) { return cleanup }
         if saga.kind == .replace && hasTakenOut(saga) {
-            if leaves && !isMember || isFilled(saga, own) {
-                if isBack(saga) { return end(saga, .superseded(saga.node)) }
-                return removed(saga).isEmpty ? end(saga) : removed(saga)
-            }
-            // The same disk, or a leader that refuses, would get no further at once.
-            let isRefused = refusal.code == .commandRejected || refusal.code == .attemptsUsedUp
-            for name in [saga.joiner.node] + newcomers(for: saga.node)
-            where !isRefused || now >= retryAt {
-                if name == saga.joiner.node && !isOnAnotherDisk(saga) { continue }
-                if let events = goOn(saga, with: name) { return events }
-            }
-        } else if saga.kind == .replace
-            ? !isMember || leaves || known?.liveness == .down : !isMember && known == nil
-        {
-            // Its node needs something else.
-            return end(saga)
+            if let events = emptiedPlaces(saga, own, refusal, retryAt) { return .act(events) }
+        } else if needsSomethingElse(saga) {
+            return .act(end(saga))
         }
-        let isDue =
-            now >= retryAt
-            || nodes[saga.joiner.node]?.started ?? .zero > retryAt - policy.stallRetry
+        let stalledAt = retryAt - (policy ?? Policy()).stallRetry
+        let hasRestarted = nodes[saga.joiner.node]?.started ?? .zero > stalledAt
+        if now < retryAt && !hasRestarted {
+            return .wait(Wait(.stalled(refusal), until: .time(retryAt)))
+        }
         // During a hold or a pause, automation does not retry.
-        if !isDue || saga.isAutomatic && standstill(of: saga.node) != nil { return [] }
-        return byItself(about: saga.node) { () throws(Obstacle) in try retry(saga) }
+        if saga.isAutomatic, let still = standstill(of: saga.node) {
+            return .wait(wait(for: still, since: now))
+        }
+        return byItself(about: saga.node, since: retryAt) { () throws(Obstacle) in try retry(saga) }
+    }
+
+    /// Whether the node of a stalled change that has taken nobody out is gone, or needs another change.
+    private func needsSomethingElse(_ saga: Saga) -> Bool {
+        let (known, isMember) = (nodes[saga.node], cluster.isMember(saga.node))
+        guard saga.kind == .replace else { return !isMember && known == nil }
+        return !isMember || known?.liveness == .down || saga.isInPlace && known?.leaving == true
+    }
+
+    /// What becomes of a stalled replacement whose old member has left: it ends, or continues with
+    /// another disk or node. Nil if neither is possible now.
+    private func emptiedPlaces(
+        _ saga: Saga, _ own: [Seat], _ refusal: Refusal, _ retryAt: Timestamp
+    ) -> Events? {
+        let hasLeft =
+            saga.isInPlace && nodes[saga.node]?.leaving == true && !cluster.isMember(saga.node)
+        if hasLeft || isFilled(saga, own) {
+            return isBack(saga)
+                ? end(saga, .superseded(saga.node)) : Events(removed(saga)) ?? end(saga)
+        }
+        // The same disk, or a leader that refuses, would get no further at once.
+        let isRefused = refusal.code == .commandRejected || refusal.code == .attemptsUsedUp
+        if isRefused && !hasCome(retryAt) { return nil }
+        for name in [saga.joiner.node] + newcomers(for: saga.node) {
+            if name == saga.joiner.node && !isOnAnotherDisk(saga) { continue }
+            if let events = goOn(saga, with: name) { return events }
+        }
+        return nil
     }
 
     /// Whether the groups of a replacement have lost its old member, and lack no voter.
@@ -126,29 +145,32 @@ extension Decider {
         nodes.look(saga.joiner.node) { $0.identity.store != saga.joiner.store } ?? false
     }
 
-    /// Plans a stalled change again; empty if that is not possible now.
-    func retry(_ saga: Saga) throws(Obstacle) -> [Event] {
+    /// Plans a stalled change again.
+    func retry(_ saga: Saga) throws(Obstacle) -> Verdict {
         switch saga.kind {
         case .join:
-            guard let known = nodes[saga.node], known.liveness == .up, known.conflict == nil else {
-                return []
+            guard let known = nodes[saga.node], known.liveness == .up else {
+                return waitForAgent(of: saga.node)
             }
-            return joinAgain(saga, known)
+            if let conflict = known.conflict { return .wait(wait(for: conflict, since: now)) }
+            return .act(joinAgain(saga, known))
         case .promote, .demote, .transfer:
             let wanted = seats(for: saga)
-            return wanted.isEmpty ? end(saga) : start(saga.resumed, wanted)
-        // If the old member has left no group, the replacement is decided anew.
+            return .act(wanted.isEmpty ? end(saga) : start(saga.resumed, wanted))
         case .replace:
-            return hasTakenOut(saga) ? goOn(saga, with: saga.joiner.node) ?? [] : end(saga)
+            // If the old member has left no group, the replacement is decided anew.
+            if !hasTakenOut(saga) { return .act(end(saga)) }
+            return goOn(saga, with: saga.joiner.node).map(Verdict.act)
+                ?? .wait(wait(for: .noReplacement(saga.node), since: now))
         case .remove, .leave:
             // The next order to stop the removed store follows at once.
-            if seats.of(.saga(saga.node)).allSatisfy({ $0.group == nil }) { return end(saga) }
+            if seats.of(.saga(saga.node)).allSatisfy({ $0.group == nil }) { return .act(end(saga)) }
             return try planRemoval(of: saga.node, saga.reason, after: saga)
         }
     }
 
     /// Continues a replacement with that node as the successor; nil if it cannot be one.
-    func goOn(_ saga: Saga, with name: NodeID) -> [Event]? {
+    func goOn(_ saga: Saga, with name: NodeID) -> Events? {
         guard let known = nodes[name], known.liveness == .up, known.conflict == nil,
             !known.stopAnnounced, !known.leaving, evidence.node(name)?.identity == known.identity,
             // A person may have removed the successor from one group before it joined another.

@@ -5,13 +5,16 @@ internal import MusterModel
 extension Decider {
     /// Starts a saga for a node without one: a join, a leave, a replacement in place, or the stop
     /// of a removed store.
-    func begin(_ node: NodeID) -> [Event] {
-        guard let policy, let known = nodes[node], known.liveness == .up, known.conflict == nil,
-            cluster.holder(of: node) == nil, !cluster.isUnseenSinceAcceptance,
-            !seats.all.contains(where: {
-                $0.node == node && ($0.owner == nil || cluster.isOpen($0) && $0.isCleanup)
-            })
-        else { return [] }
+    func begin(_ node: NodeID) -> Verdict {
+        guard let policy, let known = nodes[node], known.liveness == .up else { return .settled }
+        if let conflict = known.conflict { return .wait(wait(for: conflict, since: now)) }
+        let leftovers = seats.all.filter {
+            $0.node == node && ($0.owner == nil || cluster.isOpen($0) && $0.isCleanup)
+        }
+        if let first = waitForChange(of: node) ?? waitForAcceptedGroups ?? wait(forAnyOf: leftovers)
+        {
+            return first
+        }
         if let foreign = foreignness(known) ?? earlierData(known) {
             return turnAway(known, foreign)
         }
@@ -23,42 +26,57 @@ extension Decider {
         if let tombstone = tombstones[known.identity.store] {
             if !tombstone.stopped && !cluster.isMemberAnywhere(known.identity) {
                 let order = newSaga(.remove, node, known.identity.store, known.role, .policy)
-                return canStop(order.own)
-                    ? start(order, [chore(.stopped, order.own, of: order)]) : []
+                guard canStop(order.own) else { return waitForAgent(of: node) }
+                return .act(start(order, [chore(.stopped, order.own, of: order)]))
             }
             if tombstone.reason != .silence {
-                return turnAway(
-                    known, Refusal.tombstoned(node, tombstone.reason.rawValue))
+                return turnAway(known, .tombstoned(node, tombstone.reason.rawValue))
             }
         }
-        if known.stopAnnounced { return [] }
-        if known.leaving && cluster.isMember(node) {
-            return removeByItself(node, .leave)
-        }
-        guard !groups.isEmpty, !known.leaving else { return [] }
-        if cluster.isPlaced && known.isAdmitted { return [] }
+        if known.stopAnnounced { return .settled }
+        if known.leaving { return cluster.isMember(node) ? removeByItself(node, .leave) : .settled }
+        if cluster.isPlaced && known.isAdmitted { return verdict(onAdmitted: known) }
+        if groups.isEmpty { return .settled }
+        return admit(known, policy)
+    }
+
+    /// A node of a placed cluster needs nothing, unless its disk has lost entries. Then its replicas move
+    /// away, and it gets none until a person has removed it and added it again.
+    private func verdict(onAdmitted known: NodeState) -> Verdict {
+        guard let short = known.regressed else { return .settled }
+        let node = known.identity.node
+        return groups.hasValue { $0.has(node) }
+            ? .wait(Wait(.replicas(node), until: .others([.placement])))
+            : .wait(wait(for: short, since: now))
+    }
+
+    /// Starts the join of a node, or the promotion of a learner that should vote.
+    private func admit(_ known: NodeState, _ policy: Policy) -> Verdict {
+        let (node, isMember) = (known.identity.node, cluster.isMember(known.identity.node))
         if policy.joinPolicy == .listed && !policy.listed.contains(node) {
-            return cluster.isMember(node) ? [] : turnAway(known, Refusal.notListed(node))
+            return isMember ? .settled : turnAway(known, .notListed(node))
         }
-        let selection: GroupSelection =
-            cluster.isMember(node) ? .list(cluster.groups(of: node)) : .all
+        let selection: GroupSelection = isMember ? .list(cluster.groups(of: node)) : .all
         let barred =
             inadmissible(known) ?? noReplica(known.role, of: node)
             ?? noPlace(for: node, known.role, in: selection)
         if let refusal = barred { return turnAway(known, refusal) }
-        if noUsableView != nil { return [] }
+        if let unusable = noUsableView {
+            let seen = unusable.group.flatMap { evidence.group($0).view?.heard.appended }
+            return .wait(wait(for: unusable, since: max(known.started, seen ?? cluster.at)))
+        }
         let saga = newJoin(known, known.role, selection, .policy)
-        if !isNeedless(saga) { return automatic(startJoin(saga)) }
-        if cluster.isMember(node) { return [] }
+        if !isNeedless(saga) { return automatic(.act(startJoin(saga))) }
+        if isMember { return .settled }
         // Somebody removed it from all groups by hand, one after the other.
-        return turnAway(
-            known,
-            Refusal.tombstoned(node, Tombstone.Reason.external.rawValue))
+        return turnAway(known, .tombstoned(node, Tombstone.Reason.external.rawValue))
     }
 
-    private func turnAway(_ known: NodeState, _ refusal: Refusal) -> [Event] {
-        if known.refused == refusal { return [] }
-        return [.node(.joinRefused(known.identity.node, store: known.identity.store, refusal))]
+    /// The cluster lacks nothing while a node stays outside.
+    private func turnAway(_ known: NodeState, _ refusal: Refusal) -> Verdict {
+        var wait = Wait(.refusal(refusal), until: .request)
+        wait.entry = .admission(known.identity.node)
+        return .wait(wait)
     }
 
     /// Rule 4.5: a readonly node may not take the last learner slot of a group. If the group has
@@ -98,11 +116,9 @@ extension Decider {
     /// second time, under the name of the node.
     private func addressOfAnother(_ known: NodeState) -> Refusal? {
         let node = known.identity.node
-        // Without a port, it may be a machine with several servers.
-        if !known.address.contains(":") || cluster.isMember(node) { return nil }
+        if known.address.isEmpty || cluster.isMember(node) { return nil }
         let other = nodes.first {
-            $0.key != node && $0.value.address == known.address && $0.value.liveness == .up
-                && cluster.isMember($0.key)
+            shareAddress(node, $0.key) && $0.value.liveness == .up && cluster.isMember($0.key)
         }
         return other.map {
             .unsupported(
@@ -131,14 +147,14 @@ extension Decider {
     /// Starts a join. A disk that was removed is cleared first.
     ///
     /// - Parameter clears: whether any other disk is cleared, too.
-    func startJoin(_ join: Saga, clears: Bool = false) -> [Event] {
+    func startJoin(_ join: Saga, clears: Bool = false) -> Events {
         let isToClear = (clears || tombstones[join.store] != nil) && !cluster.isMember(join.node)
         return start(
             join, (isToClear ? [chore(.blank, join.own, of: join)] : []) + seats(for: join))
     }
 
     /// The same join from the current state, for the node's present disk.
-    func joinAgain(_ saga: Saga, _ known: NodeState) -> [Event] {
+    func joinAgain(_ saga: Saga, _ known: NodeState) -> Events {
         // The member with the old disk has to leave first. That needs a replacement.
         if let bar = cluster.boundElsewhere(known.identity) { return end(saga, bar) }
         let isSame = saga.store == known.identity.store

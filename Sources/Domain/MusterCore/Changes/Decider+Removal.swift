@@ -11,7 +11,7 @@ extension Decider {
     func planRemoval(
         of node: NodeID, _ reason: Saga.Reason, _ request: Request? = nil,
         after earlier: Saga? = nil
-    ) throws(Obstacle) -> [Event] {
+    ) throws(Obstacle) -> Verdict {
         var saga = newSaga(
             reason == .leave ? .leave : .remove, node, storeToRemove(node, sagas[node]),
             nodes[node]?.role ?? .voter, reason, request)
@@ -44,8 +44,8 @@ extension Decider {
             return replaced
         }
         if let refusal { throw Obstacle(refusal, proofs) }
-        let accepted: [Event] = request.map { [.request(.accepted($0.id, nil))] } ?? []
-        return accepted + supersede(node, by: saga.kind) + start(saga, seats(for: saga), proofs)
+        let before = (request.map { accepted($0).all } ?? []) + supersede(node, by: saga.kind)
+        return .act(start(saga, seats(for: saga), proofs).after(before))
     }
 
     /// The refusal if a group cannot lose this voter and those that leave already.
@@ -57,26 +57,24 @@ extension Decider {
 
     /// The same by automation.
     func removeByItself(_ node: NodeID, _ reason: Saga.Reason, after earlier: Saga? = nil)
-        -> [Event]
+        -> Verdict
     {
         byItself(about: node) { () throws(Obstacle) in
             try planRemoval(of: node, reason, after: earlier)
         }
     }
 
-    /// A plan of automation to remove or replace the node, or why it cannot start, if that is new.
-    func byItself(about node: NodeID, _ plan: () throws(Obstacle) -> [Event]) -> [Event] {
+    /// A plan of automation to remove or replace the node, or a wait for what forbids it.
+    ///
+    /// - Parameter since: when it became due; nil: at the node's deadline, or else at its start.
+    func byItself(
+        about node: NodeID, since: Timestamp? = nil, _ plan: () throws(Obstacle) -> Verdict
+    ) -> Verdict {
         do {
             return try plan()
         } catch {
-            guard let known = nodes[node],
-                !error.refusal.isSaid(by: known.removal?.blocked ?? known.refused)
-            else { return [] }
-            let blocked = Event.removal(.blocked(node, error.refusal, proofs: error.proofs))
-            if known.removal != nil { return [blocked] }
-            // A node that leaves has no deadline. Its proofs are reported, too.
-            return [.node(.refused(node, store: known.identity.store, refusal: error.refusal))]
-                + (known.leaving ? [blocked] : [])
+            let due = since ?? nodes.look(node) { $0.removal?.due ?? $0.started } ?? now
+            return wait(for: error, .removal(node), since: due)
         }
     }
 

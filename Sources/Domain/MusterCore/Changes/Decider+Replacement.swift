@@ -11,20 +11,20 @@ extension Decider {
     ///   - request: nil for automation.
     func planReplacement(
         of node: NodeID, with newcomer: NodeID?, _ reason: Saga.Reason, _ request: Request? = nil
-    ) throws(Obstacle) -> [Event] {
+    ) throws(Obstacle) -> Events {
         let (saga, proofs) = try replacement(of: node, with: newcomer, reason, request)
-        var events: [Event] = request.map { [.request(.accepted($0.id, nil))] } ?? []
+        var events = request.map { accepted($0).all } ?? []
         events += supersede(node, by: .replace)
         if let join = sagas[saga.joiner.node] {
             events.append(.saga(.superseded(saga.joiner.node, by: .replace)))
             events += join.isStalled ? [.saga(.ended(saga.joiner.node, nil))] : []
         }
-        return events + start(saga, seats(for: saga), proofs)
+        return start(saga, seats(for: saga), proofs).after(events)
     }
 
     /// A replacement instead of a removal that the minimum size does not allow. Only for a silent
     /// node, and for one that leaves and has lost its disk. Nil if there is no newcomer.
-    func replaceInstead(_ node: NodeID, _ reason: Saga.Reason) -> [Event]? {
+    func replaceInstead(_ node: NodeID, _ reason: Saga.Reason) -> Verdict? {
         guard let newcomer = bestNewcomer(for: node) else { return nil }
         switch reason {
         case .silence: return replaceByItself(node, with: nil, .silence)
@@ -38,9 +38,9 @@ extension Decider {
     /// A replacement by automation.
     func replaceByItself(
         _ node: NodeID, with newcomer: NodeID?, _ reason: Saga.Reason
-    ) -> [Event] {
+    ) -> Verdict {
         byItself(about: node) { () throws(Obstacle) in
-            automatic(try planReplacement(of: node, with: newcomer, reason))
+            automatic(.act(try planReplacement(of: node, with: newcomer, reason)))
         }
     }
 

@@ -4,14 +4,14 @@ internal import MusterModel
 
 extension Decider {
 
-    func promote(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
+    func promote(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(barred(node, for: .promote))
         if let saga = sagas[node], saga.kind == .promote, !saga.isStalled {
-            return [.request(.accepted(request.id, node))]
+            return accepted(request, joining: node)
         }
         if nodes[node]?.role == .readonly { throw Obstacle(.readonly(node)) }
         let learns = cluster.groups(of: node).filter { !cluster.isVoter(node, in: $0) }
-        if learns.isEmpty { return [.request(.completed(request.id, nil))] }
+        if learns.isEmpty { return completed(request) }
         // The promotion starts if it is possible in at least one group.
         let proofs = proofs(.promote, of: node, in: learns, request)
         if let refusal = proofs.first?.refusal, proofs.allSatisfy({ $0.refusal != nil }) {
@@ -20,13 +20,13 @@ extension Decider {
         return begin(.promote, node, request, proofs)
     }
 
-    func demote(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
+    func demote(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(barred(node, for: .demote))
         if let saga = sagas[node], saga.kind == .demote, !saga.isStalled {
-            return [.request(.accepted(request.id, node))]
+            return accepted(request, joining: node)
         }
         let votes = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
-        if votes.isEmpty { return [.request(.completed(request.id, nil))] }
+        if votes.isEmpty { return completed(request) }
         if let group = votes.first(where: { !capabilities(of: $0).demote }) {
             throw Obstacle(.unsupported(in: group, node, "demote"))
         }
@@ -42,11 +42,11 @@ extension Decider {
     }
 
     func transfer(_ request: Request, _ group: GroupID, to node: NodeID) throws(Obstacle)
-        -> [Event]
+        -> Events
     {
         try refuse(unknown(request.action) ?? barred(node, for: .transfer))
         if let saga = sagas[node], saga.kind == .transfer {
-            if seats[node, group] != nil { return [.request(.accepted(request.id, node))] }
+            if seats[node, group] != nil { return accepted(request, joining: node) }
             throw Obstacle(.busy(node, with: saga, at: now))
         }
         if let move = groups[group]?.move {
@@ -61,14 +61,14 @@ extension Decider {
         let proofs = proofs(.transfer, of: node, in: [group], request)
         if let refusal = proofs.first?.refusal {
             // The node already leads the group.
-            if refusal.code == .isLeader { return [.request(.completed(request.id, nil))] }
+            if refusal.code == .isLeader { return completed(request) }
             throw Obstacle(refusal, proofs)
         }
         return begin(.transfer, node, request, proofs)
     }
 
     func replace(_ request: Request, _ node: NodeID, with newcomer: NodeID?) throws(Obstacle)
-        -> [Event]
+        -> Events
     {
         try refuse(standalone ?? absent(node) ?? unknown(request.action))
         if cluster.isPlaced {
@@ -79,7 +79,7 @@ extension Decider {
             if owner == node && saga.kind == .replace && !saga.isStalled,
                 newcomer == nil || newcomer == saga.joiner.node
             {
-                return [.request(.accepted(request.id, node))]
+                return accepted(request, joining: node)
             }
             let givesWay = saga.kind == .remove || saga.kind == .replace && !hasTakenOut(saga)
             if owner != node || !saga.isStalled || !givesWay {
@@ -111,11 +111,11 @@ extension Decider {
 
     private func begin(
         _ kind: Saga.Kind, _ node: NodeID, _ request: Request, _ proofs: [Proof]
-    ) -> [Event] {
+    ) -> Events {
         let saga = newSaga(
             kind, node, nodes[node]?.identity.store ?? storeToRemove(node, nil),
             kind == .demote ? .replica : nodes[node]?.role ?? .voter, .request, request,
             groups: kind == .transfer ? .list(proofs.map(\.group)) : .all)
-        return [.request(.accepted(request.id, nil))] + start(saga, seats(for: saga), proofs)
+        return accepted(request).then(start(saga, seats(for: saga), proofs).all)
     }
 }

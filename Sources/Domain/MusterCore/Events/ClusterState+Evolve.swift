@@ -127,6 +127,7 @@ extension ClusterState {
             remember(id, .rejected(refusal))
         case .completed(let id, let refusal):
             remember(id, refusal.map { .failed($0) } ?? .completed)
+            if !drains.isEmpty { drains.removeAll { $0.request == id } }
         }
     }
 

@@ -23,9 +23,11 @@ extension ClusterState {
             if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
         case .removed(let node, let store, let reason): bury(node, store, reason)
         case .strayAccepted(_, let group): leaveHistory(of: group)
+        case .drained(let node, _, let request):
+            if let request { drains.append(Drain(node: node, request: request)) }
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
             .seenUp, .refused, .identityConflict, .conflictEnded, .matchNoted, .syncChanged,
-            .drained, .held, .released, .joinRefused, .strayObserved, .strayEnded:
+            .held, .released, .joinRefused, .strayObserved, .strayEnded:
             // These change only the state of the node.
             break
         }

@@ -15,6 +15,7 @@ extension ClusterState {
             }
         case .stalled(let node, let refusal, let retryAt):
             sagas.update(node) { $0.phase = .stalled(refusal, retryAt: retryAt) }
+            nodes.update(node) { $0.repetition?.last = now }
         case .superseded: break
         case .ended(let node, let refusal):
             guard let progress = progress(of: .saga(node)) else { return }
@@ -28,12 +29,17 @@ extension ClusterState {
     }
 
     mutating func endSaga(of node: NodeID) {
+        // The attempt of a stalled change has ended before.
+        if sagas.look(node, { $0.isStalled }) == false {
+            nodes.update(node) { [at] in $0.repetition?.last = at }
+        }
         sagas[node] = nil
         release(.saga(node))
     }
 
     /// The seats of the change follow in an event of their own.
     private mutating func begin(_ saga: Saga) {
+        count(saga)
         release(.saga(saga.node))
         sagas[saga.node] = saga
         // The newcomer's own join continues as part of the replacement.
@@ -47,6 +53,17 @@ extension ClusterState {
             } else if !saga.kind.isSuperseded {
                 node.removal = nil
             }
+        }
+    }
+
+    /// Counts the beginning of a change. A new request begins a new series.
+    private mutating func count(_ saga: Saga) {
+        let isAsked =
+            saga.requests.last != nil && saga.requests.last != sagas[saga.node]?.requests.last
+        let (now, policy) = (at, policy ?? Policy())
+        nodes.update(saga.node) {
+            $0.repetition = Repetition(
+                .init(saga), at: now, after: isAsked ? nil : $0.repetition, policy)
         }
     }
 

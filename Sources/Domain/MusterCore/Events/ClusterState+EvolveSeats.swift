@@ -7,6 +7,7 @@ extension ClusterState {
             if let step = seats[seat.node, seat.group]?.step, step.outstanding != nil {
                 seat.step = step
             }
+            seat.step.blockedSince = seat.step.blocked.map { _ in at }
             seats[seat.node, seat.group] = seat
         }
     }
@@ -32,7 +33,13 @@ extension ClusterState {
                 step = new
             }
         case .blocked(let node, let group, let refusal, _):
-            change(node, group) { $0.blocked = refusal }
+            let isNew = seats[node, group].map {
+                $0.step.blocked?.code.remedy != refusal.code.remedy
+            }
+            change(node, group) { step in
+                if isNew == true { step.blockedSince = now }
+                step.blocked = refusal
+            }
         case .done(let node, let group, let name, let following):
             let hasRemoved = name == .remove && !isOldRollbackWithoutCommand(node, group)
             change(node, group) { step in
@@ -60,7 +67,7 @@ extension ClusterState {
             let voter = command.action == .removeMember && isVoter(command.node, in: command.group)
             change(worker(command), command.group) { step in
                 step.phase = .issued(Outstanding(id: id, command: command, issued: now))
-                step.blocked = nil
+                (step.blocked, step.blockedSince) = (nil, nil)
                 if case .addMember = command.action { step.added = true }
                 if voter { step.voter = true }
             }
@@ -95,7 +102,7 @@ extension ClusterState {
             step.phase = .ready
             step.attempt += 1
             step.notBefore = moment
-            step.blocked = nil
+            (step.blocked, step.blockedSince) = (nil, nil)
         }
     }
 

@@ -32,7 +32,7 @@ extension NodeState {
         case .released(_, let why):
             hold = nil
             if why == .request { drained = nil }
-        case .drained: drained = now
+        case .drained: drained = drained ?? now
         case .syncChanged(_, let group, let status): sync[group] = status
         case .strayObserved(_, let stray):
             strays.removeAll { $0.group == stray.group }

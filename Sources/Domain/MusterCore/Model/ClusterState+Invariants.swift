@@ -49,7 +49,7 @@ extension ClusterState {
         let count = requests.count
         found.expect(count <= Self.requestsMax, "\(count) requests are remembered")
         found.expectOrder(requests.map(\.id).sorted(), "requests")
-        var awaited: [RequestID] = []
+        var awaited = drains.map(\.request)
         for (node, saga) in sagas {
             found.expectOrder(saga.requests.sorted(), "requests of the saga of \(node)")
             if !saga.isStalled { awaited += saga.requests }

@@ -67,6 +67,12 @@ extension ClusterState {
         groups.filter { $0.value.member(node) != nil }.map(\.key)
     }
 
+    /// The groups that the node lists, and whose members nobody has reported.
+    package func unreportedGroups(of node: NodeID) -> [GroupID] {
+        let listed = nodes.look(node) { $0.groups } ?? []
+        return listed.map(\.group).filter { groups.look($0, { $0.configuration == nil }) ?? true }
+    }
+
     /// The current step of the node in a group, or for the whole node; nil if there is none.
     package func step(_ node: NodeID, _ group: GroupID?) -> Step? {
         seats[node, group]?.step ?? oldStep(node, group)
@@ -93,12 +99,14 @@ extension ClusterState {
     }
 
     /// The number of voters that are to stay in the group. The others are being removed, demoted or
-    /// replaced, or are down and have a deadline.
+    /// replaced, are suspect, or are down and have a deadline.
     func stayingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         let staying = voters.filter { node in
             let seat = seats[node, group]
             let goes = seat.map { $0.isExit && $0.owner != nil && $0.instead == nil } ?? false
-            return !goes && nodes[node]?.removal == nil
+            let mayBeLost =
+                nodes.look(node) { $0.liveness == .suspect || $0.removal != nil } ?? false
+            return !goes && !mayBeLost
         }
         return lastingVoters(staying, of: group)
     }

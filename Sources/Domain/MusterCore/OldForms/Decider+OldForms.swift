@@ -1,13 +1,13 @@
 internal import MusterModel
 
 extension Decider {
-    /// Decides the subject of an old wake-up again, for an audit.
-    func decideWake(old subject: OldSubject) -> [Event] {
-        decideSeats(of: subject.group, only: subject.node.map { .saga($0) })
+    /// Judges the subject of an old wake-up again, for an audit.
+    func judge(old subject: OldSubject, _ listen: Listener) {
+        judgeSeats(of: subject.group, only: subject.node.map { .saga($0) }, listen)
     }
 
     /// Ends a change that a release without seats was taking back; nil for all other changes.
-    func endOfOldChange(_ saga: Saga) -> [Event]? {
+    func endOfOldChange(_ saga: Saga) -> Events? {
         if let refusal = saga.oldFailure { return giveUp(saga, refusal) }
         return saga.isCancelledRemoval ? restore(saga, .superseded(saga.node)) : nil
     }

@@ -3,19 +3,25 @@ internal import MusterModel
 // When a move begins its copy, and when it ends. Its seats are carried out like all others.
 
 extension Decider {
-    /// The end of the group's move: it is done, has failed, or is not needed. Empty while it continues.
-    func endOfMove(in group: GroupID) -> [Event] {
-        guard let move = groups.look(group, { $0.move }) ?? nil else { return [] }
+    /// A move ends when it is done, has failed, or is not needed.
+    func verdict(onMoveIn group: GroupID) -> Verdict {
+        guard let move = groups.look(group, { $0.move }) ?? nil else { return .settled }
         let own = seats.of(.move(group))
         // The outcome of a command decides what the group needs.
-        if own.contains(where: { $0.step.outstanding?.command.require != nil }) { return [] }
+        if let busy = own.first(where: { $0.step.outstanding?.command.require != nil }) {
+            return wait(for: busy)
+        }
         // Thousands of repairs may wait for their turn. Only then it matters whether they are needed.
-        if !move.why.isBalance && !hasTurn(group) { return [] }
+        if !move.why.isBalance && !hasTurn(group) { return waitForTurn }
         let reason = whyOver(move, in: group, own) ?? own.lazy.compactMap(\.step.failure).first
         let failure = move.change.oldFailure ?? reason
-        if failure == nil && !own.allSatisfy(\.isDone) { return [] }
-        return (failure == nil ? [] : want(givenUp(own), for: move.change))
-            + [.move(.ended(group, failure))] + answers(move.change, failure)
+        if failure == nil, let working = wait(forAnyOf: own) {
+            return hasTurn(group) ? working : waitForTurn
+        }
+        let cleanup = failure == nil ? [] : want(givenUp(own), for: move.change)
+        return .act(
+            Events(.move(.ended(group, failure))).after(cleanup).then(answers(move.change, failure))
+        )
     }
 
     /// Why a move is not needed any more, or can never succeed; nil if it continues.
@@ -95,37 +101,50 @@ extension Decider {
     /// Whether the group's move may work: only some copies are made at the same time, and groups that
     /// tolerate the fewest failures come first.
     func hasTurn(_ group: GroupID) -> Bool {
-        !seats.isCopyWaiting(in: group) || turns[group] != nil
+        !seats.isCopyWaiting(in: group) || turns.mayBegin[group] != nil
     }
 
-    /// The waiting groups whose moves may begin.
-    func nextTurns() -> SortedMap<GroupID, Bool> {
-        var begun = 0
+    private var waitForTurn: Verdict {
+        .wait(Wait(.turn(limit: policy?.movesMax ?? 0), until: .others(turns.holders)))
+    }
+
+    /// Which moves may copy.
+    struct Turns {
+        /// The groups whose moves have waited, and may begin.
+        var mayBegin = SortedMap<GroupID, Bool>()
+        /// The moves that use the allowed copies.
+        var holders: [Matter] = []
+    }
+
+    func nextTurns() -> Turns {
         var waiting: [(group: GroupID, spare: Int, isRepair: Bool)] = []
-        var result = SortedMap<GroupID, Bool>()
+        var result = Turns()
         for seat in seats.all where seat.want.isEntry && seat.step.name.isEntry {
             guard case .move(let group)? = seat.owner else { continue }
             guard seats.isCopyWaiting(in: group),
                 let (voters, why) = groups.look(group, { ($0.voters, $0.move?.why) })
             else {
-                begun += 1
+                result.holders.append(.move(group))
                 continue
             }
             let spare = spare(in: voters)
             // A group without a majority cannot begin, and a blocked move lets the others pass.
             if spare < 0 || seats.of(group).contains(where: { $0.step.blocked != nil }) {
-                result[group] = true
+                result.mayBegin[group] = true
             }
             waiting.append((group, spare, why == .missing || why == .lost))
         }
-        let free = Int(policy?.movesMax ?? 0) - begun
-        if free <= 0 { return SortedMap() }
-        waiting.removeAll { result[$0.group] != nil }
+        let free = Int(policy?.movesMax ?? 0) - result.holders.count
+        if free <= 0 { return Turns(holders: result.holders) }
+        waiting.removeAll { result.mayBegin[$0.group] != nil }
         waiting.sort { left, right in
             if left.isRepair != right.isRepair { return left.isRepair }
             return (left.spare, left.group) < (right.spare, right.group)
         }
-        for entry in waiting.prefix(free) { result[entry.group] = true }
+        for entry in waiting.prefix(free) {
+            result.mayBegin[entry.group] = true
+            result.holders.append(.move(entry.group))
+        }
         return result
     }
 

@@ -8,88 +8,104 @@ extension Decider {
     /// How many moves automation starts with one decision.
     private static let movesAtOnce = 64
 
-    func decidePlacement() -> [Event] {
-        guard let policy, cluster.isPlaced, !cluster.isUnseenSinceAcceptance else { return [] }
-        let isFree = !cluster.isPaused(at: now) && cluster.guarded == nil
-        let moves =
-            isFree && policy.placement == .act
-            ? wantedMoves(atMost: Self.movesAtOnce)
-            : repairs(atMost: Self.movesAtOnce, onlyAsked: true)
-        guard moves.isEmpty, isFree, policy.placement == .propose,
+    /// Judges the drains, then the moves that begin now, and then each group that lacks one.
+    func judgePlacement(_ listen: Listener) {
+        var drained = SortedMap<NodeID, Bool>()
+        for drain in cluster.drains { drained[drain.node] = true }
+        for node in drained.keys where !listen(.drain(node), verdict(onDrainOf: node)) { return }
+        guard cluster.isPlaced else { return }
+        if let wait = waitForAcceptedGroups {
+            _ = listen(.placement, wait)
+            return
+        }
+        let repairs = repairs(atMost: Self.movesAtOnce, .automation)
+        guard listen(.placement, verdict(after: repairs)) else { return }
+        for (group, move) in repairs.moves
+        where !listen(.replicas(group), .act(start(move, in: group))) {
+            return
+        }
+        for (group, wait) in repairs.waits where !listen(.replicas(group), .wait(wait)) { return }
+    }
+
+    /// Starts the repairs. Without any, it starts or proposes the moves for balance.
+    private func verdict(after repairs: Plan) -> Verdict {
+        let mayBalance =
+            repairs.moves.isEmpty && placementStandstill == nil && balanceObstacle == nil
+        let plan = mayBalance ? balance(atMost: Self.movesAtOnce, .automation) : repairs
+        if let events = Events(plan.moves.flatMap { start($1, in: $0).all }) { return .act(events) }
+        if policy?.placement == .propose, placementSuspension == nil,
             !cluster.proposals.contains(where: { $0.rule == .placement }),
             let node = wantedMoves(atMost: 1).first?.move.change.joiner.node, nodes[node] != nil
-        else { return moves.flatMap { start($1, in: $0) } }
-        return propose(.placement, node, .place, proofs: [])
+        {
+            return propose(.placement, node, .place, proofs: [])
+        }
+        if let suspension = placementSuspension { return .wait(suspension) }
+        let open =
+            repairs.waits.map { Matter.replicas($0.group) } + cluster.movingGroups.map(Matter.move)
+        let wait =
+            balanceObstacle ?? placementStandstill ?? (plan.waits + repairs.waits).first?.wait
+        guard let wait else { return .settled }
+        return .wait(open.isEmpty ? wait : Wait(wait.reason, until: .others(open)))
     }
 
-    /// The repairs that are due. Without any, and if all is well, the next moves for balance.
-    func wantedMoves(atMost most: Int) -> Moves {
-        guard let policy, cluster.isPlaced, !cluster.isUnseenSinceAcceptance else { return [] }
-        let repairs = repairs(atMost: most, onlyAsked: false)
-        if !repairs.isEmpty || !isHealthy { return repairs }
-        let limit = min(Int(policy.movesMax), most)
-        let balance = moves(atMost: limit) { state, placement in
-            placement.balance(
-                state.voters, of: cluster.replicas(of: state), without: state.failed(at: now))
+    /// Why automation starts no move for a while; nil if nothing suspends it.
+    private var placementSuspension: Wait? {
+        if let guarded = cluster.guarded {
+            return wait(for: guarded, since: cluster.blind?.since ?? cluster.freeze?.since ?? now)
         }
-        if !balance.isEmpty { return balance }
-        let transfers = moves(atMost: limit) { state, placement in
-            guard let old = state.leader, state.failed(at: now) == nil else { return nil }
-            return placement.leader(of: state.voters, insteadOf: old).map {
-                .init(old: old, new: $0, why: .leaders)
-            }
+        guard let pause = cluster.pause, now < pause.until else { return nil }
+        return wait(for: .paused(pause.until), since: now)
+    }
+
+    /// The same, or that its mode does not let it.
+    var placementStandstill: Wait? {
+        placementSuspension
+            ?? (policy?.placement == .act ? nil : Wait(.mode(.placement), until: .request))
+    }
+
+    /// The repairs that are due, whatever the mode is. Without any, and if all is well, the next moves
+    /// for balance.
+    ///
+    /// - Parameter isAsked: whether a person starts them, so that failed ones need no pause.
+    func wantedMoves(atMost most: Int, isAsked: Bool = false) -> Moves {
+        guard cluster.isPlaced, !cluster.isUnseenSinceAcceptance else { return [] }
+        let starter: Starter = isAsked ? .person : .proposal
+        let repairs = repairs(atMost: most, starter).moves
+        if !repairs.isEmpty || balanceObstacle != nil { return repairs }
+        return balance(atMost: most, starter).moves
+    }
+
+    /// Moves that spread the replicas or, without any, the leaderships.
+    private func balance(atMost most: Int, _ starter: Starter) -> Plan {
+        let limit = min(Int(policy?.movesMax ?? 0), most)
+        let replicas = plan(atMost: limit, starter) { _, state, placement in
+            placement.balance(
+                state.voters, of: cluster.replicas(of: state), without: failed(in: state)
+            )
+            .map(Need.change) ?? .nothing
+        }
+        if !replicas.moves.isEmpty { return replicas }
+        var leaders = plan(atMost: limit, starter) { group, state, placement in
+            guard let old = state.leader, failed(in: state) == nil,
+                let new = placement.leader(of: state.voters, insteadOf: old),
+                capabilities(of: group).transfer
+            else { return .nothing }
+            return .change(.init(old: old, new: new, why: .leaders))
         }
         // The journal may not know a new leader yet. Its move would end and begin until then.
-        return transfers.filter { evidence.group($0).view?.leader.node != $1.change.node }
+        leaders.moves.removeAll { evidence.group($0).view?.leader.node == $1.change.node }
+        leaders.waits += replicas.waits
+        return leaders
     }
 
-    /// A move in each group that has lost a replica, lacks one or has too many, the weakest first.
-    ///
-    /// - Parameter onlyAsked: whether only nodes are emptied that a person wants to be empty.
-    private func repairs(atMost limit: Int, onlyAsked: Bool) -> Moves {
-        if onlyAsked && !nodes.keys.contains(where: isToBeEmptied) { return [] }
-        let due = (0..<groups.count).compactMap { index in
-            groups.look(at: index) {
-                $0.move != nil || $0.has(cluster.replicas(of: $0), as: placement)
-                    ? nil : (spare(in: $0.voters), index)
-            }
-        }
-        return moves(atMost: limit, in: due.sorted(by: <).map(\.1)) { state, placement in
-            let change = repair(of: state, placement)
-            return !onlyAsked || change?.old.map(isToBeEmptied) ?? false ? change : nil
-        }
-    }
-
-    /// A move in each group that needs a change, and that nobody else changes. Each sees those before it.
-    /// `order` has the places of the groups; nil: all.
-    private func moves(
-        atMost limit: Int, in order: [Int]? = nil,
-        _ needed: (borrowing GroupState, Placement) -> Placement.Change?
-    ) -> Moves {
-        var (placement, moves) = (placement, Moves())
-        for index in order ?? Array(0..<groups.count) where moves.count < limit {
-            let change = groups.look(at: index) {
-                $0.move == nil && $0.configuration != nil ? needed($0, placement) : nil
-            }
-            guard let change, case let group = groups.keys[index],
-                !seats.of(group).contains(where: isChanging),
-                groups[group]?.setback?.pauses(at: now, policy ?? Policy()) != true,
-                change.why != .leaders || capabilities(of: group).transfer,
-                let move = move(change, in: group)
-            else { continue }
-            moves.append((group, move))
-            placement.count(change)
-        }
-        return moves
-    }
-
-    private func isChanging(_ seat: Seat) -> Bool {
-        cluster.isOpen(seat) || seat.step.outstanding?.command.require != nil
+    /// The node that failed in the group's last move, if it is not to be tried again yet.
+    private func failed(in state: borrowing GroupState) -> NodeID? {
+        state.setback.flatMap { hasCome($0.until) ? nil : $0.node }
     }
 
     /// Whether a person has asked for the node to be emptied or removed. While removals are suspended,
     /// the request has to override that.
-    private func isToBeEmptied(_ node: NodeID) -> Bool {
+    func isToBeEmptied(_ node: NodeID) -> Bool {
         let removal = sagas[node].flatMap {
             $0.kind.isRemoval && $0.reason == .request ? $0 : nil
         }
@@ -97,47 +113,26 @@ extension Decider {
         return removal != nil || nodes[node]?.drained != nil
     }
 
-    /// The most useful repair of a group; nil if there is none. Learners that somebody else has added
-    /// leave, but one of them can become the replica that the group lacks.
-    private func repair(of state: GroupState, _ placement: Placement) -> Placement.Change? {
-        let learners = state.strangers(placement)
-        let next = learners.first(where: placement.canVote)
-        let repair = repairVoters(of: state, placement, with: next?.node)
-        // A learner on a lost disk also leaves if its node gets the replica.
-        if let other = learners.first(where: { $0 != next || $0.node != repair?.new }) {
-            return .init(old: other.node, new: nil, why: .surplus)
+    /// What has to be repaired in the cluster before it is balanced; nil if nothing has.
+    private var balanceObstacle: Wait? {
+        var away: [(node: NodeID, since: Timestamp)] = []
+        nodes.eachValue { known in
+            if known.isAdmitted && known.liveness != .up || known.removal != nil {
+                away.append((known.identity.node, known.livenessSince))
+            }
         }
-        return repair
-    }
-
-    /// The most useful repair of the group's voters. A node that has lost its disk gets its replica
-    /// again on the new one.
-    ///
-    /// - Parameter learner: a node that has a part of the data already.
-    func repairVoters(
-        of state: GroupState, _ placement: Placement, with learner: NodeID? = nil
-    ) -> Placement.Change? {
-        let returning = state.configuration?.members.first {
-            $0.role == .voter && placement.canReturn($0)
+        if let first = away.first {
+            return Wait(.away(away.map(\.node)), until: .evidence(overdueAt: overdue(first.since)))
         }
-        if let node = returning?.node { return .init(old: node, new: node, why: .lost) }
-        let failed = state.setback.flatMap { now < $0.until && !$0.isOfLeader ? $0 : nil }
-        let replicas = cluster.replicas(of: state)
-        let mute = (state.configuration?.members ?? []).filter { !placement.votes($0) }.map(\.node)
-        let change = placement.repair(
-            state.voters, to: replicas, with: learner, without: failed?.node, mute: mute)
-        // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
-        guard change == nil, let failed, now >= failed.again(policy ?? Policy()) else {
-            return change
+        if let saga = sagas.values.first(where: { !$0.isStalled }) {
+            return waitForChange(of: saga.node)?.wait
         }
-        return placement.repair(state.voters, to: replicas, with: learner, mute: mute)
-    }
-
-    /// Whether nothing has to be repaired in the whole cluster. Balance waits for that.
-    private var isHealthy: Bool {
-        let isBad = nodes.hasValue { $0.isAdmitted && $0.liveness != .up || $0.removal != nil }
-        return !isBad && sagas.allSatisfy { $0.value.isStalled }
-            && !groups.hasValue { $0.move != nil || $0.configuration == nil }
+        if groups.hasValue({ $0.configuration == nil }) {
+            let names = groups.filter { $0.value.configuration == nil }.map(\.key)
+            return Wait(.unreported(names), until: .evidence(overdueAt: overdue(cluster.at)))
+        }
+        let moves = cluster.movingGroups.map(Matter.move)
+        return moves.isEmpty ? nil : Wait(.moves, until: .others(moves))
     }
 
     // MARK: Moves
@@ -173,39 +168,13 @@ extension Decider {
         return isOver || wanted.allSatisfy(\.isDone) ? nil : move
     }
 
-    func start(_ move: Move, in group: GroupID, _ proofs: [Proof] = []) -> [Event] {
+    func start(_ move: Move, in group: GroupID, _ proofs: [Proof] = []) -> Events {
         let wanted = seats(for: move.change, in: group, owner: .move(group))
-        return [
-            .move(.started(group, move, proofs: proofs)),
-            .seats(.wanted(wanted, of: move.change.node)),
-        ]
+        return Events(.move(.started(group, move, proofs: proofs)))
+            .then([.seats(.wanted(wanted, of: move.change.node))])
     }
 
     private func store(of node: NodeID) -> StoreID {
         nodes[node]?.identity.store ?? Identifier(high: 0, low: 0)
-    }
-}
-
-extension GroupState {
-    /// Learners that somebody else has added. They occupy the places of newcomers.
-    func strangers(_ placement: Placement) -> [Member] {
-        (configuration?.members ?? []).filter { member in
-            member.role == .learner && member.node != move?.newNode && !placement.isWanted(member)
-        }
-    }
-
-    /// Whether it has the wanted number of replicas, all on nodes that keep them.
-    fileprivate borrowing func has(_ replicas: Int, as placement: Placement) -> Bool {
-        var voters = 0
-        for member in configuration?.members ?? [] {
-            if !placement.isWanted(member) { return false }
-            if member.role == .voter { voters += 1 }
-        }
-        return voters == replicas
-    }
-
-    /// The node that failed in its last move, if it is not to be tried again yet.
-    fileprivate func failed(at moment: Timestamp) -> NodeID? {
-        setback.flatMap { moment < $0.until ? $0.node : nil }
     }
 }

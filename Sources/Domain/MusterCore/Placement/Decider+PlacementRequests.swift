@@ -15,21 +15,52 @@ extension Decider {
     func place(_ request: Request) throws(Obstacle) -> [Event] {
         try refuse(standalone ?? unplaced(nil) ?? cluster.guarded)
         if let pause = cluster.pause, now < pause.until { throw Obstacle(.paused(pause.until)) }
-        return wantedMoves(atMost: 1024).flatMap { group, move in
+        return wantedMoves(atMost: 1024, isAsked: true).flatMap { group, move in
             var asked = move
             asked.change.principal = request.principal
-            return start(asked, in: group)
+            return start(asked, in: group).all
         }
     }
 
-    /// Empties a node. It stays in the cluster.
-    func drain(_ node: NodeID, _ request: Request) throws(Obstacle) -> [Event] {
+    /// Empties a node. It stays in the cluster. The request is answered when the node has no replica.
+    func drain(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(standalone ?? absent(node) ?? unplaced(node))
         if !cluster.isMember(node) { throw Obstacle(.notMember(node)) }
-        if nodes[node]?.drained != nil { return [] }
+        let isDrained = nodes[node]?.drained != nil
         // A replica without another place stays, so no override helps.
-        try refuse(noRoom(without: node, []))
-        return [.node(.drained(node, by: request.principal))]
+        if !isDrained { try refuse(noRoom(without: node, [])) }
+        guard isEmpty(node) else {
+            let drained = NodeEvent.drained(node, by: request.principal, request: request.id)
+            return accepted(request).then([.node(drained)])
+        }
+        return completed(request).after(
+            isDrained ? [] : [.node(.drained(node, by: request.principal))])
+    }
+
+    /// Answers the requests to drain a node when it is empty, or is not drained any more.
+    func verdict(onDrainOf node: NodeID) -> Verdict {
+        let isEmpty = isEmpty(node)
+        if !isEmpty && nodes[node]?.drained != nil {
+            if groups.hasValue({ $0.has(node) }) || cluster.unreportedGroups(of: node).isEmpty {
+                return .wait(Wait(.replicas(node), until: .others([.placement])))
+            }
+            let overdueAt = overdue(nodes[node]?.drained ?? now)
+            return .wait(
+                Wait(
+                    .unreported(cluster.unreportedGroups(of: node)),
+                    until: .evidence(overdueAt: overdueAt)))
+        }
+        let failure: Refusal? = isEmpty ? nil : .superseded(node)
+        let own = cluster.drains.filter { $0.node == node }
+        return .settled(unless: own.map { .request(.completed($0.request, failure)) })
+    }
+
+    /// Whether no group has the node as a member or may have it, and no command that may add it is in progress.
+    private func isEmpty(_ node: NodeID) -> Bool {
+        !groups.hasValue { $0.has(node) } && cluster.unreportedGroups(of: node).isEmpty
+            && !seats.all.contains {
+                $0.node == node && $0.step.outstanding?.command.require != nil
+            }
     }
 
     /// The refusal if the other nodes are too few for the replicas of this one; nil if they are enough.
@@ -49,7 +80,7 @@ extension Decider {
     /// Moves one replica to another node.
     func moveReplica(
         _ request: Request, of group: GroupID, from old: NodeID, to new: NodeID
-    ) throws(Obstacle) -> [Event] {
+    ) throws(Obstacle) -> Events {
         try refuse(standalone ?? unplaced(old) ?? absent(old) ?? absent(new))
         guard let state = groups[group] else {
             throw Obstacle(.unknownGroup(in: group))
@@ -72,9 +103,9 @@ extension Decider {
                     ?? (isLeaving ? drained : Refusal.nodeDown(new)))
         }
         let change = Placement.Change(old: old, new: new, why: .request)
-        guard let move = move(change, in: group, request) else { return [] }
+        guard let move = move(change, in: group, request) else { return completed(request) }
         let proof = proveReplacement(move.change, in: group, request)
         if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
-        return [.request(.accepted(request.id, nil))] + start(move, in: group, [proof])
+        return accepted(request).then(start(move, in: group, [proof]).all)
     }
 }

@@ -34,7 +34,9 @@ extension GroupContext {
         var places = ready > 0 && after.canGrow ? 1 : 0
         // A dead voter makes the group no stronger. It stays only while others can come in beside it.
         if isDead(node) {
-            let mayGo = ready > 0 || decider.capabilities(of: group).addNeedsAllVoters
+            let mayGo =
+                ready > 0 || decider.capabilities(of: group).addNeedsAllVoters
+                || successor.map { decider.shareAddress($0, node) } ?? false
             places = mayGo ? own + coming.count : 0
         }
         return max(0, floor - min(places, max(own, floor - after.voters)))
@@ -101,8 +103,16 @@ extension GroupContext {
             in: group, proof.unhealthy, proof.healthy.count, proof.voters.count, proof.needed)
     }
 
-    private func refuseLearner(_ node: NodeID, _ proof: Proof) -> Refusal? {
+    /// The refusal if the group has the node already, or another member at its address.
+    private func hasPlace(_ node: NodeID) -> Refusal? {
         if view(of: node) != nil { return .alreadyMember(in: group, node) }
+        return members.first { decider.shareAddress($0.member.node, node) }.map {
+            .addressTaken(in: group, node, $0.member.node)
+        }
+    }
+
+    private func refuseLearner(_ node: NodeID, _ proof: Proof) -> Refusal? {
+        if let refusal = hasPlace(node) { return refusal }
         let slots = decider.learnerSlots(of: group, for: node)
         let isFull = learners.count >= slots
         let isLast = learners.count + 1 == slots && nodes[node]?.role == .readonly
@@ -117,7 +127,7 @@ extension GroupContext {
     }
 
     private func refuseVoter(_ node: NodeID, _ proof: Proof) -> Refusal? {
-        if view(of: node) != nil { return .alreadyMember(in: group, node) }
+        if let refusal = hasPlace(node) { return refusal }
         if proof.voters.count > 1 { return critical(node, proof) }
         let own = seen.own(node)
         let isRunning = own != nil && own?.state != .stopped
@@ -149,7 +159,7 @@ extension GroupContext {
     func notCaughtUp(_ node: NodeID) -> Refusal? {
         let since = seen.member(node)?.caughtUpSince
         let stable = since.map { now - $0 } ?? .zero
-        if since != nil && stable >= policy.stabilization { return nil }
+        if let since, decider.hasCome(since + policy.stabilization) { return nil }
         let match: LogIndex? = view(of: node)?.match ?? seen.own(node)?.applied
         let commit: LogIndex? = observation?.commitBefore
         return .notCaughtUp(

@@ -23,6 +23,13 @@ extension GroupContext {
 }
 
 extension Decider {
+    /// Whether two nodes announce the same server. An address without a port may be a machine with
+    /// several servers.
+    func shareAddress(_ one: NodeID, _ other: NodeID) -> Bool {
+        guard one != other, let address = nodes.look(one, { $0.address }) else { return false }
+        return nodes.look(other) { $0.address } == address && address.contains(":")
+    }
+
     /// The most important problem that would prevent the start of the successor's server after the
     /// node has left; nil if its agent reports none.
     func problemAtStart(of successor: NodeID, insteadOf node: NodeID) -> NodeProblem? {

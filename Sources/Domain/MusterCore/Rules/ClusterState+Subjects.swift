@@ -28,7 +28,7 @@ extension ClusterState {
             sagas.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
         for node in others where !changes.contains(.saga(node)) { changes.append(.saga(node)) }
         result += busyGroups(heard) + changes
-        if heard == nil && isPlaced { result.append(.placement) }
+        if heard == nil && (isPlaced || !drains.isEmpty) { result.append(.placement) }
         return result
     }
 
@@ -113,17 +113,16 @@ extension ClusterState {
     /// What to evaluate after the manager's own wake-ups have led to these events.
     ///
     /// If a cluster has only one change, and it has just started or issued a command, only the
-    /// change itself can continue. Commands are waited for. Otherwise everything is evaluated.
+    /// seats and the change itself can have other verdicts. Otherwise everything is evaluated.
     package func subjects(after events: [Event]) -> [Subject] {
         guard !isPlaced, sagas.count == 1 else { return subjects(heardOf: nil) }
-        var isWaiting = true
         for event in events {
             switch event {
-            case .command(.issued): continue
-            case .saga(.started), .seats(.wanted), .step(.started): isWaiting = false
+            case .command(.issued), .saga(.started), .seats(.wanted), .step(.started): continue
             default: return subjects(heardOf: nil)
             }
         }
-        return isWaiting ? [] : busyGroups(nil) + [.saga(sagas.keys[0])]
+        let others = seats.of(nil).map(\.node).filter { $0 != sagas.keys[0] }
+        return busyGroups(nil) + (sagas.keys + others).map(Subject.saga)
     }
 }

@@ -229,6 +229,6 @@ extension Decider {
         if !isKnown && outstanding.command.require != nil {
             return [.command(.inDoubt(report.command, node, group)), isOver]
         }
-        return failure.map { StepMachine(self, seat).failed(outstanding, $0) } ?? [isOver]
+        return failure.map { StepMachine(self, seat).failed(outstanding, $0).all } ?? [isOver]
     }
 }

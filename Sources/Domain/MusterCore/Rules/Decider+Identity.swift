@@ -4,11 +4,7 @@ internal import MusterModel
 
 extension Decider {
     /// Rule 1.1: the refusal if the node has the data of another cluster; nil otherwise.
-    func foreignness(_ known: NodeState) -> Refusal? {
-        guard let engine = cluster.engine, let own = known.engine, own != engine, !known.blank
-        else { return nil }
-        return .foreign(known.identity.node, own.recoveryEpoch, own.cluster)
-    }
+    func foreignness(_ known: NodeState) -> Refusal? { cluster.foreignness(known) }
 
     /// Why the node gets no commands for its servers, even by request; nil if it does.
     func identityBar(_ known: NodeState) -> Refusal? {
@@ -79,7 +75,7 @@ extension Decider {
             return conflict(known, with: isSameDisk ? rival.boot : rival.store)
         }
         guard let start = known.conflictStart, known.identity.start > start,
-            now - known.started > policy.lease, now - heard.heard.appended <= policy.lease,
+            isOver(known.started + policy.lease), now - heard.heard.appended <= policy.lease,
             rival.map({ now - $0.heard.appended > policy.lease }) ?? true
         else { return [] }
         return [.node(.conflictEnded(node))]

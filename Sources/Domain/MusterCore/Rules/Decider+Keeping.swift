@@ -16,7 +16,7 @@ extension Decider {
             }
             return new == policy
                 ? [] : [.cluster(.policyConfigured(new))] + switchedOn(from: policy, to: new)
-        case .cancel(let node): return try cancel(request, node)
+        case .cancel(let node): return try cancel(request, node).all
         case .extend(let node, let delay):
             guard let removal = nodes[node]?.removal else {
                 throw Obstacle(absent(node) ?? nothingPending(of: node))
@@ -38,7 +38,7 @@ extension Decider {
             }
             return [.node(.released(node, why: .request))] + restartedDeadline(of: node)
         case .place: return try place(request)
-        case .drain(let node): return try drain(node, request)
+
         case .pause(let length):
             try refuse(standalone)
             return [.cluster(.paused(try interval(length, request)))]
@@ -58,13 +58,15 @@ extension Decider {
     /// Holds and pauses that have expired. The events make this visible in the journal.
     func expirations() -> [Event] {
         var events: [Event] = []
-        if let pause = cluster.pause, pause.until <= now {
+        if let pause = cluster.pause, hasCome(pause.until) {
             events.append(.cluster(.resumed(why: .expired)))
         }
-        for (node, known) in nodes {
-            if let hold = known.hold, hold.until <= now {
-                events.append(.node(.released(node, why: .expired)))
+        nodes.eachValue { known in
+            if let hold = known.hold, hasCome(hold.until) {
+                events.append(.node(.released(known.identity.node, why: .expired)))
             }
+            // The end of damping needs no event, but the node counts again from then on.
+            if let calm = known.flaps.calm(after: now) { wake(at: calm) }
         }
         return events
     }
@@ -95,35 +97,48 @@ extension Decider {
 
     // MARK: Retry and approve
 
-    /// Continues a stalled saga at once.
-    func retry(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
+    /// Continues a change at once that is stalled, or that pauses because it keeps failing.
+    func retry(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(absent(node))
-        guard let saga = sagas[node], case .stalled(let stalled, _) = saga.phase else {
-            throw Obstacle(.notStalled(node))
-        }
-        // The overrides of the request count for the proofs of this attempt.
-        var asked = saga
-        asked.overrides += request.overrides.filter { !saga.overrides.contains($0) }
-        let plan = try retry(asked)
-        if plan.isEmpty { throw Obstacle(nodes[node]?.liveness == .up ? stalled : .nodeDown(node)) }
-        return plan.flatMap { event -> [Event] in
+        let (plan, stalled) = try nextAttempt(of: node, request.overrides)
+        let answered = plan.all.flatMap { event -> [Event] in
             switch event {
             case .saga(.started(var again, let proofs)):
                 again.principal = request.principal
                 again.requests.append(request.id)
                 again.overrides += request.overrides.filter { !again.overrides.contains($0) }
-                return [
-                    .request(.accepted(request.id, nil)), .saga(.started(again, proofs: proofs)),
-                ]
+                return accepted(request).all + [.saga(.started(again, proofs: proofs))]
             case .saga(.ended(_, let refusal)):
                 return [event, .request(.completed(request.id, refusal))]
             default: return [event]
             }
         }
+        // A plan that only proposes a replacement has neither begun nor ended the change.
+        guard answered.count > plan.all.count, let events = Events(answered) else {
+            throw Obstacle(stalled)
+        }
+        return events
+    }
+
+    /// The events of the next attempt, and the refusal if they do not continue the change.
+    private func nextAttempt(
+        of node: NodeID, _ overrides: [Request.Override]
+    ) throws(Obstacle) -> (Events, Refusal) {
+        if var saga = sagas[node], case .stalled(let stalled, _) = saga.phase {
+            // The overrides of the request count for the proofs of this attempt.
+            saga.overrides += overrides.filter { !saga.overrides.contains($0) }
+            return (try atOnce(retry(saga), otherwise: stalled), stalled)
+        }
+        let idle = Refusal.notStalled(node)
+        guard sagas[node] == nil, let known = nodes[node], known.repetition?.isLong == true,
+            case .act(let plan) = known.removal == nil
+                ? begin(node) : verdict(onPendingRemovalOf: node)
+        else { throw Obstacle(idle) }
+        return (plan, idle)
     }
 
     /// Carries out the request of a proposal.
-    func approve(_ request: Request, _ id: SequenceNumber) throws(Obstacle) -> [Event] {
+    func approve(_ request: Request, _ id: SequenceNumber) throws(Obstacle) -> Events {
         guard let entry = cluster.proposals.first(where: { $0.id == id && $0.withheld == nil })
         else {
             let why = cluster.proposalsPast.last { $0.id == id }?.why
@@ -133,7 +148,7 @@ extension Decider {
         var sent = request
         sent.action = entry.action
         try refuse(whyOver(entry) ?? untouchable(sent))
-        return try [.proposal(.ended(entry.rule, entry.node, nil))] + act(sent)
+        return try act(sent).after([.proposal(.ended(entry.rule, entry.node, nil))])
     }
 
     // MARK: Adopt and forget
@@ -181,7 +196,8 @@ extension Decider {
             throw Obstacle(.stillMember(node))
         }
         let reason = Refusal.supersededBy(nil, request.text)
-        return sagas.values.flatMap { end($0, reason) }
+        let drains = cluster.drains.map { Event.request(.completed($0.request, reason)) }
+        return sagas.values.flatMap { end($0, reason).all } + drains
             + nodes.keys.map { .node(.forgotten($0)) }
             + groups.keys.flatMap { end(of: $0, by: .deleted($0)) } + [.cluster(.forgotten)]
     }
@@ -194,24 +210,6 @@ extension Decider {
                 && nodes.contains { other, state in
                     other != node && state.listed(group) != nil
                 }
-        }
-    }
-}
-
-extension Refusal.Code {
-    /// Whether the reason is a missing or old view.
-    var isOfView: Bool {
-        switch self {
-        case .stale, .unconfirmed, .noLeader, .newTerm, .evidenceTooShort: true
-        default: isPassing
-        }
-    }
-
-    /// Whether the reason is only a change in progress. The view is usable then.
-    var isPassing: Bool {
-        switch self {
-        case .changeInFlight, .closed, .inDoubt, .changeNotPermitted: true
-        default: false
         }
     }
 }

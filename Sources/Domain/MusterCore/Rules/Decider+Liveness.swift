@@ -7,7 +7,7 @@ extension Decider {
     /// The maximum number of events of one decision. The next wake-up continues.
     private static let eventsMax = 64
 
-    func decideLiveness() -> [Event] {
+    func livenessEvents() -> [Event] {
         if let policy {
             let first = expirations() + raisedSizes()
             if !first.isEmpty { return first }
@@ -75,19 +75,19 @@ extension Decider {
     /// Whether the node is up, was heard recently, and no other process uses its name.
     private func isSteady(_ known: borrowing NodeState, _ policy: Policy) -> Bool {
         known.liveness == .up && known.conflict == nil && known.strays.isEmpty
-            && now - silentFrom(known.lastSign(evidence)) <= policy.lease * Policy.suspectLeases
+            && !isOver(silentFrom(known.lastSign(evidence)) + policy.lease * Policy.suspectLeases)
             && evidence.look(known.identity.node) { $0.rival == nil } ?? true
     }
 
     private func liveness(of node: NodeID, _ known: NodeState, _ policy: Policy) -> [Event] {
         let heard = known.lastHeard(evidence)
-        let silence = now - silentFrom(known.lastSign(evidence))
+        let silent = silentFrom(known.lastSign(evidence))
         switch known.liveness {
         case .unknown: return []
         case .up:
-            guard silence > policy.lease * Policy.suspectLeases else { return [] }
+            guard isOver(silent + policy.lease * Policy.suspectLeases) else { return [] }
             return [.node(.suspected(node, lastHeard: heard, by: nil))]
-        case .suspect where silence > policy.lease * Policy.downLeases:
+        case .suspect where isOver(silent + policy.lease * Policy.downLeases):
             return [.node(.down(node, lastHeard: heard))] + schedule(node, known, policy)
         case .suspect, .down:
             guard now - heard <= policy.lease, heard > known.livenessSince else {
@@ -139,12 +139,12 @@ extension Decider {
         }
         if isBlind { return freeze.calmSince == nil ? nil : [.cluster(.frozen(silent: silent))] }
         guard let calm = freeze.calmSince else { return [.cluster(.calmed)] }
-        if now - calm < policy.lease { return nil }
+        if !hasCome(calm + policy.lease) { return nil }
         return [.cluster(.thawed)] + restartedDeadlines(policy, .thaw)
     }
 
     /// Rule 3.7: the manager reports that it may be blind, or that it is not any more.
-    func decideBlindness(_ blindness: Blindness?) -> [Event] {
+    func blindnessEvents(_ blindness: Blindness?) -> [Event] {
         guard let policy else { return [] }
         if let blindness { return cluster.blind == nil ? [.cluster(.blinded(blindness))] : [] }
         if cluster.blind == nil { return [] }
@@ -161,28 +161,6 @@ extension Decider {
         }
     }
 
-    // MARK: The next moment
-
-    /// The times at which liveness may change, or something is due, without a new input.
-    func livenessDeadlines(_ consider: (Timestamp) -> Void) {
-        let policy = policy ?? Policy()
-        let tick = Duration.milliseconds(1)
-        nodes.eachValue { known in
-            let start = silentFrom(known.lastSign(evidence))
-            switch known.liveness {
-            case .up: consider(start + policy.lease * Policy.suspectLeases + tick)
-            case .suspect: consider(start + policy.lease * Policy.downLeases + tick)
-            case .unknown, .down: break
-            }
-            if let removal = known.removal { consider(removal.due) }
-            if let hold = known.hold { consider(hold.until) }
-            if let calm = known.flaps.calm(after: now) { consider(calm) }
-            if known.conflict != nil { consider(known.started + policy.lease + tick) }
-            for stray in known.strays { consider(stray.since + policy.lease + tick) }
-        }
-        if let pause = cluster.pause { consider(pause.until) }
-        if let calm = cluster.freeze?.calmSince { consider(calm + policy.lease) }
-    }
 }
 
 extension NodeState {

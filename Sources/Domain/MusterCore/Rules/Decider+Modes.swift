@@ -10,8 +10,9 @@ extension Decider {
 
     /// What automation does with its plan: if the mode of the change does not allow it, the change
     /// is only proposed or reported.
-    func automatic(_ plan: [Event]) -> [Event] {
-        for case .saga(.started(let saga, let proofs)) in plan {
+    func automatic(_ verdict: Verdict) -> Verdict {
+        guard case .act(let plan) = verdict else { return verdict }
+        for case .saga(.started(let saga, let proofs)) in plan.all {
             let node = saga.node
             let (rule, action): (Rule, Request.Action)
             switch saga.kind {
@@ -25,7 +26,7 @@ extension Decider {
             }
             if mode(rule, of: node) != .act { return propose(rule, node, action, proofs: proofs) }
         }
-        return plan
+        return verdict
     }
 
     /// The current hold of the node; nil if there is none.

@@ -86,13 +86,23 @@ extension Decider {
 
     /// Rule 2.4: a newer version ends a dispute. If only the version is new, no agent reports it as a
     /// fact, so the view comes from the evidence.
-    func endOfDispute(in group: GroupID) -> [Event] {
-        guard let known = groups[group], let disputed = known.disputed else { return [] }
+    func verdict(onDisputeIn group: GroupID) -> Verdict {
+        guard let disputed = groups.look(group, { $0.disputed }) ?? nil, let known = groups[group]
+        else {
+            return .settled
+        }
         let context = GroupContext(self, group, mover: nil)
-        guard let seen = context.observation, seen.term >= context.term, context.leader != nil,
-            seen.view.confirmed, seen.view.version > disputed
-        else { return [] }
-        return configuration(seen.view, group, known)
+        if let seen = context.observation, seen.term >= context.term, context.leader != nil,
+            seen.view.confirmed, seen.view.version > disputed,
+            let events = Events(configuration(seen.view, group, known))
+        {
+            return .act(events)
+        }
+        let refusal = Refusal.disputed(in: group, "\(disputed)")
+        // A read point moves on with every write. An index needs another term or another change.
+        return capabilities(of: group).configurationVersion == .readPoint
+            ? .wait(wait(for: refusal, since: cluster.at))
+            : .wait(Wait(.refusal(refusal), until: .person))
     }
 
     private func configuration(_ view: LeaderView, _ group: GroupID, _ known: GroupState) -> [Event]

@@ -91,6 +91,9 @@ extension ClusterState {
         engineSince != nil && groups.hasValue { $0.isUnseen }
     }
 
+    /// The groups that nobody has reported since then.
+    var unseenGroups: [GroupID] { groups.filter { $0.value.isUnseen }.map(\.key) }
+
     /// Whether the node left its groups because the cluster accepted the identity of other data. It
     /// still has the earlier data, so it is neither stopped nor cleared.
     ///

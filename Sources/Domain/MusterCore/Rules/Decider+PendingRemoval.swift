@@ -4,24 +4,31 @@ internal import MusterModel
 // gap during the whole delay, that they cannot reach it.
 
 extension Decider {
-    func decidePendingRemoval(of node: NodeID) -> [Event] {
-        guard let policy, let known = nodes[node], let removal = known.removal else { return [] }
-        if isTakenCareOf(node) { return [] }
-        if !cluster.isMember(node) { return [.removal(.cancelled(node, why: .removed))] }
-        if let bar = known.conflict ?? contact(with: node, policy) { return hold(node, bar) }
+    func verdict(onPendingRemovalOf node: NodeID) -> Verdict {
+        guard let policy, let known = nodes[node], let removal = known.removal else {
+            return .settled
+        }
+        func blocked(by refusal: Refusal) -> Verdict {
+            wait(for: Obstacle(refusal), .removal(node), since: removal.due)
+        }
+        if isTakenCareOf(node), let wait = waitForChange(of: node) { return wait }
+        if !cluster.isMember(node) {
+            return .act(Events(.removal(.cancelled(node, why: .removed))))
+        }
+        if let bar = known.conflict ?? contact(with: node, policy) { return blocked(by: bar) }
         if removal.blocked?.code == .stillInContact {
-            return [restarted(node, removal, policy, .evidence)]
+            return .act(Events(restarted(node, removal, policy, .evidence)))
         }
-        if let still = standstill(of: node) ?? damping(of: node) { return hold(node, still) }
+        if let still = standstill(of: node) ?? damping(of: node) { return blocked(by: still) }
         if let code = removal.blocked?.code, code == .held || code == .paused || code == .damped {
-            return [restarted(node, removal, policy, .released)]
+            return .act(Events(restarted(node, removal, policy, .released)))
         }
-        if now < removal.due { return [] }
-        if let guarded = cluster.guarded { return hold(node, guarded) }
+        if now < removal.due { return .wait(Wait(.removalDelay, until: .time(removal.due))) }
+        if let guarded = cluster.guarded { return blocked(by: guarded) }
         if let missing = missingEvidence(node, removal, policy) {
-            // A proposal stays open while a view is only late.
-            if missing.code.isOfView && proposal(.removal, node) != nil { return [] }
-            return hold(node, missing)
+            // A recorded obstacle would end the proposal, although a view is only late.
+            let isLate = missing.code.isOfView && proposal(.removal, node) != nil
+            return isLate ? .wait(wait(for: missing, since: now)) : blocked(by: missing)
         }
         return automatic(removeByItself(node, .silence))
     }
@@ -39,12 +46,6 @@ extension Decider {
     func isTakenCareOf(_ node: NodeID) -> Bool {
         guard let saga = sagas[node] else { return cluster.holder(of: node) != nil }
         return !saga.kind.isSuperseded
-    }
-
-    /// Reports why the removal is blocked, if the reason is new.
-    private func hold(_ node: NodeID, _ refusal: Refusal) -> [Event] {
-        if refusal.isSaid(by: nodes[node]?.removal?.blocked) { return [] }
-        return [.removal(.blocked(node, refusal, proofs: []))]
     }
 
     /// The refusal if a leader has contact with the node: then only its agent is down.

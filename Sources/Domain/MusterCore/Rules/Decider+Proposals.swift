@@ -9,23 +9,31 @@ extension Decider {
         cluster.proposals.first { $0.rule == rule && $0.node == node }
     }
 
-    /// Reports or proposes a change, if that was not done before.
-    func propose(_ rule: Rule, _ node: NodeID, _ action: Request.Action, proofs: [Proof]) -> [Event]
+    /// Reports or proposes a change once, and then waits for a request.
+    func propose(_ rule: Rule, _ node: NodeID, _ action: Request.Action, proofs: [Proof]) -> Verdict
     {
         let withheld = whyWithheld(rule, node)
-        if let old = proposal(rule, node) {
-            if old.action == action {
-                // A proposal stays open while automation is paused or the node is held.
-                if old.withheld?.code == withheld?.code { return [] }
-                if old.withheld == nil && withheld?.code != .observing { return [] }
-            }
-        } else if cluster.proposals.count >= Proposal.countMax {
-            return []
+        guard isNew(rule, node, action, withheld) else {
+            let still = standstill(of: node).map { wait(for: $0, since: now) }
+            return .wait(still ?? Wait(.mode(rule), until: .request))
         }
-        guard let withheld else {
-            return [.proposal(.proposed(rule, node, action, proofs: proofs))]
+        let event: ProposalEvent =
+            withheld.map { .withheld(rule, node, action, $0, proofs: proofs) }
+            ?? .proposed(rule, node, action, proofs: proofs)
+        return .act(Events(.proposal(event)))
+    }
+
+    /// Whether the journal lacks that proposal, and has room for it.
+    private func isNew(
+        _ rule: Rule, _ node: NodeID, _ action: Request.Action, _ withheld: Refusal?
+    ) -> Bool {
+        guard let old = proposal(rule, node) else {
+            return cluster.proposals.count < Proposal.countMax
         }
-        return [.proposal(.withheld(rule, node, action, withheld, proofs: proofs))]
+        if old.action != action { return true }
+        // A proposal stays open while automation is paused or the node is held.
+        if old.withheld == nil { return withheld?.code == .observing }
+        return old.withheld?.code != withheld?.code
     }
 
     /// Why a change is only reported; nil if it is proposed.

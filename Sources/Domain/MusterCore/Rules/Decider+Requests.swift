@@ -8,14 +8,14 @@ extension Decider {
         if cluster.requests.contains(where: { $0.id == request.id }) { return [] }
         do {
             try refuse(outOfDate(request, said) ?? untouchable(request))
-            return try act(request)
+            return try act(request).all
         } catch {
             return [.request(.rejected(request.id, error.refusal, proofs: error.proofs))]
         }
     }
 
     /// The events of a valid request.
-    func act(_ request: Request) throws(Obstacle) -> [Event] {
+    func act(_ request: Request) throws(Obstacle) -> Events {
         switch request.action {
         case .add(let node, let role, let groups, let wipe):
             return try add(request, node, role, groups, wipe)
@@ -28,10 +28,27 @@ extension Decider {
         case .approve(let proposal): return try approve(request, proposal)
         case .move(let group, let old, let new):
             return try moveReplica(request, of: group, from: old, to: new)
-        case .configure, .cancel, .extend, .hold, .release, .drain, .place, .pause, .resume, .adopt,
+        case .drain(let node): return try drain(request, node)
+        case .configure, .cancel, .extend, .hold, .release, .place, .pause, .resume, .adopt,
             .forget:
-            return try settle(request) + [.request(.completed(request.id, nil))]
+            return completed(request).after(try settle(request))
         }
+    }
+
+    /// The answer to a request whose effect is there.
+    func completed(_ request: Request) -> Events { Events(.request(.completed(request.id, nil))) }
+
+    /// The answer to a request that waits for a change.
+    ///
+    /// - Parameter node: the node whose change is in progress already; nil: the request starts one.
+    func accepted(_ request: Request, joining node: NodeID? = nil) -> Events {
+        Events(.request(.accepted(request.id, node)))
+    }
+
+    /// The events of a plan for a request. A request does not wait to begin: it is refused.
+    func atOnce(_ plan: Verdict, otherwise refusal: Refusal) throws(Obstacle) -> Events {
+        if case .act(let events) = plan { return events }
+        throw Obstacle(plan.wait?.refusal ?? refusal, plan.wait?.proofs ?? [])
     }
 
     func refuse(_ refusal: Refusal?) throws(Obstacle) {
@@ -104,7 +121,7 @@ extension Decider {
     private func add(
         _ request: Request, _ node: NodeID, _ role: Role, _ selection: GroupSelection,
         _ wipe: StoreID?
-    ) throws(Obstacle) -> [Event] {
+    ) throws(Obstacle) -> Events {
         try refuse(standalone)
         guard let known = nodes[node] else {
             throw Obstacle(.unknownNode(node))
@@ -112,7 +129,7 @@ extension Decider {
         try refuse(unknown(request.action))
         if let owner = cluster.holder(of: node), let saga = sagas[owner], !saga.isStalled {
             if saga.kind == .join && saga.role == role {
-                return [.request(.accepted(request.id, node))]
+                return accepted(request, joining: node)
             }
             throw Obstacle(.busy(node, with: saga, at: now))
         }
@@ -122,18 +139,18 @@ extension Decider {
                 ?? noPlace(for: node, role, in: selection) ?? noUsableView)
         if groups.isEmpty { throw Obstacle(.noLeader(Term(0))) }
         var saga = newJoin(known, role, selection, .request, request)
-        if isNeedless(saga) { return [.request(.completed(request.id, nil))] }
+        if isNeedless(saga) { return completed(request) }
         if let wipe, wipe != saga.store { throw Obstacle(.otherStore(node, "\(saga.store)")) }
         saga.wipes = wipe != nil
         // A store with data is cleared first, but only if the request names it. A node that was
         // announced as blank may have got data since then.
         let clears = saga.wipes && !(known.blank && known.groups.isEmpty)
-        return [.request(.accepted(request.id, nil))] + startJoin(saga, clears: clears)
+        return accepted(request).then(startJoin(saga, clears: clears).all)
     }
 
     // MARK: Remove
 
-    private func remove(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
+    private func remove(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(standalone ?? absent(node))
         if let saga = sagas[node], !saga.isStalled {
             if saga.removesNode {
@@ -148,16 +165,16 @@ extension Decider {
         } else if !cluster.isMember(node) {
             throw Obstacle(.notMember(node))
         }
-        return try planRemoval(of: node, .request, request)
+        return try atOnce(planRemoval(of: node, .request, request), otherwise: .notMember(node))
     }
 
     /// A request for a removal that is already running waits for its end. Its overrides count from
     /// now on.
-    private func join(_ request: Request, _ saga: Saga) -> [Event] {
+    private func join(_ request: Request, _ saga: Saga) -> Events {
         let more = request.overrides.filter { !saga.overrides.contains($0) }
         // A removal for silence ends when the node is heard. A person wants it removed in any case.
         if more.isEmpty && saga.reason != .silence {
-            return [.request(.accepted(request.id, saga.node))]
+            return accepted(request, joining: saga.node)
         }
         var again = saga
         again.overrides += more
@@ -166,7 +183,7 @@ extension Decider {
             again.reason = .request
             again.principal = request.principal
         }
-        return [.request(.accepted(request.id, nil))] + start(again, seats.of(.saga(saga.node)))
+        return accepted(request).then(start(again, seats.of(.saga(saga.node))).all)
     }
 
     /// Why no pending removal can be cancelled or extended.

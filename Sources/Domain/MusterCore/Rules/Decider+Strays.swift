@@ -27,10 +27,10 @@ extension Decider {
     func strayChange(of known: NodeState, _ policy: Policy) -> [Event] {
         let node = known.identity.node
         for stray in known.strays {
-            if isOver(stray, of: known, policy) { return [.node(.strayEnded(node, stray.group))] }
+            if hasEnded(stray, of: known, policy) { return [.node(.strayEnded(node, stray.group))] }
             let context = GroupContext(self, stray.group, mover: nil)
             // The known voters get a lease to show that they go on.
-            if now - stray.since > policy.lease, cluster.mayContinue(with: stray, of: node),
+            if isOver(stray.since + policy.lease), cluster.mayContinue(with: stray, of: node),
                 context.ownState(node) == .leader, context.confirmedLeader(beside: node) == nil
             {
                 return accept(stray, of: node)
@@ -64,7 +64,7 @@ extension Decider {
         ] + drift(group, known, from: old.members, to: new.members)
     }
 
-    private func isOver(_ stray: Stray, of known: NodeState, _ policy: Policy) -> Bool {
+    private func hasEnded(_ stray: Stray, of known: NodeState, _ policy: Policy) -> Bool {
         let node = known.identity.node
         let context = GroupContext(self, stray.group, mover: nil)
         // The group has arrived at that configuration, or the server leads the known one.
@@ -82,7 +82,7 @@ extension Decider {
         case .stopped: return stray.term < context.register.term
         // An agent that is heard and says nothing about the group has no server of it.
         case nil:
-            return context.isHeard(node) && now - max(stray.since, known.started) > policy.lease
+            return context.isHeard(node) && isOver(max(stray.since, known.started) + policy.lease)
         }
     }
 }

@@ -14,9 +14,15 @@ final class Decider {
     let now: Timestamp
     /// The correlation of the request, for the change that it starts; empty for other inputs.
     private(set) var correlation = ""
+    /// The earliest time that the rules have waited for so far; nil if there is none.
+    private(set) var due: Timestamp?
     /// Where replicas are and may be.
     private(set) lazy var placement = cluster.placement(at: now)
-    /// The groups whose moves may begin.
+    /// The seats with a command to copy the data of a group.
+    private(set) lazy var copies = seats.all.filter {
+        if case .syncGroup? = $0.step.outstanding?.command.action { true } else { false }
+    }
+    /// Which moves may copy.
     private(set) lazy var turns = nextTurns()
 
     init(
@@ -36,6 +42,21 @@ final class Decider {
     var tombstones: SortedMap<StoreID, Tombstone> { cluster.tombstones }
     var policy: Policy? { cluster.policy }
 
+    /// Whether a moment has come. If it has not, the manager evaluates the cluster again then, so a
+    /// rule that asks the clock in this way needs no timer.
+    func hasCome(_ moment: Timestamp) -> Bool {
+        wake(at: moment)
+        return now >= moment
+    }
+
+    /// The same for the time after a moment.
+    func isOver(_ moment: Timestamp) -> Bool { hasCome(moment + .milliseconds(1)) }
+
+    /// Has the cluster evaluated at that moment, unless it has come.
+    func wake(at moment: Timestamp) {
+        if moment > now { due = min(due ?? moment, moment) }
+    }
+
     func decide(_ input: Input) -> [Event] {
         if case .record(let position, _) = input.source,
             let passed = cluster.next[position.partition], position.offset < passed
@@ -52,15 +73,10 @@ final class Decider {
     }
 
     func decideWake(_ subject: Subject) -> [Event] {
-        switch subject {
-        case .blindness(let blindness): recording(decideBlindness(blindness))
-        case .liveness: unrecorded.map { [$0] + decideLiveness() } ?? decideLiveness()
-        case .removal(let node): recording(decidePendingRemoval(of: node))
-        case .saga(let node): recording(decideChange(of: node))
-        case .placement: recording(decidePlacement())
-        case .seats(let group): recording(decideSeats(of: group))
-        case .old(let old): recording(decideWake(old: old))
-        }
+        let events = drive(subject)
+        // A state with an unrecorded event lists only this subject.
+        if subject == .liveness, let unrecorded { return [unrecorded] + events }
+        return recording(events)
     }
 
     private func recording(_ events: [Event]) -> [Event] {

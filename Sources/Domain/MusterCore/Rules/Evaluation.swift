@@ -25,6 +25,6 @@ package struct Evaluation {
         return nil
     }
 
-    /// The next time at which a wake-up may lead to events; nil if only an input can.
-    package var nextDeadline: Timestamp? { decider.nextDeadline }
+    /// The earliest time that the subjects which were evaluated wait for; nil if there is none.
+    package var due: Timestamp? { decider.due }
 }

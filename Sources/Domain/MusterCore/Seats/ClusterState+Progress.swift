@@ -19,7 +19,16 @@ extension ClusterState {
         }
     }
 
-    /// The same without the groups.
+    /// The groups that have a move, in order.
+    var movingGroups: [GroupID] {
+        var found: [GroupID] = []
+        for seat in seats.all {
+            if case .move(let group)? = seat.owner, found.last != group { found.append(group) }
+        }
+        return found
+    }
+
+    /// The moves without their groups.
     package var moves: [Move] { movesByGroup.map(\.move) }
 
     /// Everything in progress.

@@ -63,10 +63,10 @@ extension Decider {
             return seat
         }
         switch saga.kind {
-        case .join: return [seat(saga.own, saga.role == .voter ? .voter : .member)]
+        case .join: return [seat(saga.own, saga.role == .voter ? .voter : .voterOrLearner)]
         case .remove, .leave: return [seat(saga.own, .out)]
         case .promote: return [seat(saga.own, .voter)]
-        case .demote: return [seat(saga.own, .learner)]
+        case .demote: return [seat(saga.own, .demoted)]
         case .transfer: return [seat(saga.own, .leader)]
         case .replace: break
         }
@@ -78,7 +78,7 @@ extension Decider {
         let votes =
             state.member(saga.node)?.role == .voter || earlier?.voter == true
             || lacksVoter && (!saga.isInPlace || saga.role == .voter)
-        var successor = seat(new, votes ? .voter : .member, instead: saga.node)
+        var successor = seat(new, votes ? .voter : .voterOrLearner, instead: saga.node)
         if saga.isInPlace { return [successor] }
         let isOver = !state.has(saga.node, on: saga.store) && earlier?.name != .remove
         if isOver && !lacksVoter { successor.step.name = .done }
@@ -113,11 +113,13 @@ extension Decider {
     }
 
     /// Records a change and the seats that it wants. They replace those of the node's earlier change.
-    func start(_ saga: Saga, _ wanted: [Seat], _ proofs: [Proof] = []) -> [Event] {
-        [.saga(.started(saga, proofs: proofs))] + want(wanted, for: saga)
+    func start(_ saga: Saga, _ wanted: [Seat], _ proofs: [Proof] = []) -> Events {
+        Events(.saga(.started(saga, proofs: proofs))).then(want(wanted, for: saga))
     }
 
     func want(_ wanted: [Seat], for saga: Saga) -> [Event] {
-        wanted.isEmpty ? [] : [.seats(.wanted(wanted, of: saga.node))]
+        var wanted = wanted
+        for index in wanted.indices { wanted[index].step.blockedSince = nil }
+        return wanted.isEmpty ? [] : [.seats(.wanted(wanted, of: saga.node))]
     }
 }

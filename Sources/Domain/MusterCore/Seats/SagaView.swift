@@ -9,6 +9,11 @@ package struct SagaView: Sendable {
     /// The step in each group.
     package fileprivate(set) var steps: SortedMap<GroupID, Step>
 
+    /// What the step in each group waits for now, in words; empty if nobody has asked the rules.
+    package var waits = SortedMap<GroupID, String>()
+    /// The same for the step for the whole node.
+    package var wholeWait: String?
+
     /// A property of the record.
     package subscript<Value>(dynamicMember path: KeyPath<Saga, Value>) -> Value {
         record[keyPath: path]

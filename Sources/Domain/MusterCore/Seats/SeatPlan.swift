@@ -25,10 +25,10 @@ struct SeatPlan {
         case .blank: return isPast(.clear) ? .done : .clear
         case .leader: return isPast(.transfer) ? .done : .transfer
         case .givenUp: return role == .learner ? .takeBack : .done
-        case .learner: return member?.role != .voter ? .done : exit == .transfer ? exit : .demote
+        case .demoted: return member?.role != .voter ? .done : exit == .transfer ? exit : .demote
         // A leader with a successor leads until its turn has come.
         case .out: return role == nil ? .done : seat.isDone && seat.instead != nil ? .remove : exit
-        case .voter, .member:
+        case .voter, .voterOrLearner:
             if member == nil || role != nil { return entry(as: role) }
             // Only a replacement removes the member on a lost disk.
             return seat.instead == seat.node ? exit : .done
@@ -56,7 +56,7 @@ struct SeatPlan {
             if capabilities.startsAfterAdd || runs { return .learner }
             return capabilities.seed == .external && !isPast(.seed) ? .seed : .start
         }
-        let hasRole = role == .voter || seat.want == .member
+        let hasRole = role == .voter || seat.want == .voterOrLearner
         if seat.isDone && seat.instead == nil && hasRole { return .done }
         // The server of a member that was added by hand may not run yet.
         if !runs { return .start }

@@ -2,7 +2,7 @@ internal import MusterModel
 
 extension StepMachine {
     /// The next command of the step, or what the step does instead.
-    func attempt() throws(Obstacle) -> [Event] {
+    func attempt() throws(Obstacle) -> Verdict {
         if let bar = identityBar { throw Obstacle(bar) }
         switch step.name {
         case .clear: return try onWholeNode(.prepare, .prepareNode)
@@ -16,7 +16,7 @@ extension StepMachine {
         case .remove: return try remove()
         case .takeBack: return try change(.removeLearner, .removeMember)
         case .demote: return try change(.demote, .demoteMember)
-        case .done: return []
+        case .done: return .settled
         }
     }
 
@@ -53,18 +53,19 @@ extension StepMachine {
 
     /// A command for the node's own agent.
     private func onNode(_ action: Command.Action, _ limit: Duration, _ proofs: [Proof])
-        throws(Obstacle) -> [Event]
+        throws(Obstacle) -> Verdict
     {
         guard let known = cluster.nodes[node], known.identity.store == store,
             context.isHeard(node), !known.stopAnnounced, decider.foreignness(known) == nil,
             known.conflict == nil
         else { throw Obstacle(.nodeDown(in: group, node)) }
-        return [.command(.issued(command(action, for: known.identity, limit), proofs: proofs))]
+        let command = command(action, for: known.identity, limit)
+        return .act(Events(.command(.issued(command, proofs: proofs))))
     }
 
     /// A command for the node's own agent that affects all its groups. Each of them needs a proof.
     private func onWholeNode(_ change: Proof.Change, _ action: Command.Action)
-        throws(Obstacle) -> [Event]
+        throws(Obstacle) -> Verdict
     {
         let proofs = ownGroups.map {
             decider.prove(change, of: node, in: $0, mover: node, overrides: saga.overrides)
@@ -89,25 +90,25 @@ extension StepMachine {
 
     /// Rule 6.9. The server of a join that was given up is stopped when its learners have left. Nobody
     /// waits for that, so it is not tried again if the node is a member or is silent.
-    private func stop() throws(Obstacle) -> [Event] {
+    private func stop() throws(Obstacle) -> Verdict {
         if seat.owner == nil {
-            let isInside = decider.seats.all.contains {
+            let learners = decider.seats.all.filter {
                 $0.node == node && $0.want == .givenUp && cluster.isOpen($0)
             }
-            if isInside { return [] }
-            if cluster.isMember(node) { return fail(.alreadyMember(node)) }
-            if !decider.canStop(seat.who) { return fail(.nodeDown(node)) }
+            if let wait = decider.wait(forAnyOf: learners) { return wait }
+            if cluster.isMember(node) { return .act(fail(.alreadyMember(node))) }
+            if !decider.canStop(seat.who) { return .act(fail(.nodeDown(node))) }
         }
         return try onWholeNode(.stop, .stopMember)
     }
 
     /// A command for the leader's agent, with the proof of its change.
-    func change(_ change: Proof.Change, _ action: Command.Action) throws(Obstacle) -> [Event] {
+    func change(_ change: Proof.Change, _ action: Command.Action) throws(Obstacle) -> Verdict {
         try onLeader(action, policy.changeLimit, prove(change, of: node))
     }
 
     func onLeader(_ action: Command.Action, _ limit: Duration, _ proof: Proof)
-        throws(Obstacle) -> [Event]
+        throws(Obstacle) -> Verdict
     {
         guard let leader = context.leader, let seen = context.observation else {
             throw Obstacle(.noLeader(in: group, nil), [proof])
@@ -117,15 +118,16 @@ extension StepMachine {
         let require = Command.Require(
             leader: leader.node, term: seen.term, version: seen.view.version,
             activeAfterMin: isSecond ? 1 : proof.neededAfter)
-        return [.command(.issued(command(action, for: leader, limit, require), proofs: [proof]))]
+        let command = command(action, for: leader, limit, require)
+        return .act(Events(.command(.issued(command, proofs: [proof]))))
     }
 
     // MARK: Join
 
-    private func seed() throws(Obstacle) -> [Event] {
+    private func seed() throws(Obstacle) -> Verdict {
         let proof = try prove(.sync, of: node)
-        guard let source = context.leader?.node else { return [] }
-        let copies = decider.seats.all.compactMap { seat in
+        guard let source = context.leader?.node else { return waitForView }
+        let copies = decider.copies.compactMap { seat in
             if case .syncGroup(let from, _)? = seat.step.outstanding?.command.action {
                 (node: seat.node, source: from)
             } else {
@@ -144,28 +146,29 @@ extension StepMachine {
         return try onNode(.syncGroup(source: source, scope: .full), policy.copyLimit, [proof])
     }
 
-    private func start() throws(Obstacle) -> [Event] {
+    private func start() throws(Obstacle) -> Verdict {
         let capabilities = decider.capabilities(of: context.group, for: node)
         // The start for another group is enough.
         if capabilities.sharesServer,
-            decider.seats.all.contains(where: {
+            let other = decider.seats.all.first(where: {
                 $0.node == node && $0.step.name == .start && $0.step.outstanding != nil
             })
         {
-            return []
+            return decider.wait(for: other)
         }
         if !capabilities.startsAfterAdd && capabilities.seed == .external {
             // An older view does not show where the leader's log begins now. If a member's server
             // runs already, its agent reports that within a lease.
             let isMember = context.view(of: node) != nil
             let since = isMember ? step.since + policy.lease : step.since
-            guard let seen = context.observation, seen.heard.appended > since else { return [] }
+            guard let seen = context.observation, seen.heard.appended > since else {
+                return waitForView
+            }
             if !bridges {
                 let misses = step.misses + 1
-                if misses < 3 { return [.step(.started(node, group, .seed))] }
+                if misses < 3 { return begin(.seed) }
                 let (end, first) = (dataIndex?.value ?? 0, seen.view.firstIndex?.value ?? 0)
-                return fail(
-                    Refusal.logCompactedDuringSync(in: group, node, misses, end, first))
+                return .act(fail(.logCompactedDuringSync(in: group, node, misses, end, first)))
             }
         }
         let proof = try prove(.start, of: node)
@@ -175,7 +178,7 @@ extension StepMachine {
             policy.startLimit, [proof])
     }
 
-    private func learner() throws(Obstacle) -> [Event] {
+    private func learner() throws(Obstacle) -> Verdict {
         // A node that is down would occupy a learner slot without making progress.
         if cluster.nodes[node]?.liveness == .down {
             throw Obstacle(.nodeDown(in: group, node))
@@ -187,24 +190,22 @@ extension StepMachine {
             .addLearner, .addMember(as: capabilities.selfPromotes ? .nonVoter : .learner))
     }
 
-    private func catchUp() throws(Obstacle) -> [Event] {
-        if now >= catchUpLimit {
-            return fail(
-                Refusal.catchUpTimeout(in: group, node, policy.catchUpTimeout))
+    private func catchUp() throws(Obstacle) -> Verdict {
+        if decider.hasCome(lastProgress + policy.catchUpTimeout) {
+            return .act(fail(.catchUpTimeout(in: group, node, policy.catchUpTimeout)))
         }
         guard context.view(of: node) != nil, let behind = context.notCaughtUp(node) else {
-            return []
+            return waitForView
         }
         throw Obstacle(behind)
     }
 
-    /// Until when a learner may be without progress.
-    var catchUpLimit: Timestamp {
-        let progressed = context.seen.member(node)?.progressed ?? step.since
-        return max(progressed, step.since) + policy.catchUpTimeout
+    /// When the learner last got entries, or else when the step began.
+    var lastProgress: Timestamp {
+        max(context.seen.member(node)?.progressed ?? step.since, step.since)
     }
 
-    private func promote() throws(Obstacle) -> [Event] {
+    private func promote() throws(Obstacle) -> Verdict {
         let proof = try prove(.promote, of: node)
         if saga.kind == .join, context.voters.count == 1, let third = thirdVoter {
             throw Obstacle(.waitingForPartner(in: group, third), [proof])
@@ -229,7 +230,7 @@ extension StepMachine {
             guard other.node != node, other.want == .voter, other.instead == nil,
                 cluster.isOpen(other),
                 let known = cluster.nodes[other.node], known.liveness != .down,
-                now < patience || known.started <= step.since
+                known.started <= step.since || !decider.hasCome(patience)
             else { return false }
             if other.step.name != .promote { return isRoom || context.view(of: other.node) != nil }
             return context.notCaughtUp(other.node) == nil && context.isHeard(other.node)

@@ -87,10 +87,10 @@ extension StepMachine {
     }
 
     /// Ends the step and starts the next one.
-    func done() -> [Event] {
+    func done() -> Events {
         let next = SeatPlan(seat, context, isStepDone: true).next
         let event = Event.step(.done(node, group, step.name, next: next == .done ? nil : next))
-        return [event] + (group.map { desiredAfter(step.name, $0) } ?? [])
+        return Events(event).then(group.map { desiredAfter(step.name, $0) } ?? [])
     }
 
     /// Rule 4.3: joins and promotions raise the wanted number of voters. Removals and demotions by

@@ -5,9 +5,9 @@ internal import MusterModel
 extension StepMachine {
     // MARK: Leadership
 
-    func transfer() throws(Obstacle) -> [Event] {
+    func transfer() throws(Obstacle) -> Verdict {
         if seat.want == .leader {
-            if let cannotTransfer { return fail(cannotTransfer) }
+            if let cannotTransfer { return .act(fail(cannotTransfer)) }
             return try transfer(to: node)
         }
         if let refusal = context.unusable ?? cannotTransfer { throw Obstacle(refusal) }
@@ -16,7 +16,7 @@ extension StepMachine {
         return try transfer(to: targets[Int(step.attempt - 1) % targets.count])
     }
 
-    private func transfer(to target: NodeID) throws(Obstacle) -> [Event] {
+    private func transfer(to target: NodeID) throws(Obstacle) -> Verdict {
         try onLeader(
             .transferLeadership(to: target), policy.transferLimit, prove(.transfer, of: target))
     }
@@ -27,12 +27,12 @@ extension StepMachine {
     }
 
     /// A wish for a leader expires quickly.
-    var transferLimit: Timestamp? {
+    private var transferLimit: Timestamp? {
         seat.want == .leader ? saga.began + Policy.transferRequestMax : nil
     }
 
     var lapse: Refusal? {
-        guard let limit = transferLimit, now >= limit else { return nil }
+        guard let limit = transferLimit, decider.hasCome(limit) else { return nil }
         return .lapsed(in: group, node, Policy.transferRequestMax)
     }
 
@@ -47,7 +47,7 @@ extension StepMachine {
 
     // MARK: Taking out
 
-    func remove() throws(Obstacle) -> [Event] {
+    func remove() throws(Obstacle) -> Verdict {
         if let refusal = signOfLife ?? unreadySuccessor { throw Obstacle(refusal) }
         let voterChange: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
         return try change(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)

@@ -1,6 +1,6 @@
 internal import MusterModel
 
-/// Carries out the current step of a seat. Each evaluation makes at most one move.
+/// Carries out the current step of a seat. Each verdict advances it at most once.
 struct StepMachine {
     let decider: Decider
     let seat: Seat
@@ -31,51 +31,67 @@ struct StepMachine {
     var evidence: EvidenceReader { decider.evidence }
     var now: Timestamp { decider.now }
 
-    /// The events of the next move; empty if there is none.
-    func move() -> [Event] {
+    /// What the step does next.
+    var verdict: Verdict {
         switch step.phase {
         case .ready: ready()
         case .issued(let outstanding): issued(outstanding)
         case .inDoubt(let outstanding): inDoubt(outstanding)
-        case .failed: []
+        // Its change decides what follows.
+        case .failed: .settled
         }
     }
 
-    private func ready() -> [Event] {
+    private func ready() -> Verdict {
         // The disk is cleared, or its server stopped, before the node enters a group.
         let isEntering = seat.want.isEntry && step.name.isEntry
-        if isEntering, let chore = decider.seats[node, nil], !chore.isDone { return [] }
-        if let over = lostSuccessor { return fail(over) }
-        // A reason from its earlier turn does not apply any more.
-        if seat.want == .out && waitsForOtherSeat {
-            return step.blocked == nil ? [] : [.step(.started(node, group, step.name))]
+        if isEntering, let chore = decider.seats[node, nil], !chore.isDone {
+            return decider.wait(for: chore)
         }
-        if let turn { return turn }
-        if hasEffect(since: nil) { return done() }
-        if let over = lapse ?? takenOut { return fail(over) }
+        if let over = lostSuccessor { return .act(fail(over)) }
+        if seat.want == .out, let first = precedingSeat {
+            // A reason from its earlier turn does not apply any more.
+            return step.blocked == nil ? decider.wait(for: first) : begin(step.name)
+        }
+        if let planned = plannedStep { return planned }
+        if hasEffect(since: nil) { return .act(done()) }
+        if let over = lapse ?? takenOut { return .act(fail(over)) }
         // A node on another disk gets other seats.
-        let isGone =
-            step.name.isEntry && cluster.nodes.look(node) { $0.identity.store != store } == true
-        if isGone || now < step.notBefore { return [] }
-        if let standstill { return report(Obstacle(standstill)) }
-        if waitsForOtherSeat { return [] }
+        if step.name.isEntry, cluster.nodes.look(node, { $0.identity.store != store }) == true {
+            return .wait(decider.wait(for: .nodeReplaced(in: group, node), since: step.since))
+        }
+        if now < step.notBefore {
+            return .wait(Wait(.attempt(step.attempt), until: .time(step.notBefore)))
+        }
+        if let standstill { return blocked(by: Obstacle(standstill)) }
+        if let first = precedingSeat { return decider.wait(for: first) }
         do {
             return try attempt()
         } catch {
-            if [.notHealthy, .notSeeded].contains(error.refusal.code), isServerStopped {
-                return [.step(.started(node, group, .start))]
-            }
-            return report(error)
+            let needsServer = error.refusal.code == .notHealthy || error.refusal.code == .notSeeded
+            return needsServer && isServerStopped ? begin(.start) : blocked(by: error)
         }
     }
 
-    /// Ends the step, because it cannot succeed any more.
-    func fail(_ refusal: Refusal) -> [Event] { [.step(.failed(node, group, step.name, refusal))] }
+    /// Begins a step in place of the current one.
+    func begin(_ name: Step.Name) -> Verdict { .act(Events(.step(.started(node, group, name)))) }
 
-    /// Reports why the step is blocked, if the reason is new.
-    private func report(_ obstacle: Obstacle) -> [Event] {
-        if obstacle.refusal.isSaid(by: step.blocked, anyGroup: true) { return [] }
-        return [.step(.blocked(node, group, obstacle.refusal, proof: obstacle.proofs.first))]
+    /// Ends the step, because it cannot succeed any more.
+    func fail(_ refusal: Refusal) -> Events {
+        Events(.step(.failed(node, group, step.name, refusal)))
+    }
+
+    /// A wait for an obstacle. A learner that makes progress is not overdue, however long it needs.
+    private func blocked(by obstacle: Obstacle) -> Verdict {
+        let isAsBefore = step.blocked?.code.remedy == obstacle.refusal.code.remedy
+        let before = isAsBefore ? step.blockedSince : nil
+        let since = step.name == .catchUp ? lastProgress : before ?? now
+        return decider.wait(for: obstacle, .step(node, group), since: since, of: seat)
+    }
+
+    /// A wait for the next view of the group.
+    var waitForView: Verdict {
+        .wait(Wait(.view(context.group), until: .evidence(overdueAt: decider.overdue(step.since))))
     }
 
     /// Rule 7.7: no command is issued while the node is held, or while automation is paused.
@@ -88,11 +104,10 @@ struct StepMachine {
     }
 
     /// Continues with the planned step; nil if the current step leads to it.
-    private var turn: [Event]? {
+    private var plannedStep: Verdict? {
         let next = SeatPlan(seat, context).next
         if step.name.leads(to: next) { return nil }
-        return next == .done || step.name == .remove && next.isEntry
-            ? done() : [.step(.started(node, group, next))]
+        return next == .done || step.name == .remove && next.isEntry ? .act(done()) : begin(next)
     }
 
     /// The refusal if somebody has removed the member while it was on its way to a vote.
@@ -114,7 +129,7 @@ struct StepMachine {
         let isSaid = context.seen.own(node).map {
             $0.state == .stopped && $0.heard.appended > step.since
         }
-        return isSaid ?? false || now >= patience
+        return isSaid ?? false || decider.hasCome(patience)
     }
 
     /// The node that comes in with the replacement that this seat belongs to.
@@ -140,127 +155,11 @@ struct StepMachine {
         {
             return short
         }
-        return successorLimit.flatMap { now < $0 ? nil : .nodeDown(in: group, name) }
+        return successorLimit.flatMap { decider.hasCome($0) ? .nodeDown(in: group, name) : nil }
     }
 
     /// Until when a successor that is down is waited for; nil if it is up.
-    var successorLimit: Timestamp? {
+    private var successorLimit: Timestamp? {
         successor.flatMap { $0.liveness == .down ? $0.livenessSince + policy.catchUpTimeout : nil }
-    }
-
-    // MARK: A command in progress
-
-    private func issued(_ outstanding: Outstanding) -> [Event] {
-        let command = outstanding.command
-        if hasEffect(since: outstanding) { return done() }
-        if let won = wonByAnother(outstanding) { return fail(won) }
-        if isExpired(outstanding) {
-            let failure = CommandFailure(code: .expired, retryable: true, leaderHint: nil)
-            return failed(outstanding, failure)
-        }
-        let isLost = outstanding.succeeded == nil && isGone(command.executor)
-        if command.require != nil && (now > command.notAfter || isLost) {
-            return [.command(.inDoubt(outstanding.id, node, group))]
-        }
-        return lookAgain(outstanding)
-    }
-
-    private func inDoubt(_ outstanding: Outstanding) -> [Event] {
-        if hasEffect(since: outstanding) {
-            return [.command(.doubtResolved(outstanding.id, node, group, effect: true))] + done()
-        }
-        let resolved = Event.command(.doubtResolved(outstanding.id, node, group, effect: false))
-        if let won = wonByAnother(outstanding) { return [resolved] + fail(won) }
-        if !isSettled(outstanding) { return lookAgain(outstanding) }
-        return [resolved] + giveUp(outstanding, canRepeat: true)
-    }
-
-    /// Rule 5.4: whether the newest view is settled, so that the command can have no effect any
-    /// more.
-    private func isSettled(_ outstanding: Outstanding) -> Bool {
-        guard let seen = context.observation, seen.view.confirmed, seen.view.changePermitted,
-            !seen.view.pending, let require = outstanding.command.require,
-            seen.heard.appended > outstanding.command.notAfter + policy.lease
-        else { return false }
-        // The view is older than the journal, or shows a change that is not in the journal yet.
-        if let known = context.register.configuration,
-            seen.view.version < known.version
-                || !known.agrees(with: seen.view.members.map(\.member))
-        {
-            return false
-        }
-        if seen.term > require.term { return true }
-        return outstanding.succeeded != nil || isReplaced(outstanding.command.executor)
-    }
-
-    /// Asks the leader's agent for a new view, if the command has no visible effect yet.
-    private func lookAgain(_ outstanding: Outstanding) -> [Event] {
-        guard group != nil, outstanding.command.require != nil, let leader = context.leader,
-            let next = nextLook(outstanding), now >= next
-        else { return [] }
-        return [
-            .command(.observationAsked(command(.observeGroup, for: leader, policy.observeLimit)))
-        ]
-    }
-
-    /// When a new view may be asked for; nil while the command has no outcome.
-    func nextLook(_ outstanding: Outstanding) -> Timestamp? {
-        if let asked = outstanding.observeAsked { return asked + policy.backoffMax }
-        if case .inDoubt = step.phase { return .zero }
-        return outstanding.succeeded.map { $0 + policy.observationInterval }
-    }
-
-    /// Commands that affect only the agent's own node are safe to repeat after their deadline, or
-    /// after a restart of the agent.
-    private func isExpired(_ outstanding: Outstanding) -> Bool {
-        let command = outstanding.command
-        guard command.require == nil, outstanding.succeeded == nil else { return false }
-        var limit = command.notAfter
-        if case .syncGroup = command.action { limit = max(limit, copyLimit ?? limit) }
-        return now > limit || isGone(command.executor)
-    }
-
-    /// Until when the copy of the group's data may be without progress; nil if there is none.
-    var copyLimit: Timestamp? {
-        evidence.node(node)?.copies.first { $0.progress.group == group }.map {
-            $0.moved + policy.copyLimit
-        }
-    }
-
-    /// After a failure without effect: another attempt, or the end of the step.
-    func failed(_ outstanding: Outstanding, _ failure: CommandFailure) -> [Event] {
-        let canRepeat: Bool
-        switch failure.code {
-        case .notLeader, .preconditionFailed, .expired: canRepeat = true
-        case .rejected, .unsupported, .failed: canRepeat = failure.retryable
-        }
-        let event = Event.command(
-            .failed(
-                outstanding.id, node, group, failure, notBefore: now + backoff))
-        return [event] + giveUp(outstanding, canRepeat: canRepeat)
-    }
-
-    /// Ends the step if there is no other attempt, unless the seat wants something else by now.
-    private func giveUp(_ outstanding: Outstanding, canRepeat: Bool) -> [Event] {
-        if canRepeat && step.attempt < attemptsMax { return [] }
-        if !step.name.leads(to: SeatPlan(seat, context).next) { return [] }
-        let why = canRepeat ? Refusal.attemptsUsedUp : Refusal.commandRejected
-        return fail(why(in: group, node, step.attempt, outstanding.command.action.name))
-    }
-
-    private var attemptsMax: UInt32 { step.name == .seed ? 3 : policy.attemptsMax }
-
-    private var backoff: Duration {
-        let doublings = min(Int(step.attempt) - 1, 20)
-        return min(policy.backoffMax, policy.backoffMin * (1 << max(0, doublings)))
-    }
-
-    private func isReplaced(_ executor: NodeIdentity) -> Bool {
-        guard let known = cluster.nodes[executor.node] else { return true }
-        return known.identity.store != executor.store || known.identity.start > executor.start
-    }
-
-    private func isGone(_ executor: NodeIdentity) -> Bool {
-        isReplaced(executor) || cluster.nodes[executor.node]?.liveness == .down
     }
 }

@@ -31,8 +31,9 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case matchNoted(NodeID, store: StoreID, matches: [LogMatch])
     /// The copy of a group's data to the node has progressed.
     indirect case syncChanged(NodeID, GroupID, SyncStatus)
-    /// The replicas on the node move to other nodes. It stays in the cluster.
-    indirect case drained(NodeID, by: Principal)
+    /// The replicas on the node move to other nodes. It stays in the cluster. The request is answered
+    /// when it has none; nil: no request waits.
+    indirect case drained(NodeID, by: Principal, request: RequestID? = nil)
     /// Automation ignores the node until the end of the interval.
     indirect case held(NodeID, Interval)
     case released(NodeID, why: Event.ReleaseReason)
@@ -55,7 +56,7 @@ package enum NodeEvent: Hashable, Sendable {
             .stopAnnounced(let node), .leaveAnnounced(let node, _), .suspected(let node, _, _),
             .down(let node, _), .returned(let node), .seenUp(let node, _),
             .refused(let node, _, _), .identityConflict(let node, _), .conflictEnded(let node),
-            .matchNoted(let node, _, _), .drained(let node, _), .held(let node, _),
+            .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _), .joinRefused(let node, _, _), .joined(let node),
             .removed(let node, _, _), .forgotten(let node):
             (node, nil)

@@ -138,6 +138,13 @@ extension Refusal {
             + (rest.map { "in " + length($0) } ?? "later")
     }
 
+    package static let addressTaken = RefusalReason(
+        .alreadyMember, text: "address",
+        .init("6.12", "a member leaves before a node with the same address comes in")
+    ) { (place, node: NodeID, member: NodeID) in
+        "\(node) has the address of \(member), which has to leave \(place) first"
+    }
+
     // MARK: Identity
 
     package static let storeChanged = RefusalReason(.storeChanged, .lostData("1.4")) {

@@ -24,6 +24,7 @@ extension Refusal {
         case .learnerSlot where text == "readonly": Self.lastLearnerSlot
         case .learnerSlot where text == "queue": Self.learnerQueue
         case .notSeeded where !text.isEmpty: Self.cannotStart
+        case .alreadyMember where text == "address": Self.addressTaken
         case .superseded where !text.isEmpty: Self.supersededBy
         case .blind where text == Blindness.Kind.lag.rawValue: Self.behindTheLog
         case .outOfRange where !text.isEmpty: Self.tooLarge

@@ -34,6 +34,8 @@ package struct ClusterState: Equatable, Sendable {
     package var tombstones = SortedMap<StoreID, Tombstone>()
     /// The last requests with their outcome, oldest first; at most `requestsMax`.
     package var requests: [RequestRecord] = []
+    /// The requests that wait until a node has no replica, oldest first.
+    package var drains: [Drain] = []
     /// Set while the blindness guard suspends removals.
     package var freeze: Freeze?
     /// The pause of automation. It has no effect after its end.
@@ -185,8 +187,11 @@ package struct NodeState: Hashable, Sendable {
     package var drained: Timestamp?
     package var sync = SortedMap<GroupID, SyncStatus>()
     @Boxed package var removal: PendingRemoval?
-    /// Why its last join was refused; nil if it was not.
+    /// The last recorded reason why it could not join, leave or replace its disk; nil if there is none.
+    /// It is not cleared when its cause ends: see `standingRefusal`.
     @Boxed package var refused: Refusal?
+    /// The beginnings of its last change since the node started; nil if there was none.
+    @Boxed package var repetition: Repetition?
     package var trail = Trail()
 
     /// Whether a node is heard.
@@ -257,6 +262,8 @@ package struct GroupState: Hashable, Sendable {
     @Boxed package var move: Move?
     /// Its last move, if that failed.
     @Boxed package var setback: Setback?
+    /// The beginnings of its moves since the last one that succeeded; nil if there was none.
+    @Boxed package var repetition: Repetition?
     package var trail = Trail()
 
     /// A committed configuration.

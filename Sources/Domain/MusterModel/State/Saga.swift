@@ -86,6 +86,8 @@ package struct Step: Hashable, Sendable {
     package var notBefore: Timestamp
     /// The last reported reason why the step is blocked; nil if there is none.
     @Boxed package var blocked: Refusal?
+    /// Since when reasons with the same remedy block it; nil if none does. Events do not contain it.
+    package var blockedSince: Timestamp?
     /// Whether Muster has added the member. If its seat is given up, it is removed again.
     package var added = false
     /// Whether the removed member was a voter.

@@ -19,9 +19,9 @@ package struct Seat: Hashable, Sendable {
     package enum Want: String, CaseIterable, Hashable, Sendable {
         case voter
         /// It is a member, and need not vote.
-        case member
+        case voterOrLearner = "member"
         /// It gives up its vote.
-        case learner
+        case demoted = "learner"
         case leader
         /// It is no member.
         case out
@@ -33,7 +33,7 @@ package struct Seat: Hashable, Sendable {
         case blank
 
         /// Whether a node comes in or gets a vote.
-        package var isEntry: Bool { self == .voter || self == .member }
+        package var isEntry: Bool { self == .voter || self == .voterOrLearner }
     }
 
     /// Where the record of a change is.
@@ -64,7 +64,7 @@ package struct Seat: Hashable, Sendable {
 
 extension Seat {
     /// Whether it takes a member out, or its vote away.
-    package var isExit: Bool { want == .out || want == .learner }
+    package var isExit: Bool { want == .out || want == .demoted }
 
     /// Whether it undoes what a change has begun, and so outlives the change.
     package var isCleanup: Bool { want == .givenUp || want == .stopped }

@@ -132,10 +132,12 @@ extension NodeEvent: EventPart {
             try field(&group)
             try field("sync", &sync, "The progress.")
             field.set(&self, to: .syncChanged(node, group, sync))
-        case .drained(var node, var principal):
+        case .drained(var node, var principal, var request):
             try field.kind("nodeDrained", &node, "Its replicas move to other nodes.")
             try field("principal", &principal, "Who asked for it.")
-            field.set(&self, to: .drained(node, by: principal))
+            try field(
+                "request", &request, since: 5, "The request that waits until it has no replica.")
+            field.set(&self, to: .drained(node, by: principal, request: request))
         case .held(var node, var interval):
             try field.kind("nodeHeld", &node, "Automation ignores the node for a while.")
             try interval.visit(&field)

@@ -39,6 +39,9 @@ extension ClusterState: WireObject {
         try field(
             "breaks", &breaks, since: 5, default: [],
             "The last breaks in the histories of groups, oldest first.")
+        try field(
+            "drains", &drains, since: 5, default: [],
+            "The requests that wait until a node has no replica.")
     }
 }
 
@@ -138,5 +141,14 @@ extension ClusterState.Blind: WireObject {
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("since", &since, "Since when.")
         try field("why", &why, "The reason.")
+    }
+}
+
+extension Drain: WireObject {
+    package static var zero: Drain { Drain(node: .zero, request: .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field(&node)
+        try field("request", &request, "The id of the request.")
     }
 }

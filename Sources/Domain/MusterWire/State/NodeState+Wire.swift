@@ -46,6 +46,7 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "strays", &strays, since: 5, default: [],
             "The views of its servers that do not count, in group order.")
+        try field("repetition", &repetition, since: 5, "The beginnings of its last change.")
     }
 
     /// What the node has reported itself.
@@ -142,6 +143,8 @@ extension GroupState: WireObject, WireMapValue {
         try field("incarnation", &incarnation, since: 5, "Its incarnation; absent if unknown.")
         try field(
             "atMost", &isAtMost, since: 5, default: false, "Whether `replicas` is an upper limit.")
+        try field(
+            "repetition", &repetition, since: 5, "The beginnings of its moves since one succeeded.")
     }
 }
 

@@ -79,6 +79,8 @@ extension Step: WireObject, WireMapValue {
         try field("voter", &voter, "Whether the removed member was a voter.")
         try field("misses", &misses, "How often the leader's log began after the end of the copy.")
         try field("removed", &removed, "Whether the old member has left, for a replacement.")
+        try field(
+            "blockedSince", &blockedSince, since: 5, "Since when it is blocked; only in snapshots.")
     }
 
     package mutating func visit<V: FieldVisitor>(

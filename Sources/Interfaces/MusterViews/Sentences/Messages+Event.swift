@@ -91,7 +91,7 @@ extension Messages {
         case .released(let node, .request): "\(node.text) is released from its hold or its drain"
         case .released(let node, let why): "the hold of \(node.text) has ended (\(why.rawValue))"
         case .forgotten(let node): "\(node.text) is forgotten"
-        case .drained(let node, let principal):
+        case .drained(let node, let principal, _):
             "\(principal.text) drains \(node.text): its replicas move to other nodes"
         }
     }

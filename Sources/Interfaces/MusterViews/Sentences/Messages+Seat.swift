@@ -27,8 +27,8 @@ extension Messages {
         let node = seat.node.text
         return switch seat.want {
         case .voter: "\(node) is to vote in"
-        case .member: "\(node) is to be a learner in"
-        case .learner: "\(node) is to give up its vote in"
+        case .voterOrLearner: "\(node) is to be a learner in"
+        case .demoted: "\(node) is to give up its vote in"
         case .leader: "\(node) is to lead"
         case .out: "\(node) is to leave"
         case .givenUp: "\(node) is not wanted any more in"

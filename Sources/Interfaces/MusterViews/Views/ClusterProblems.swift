@@ -23,13 +23,19 @@ package struct ClusterProblems {
             let name = "group \(id.text)"
             if let refusal = health.unusable, refusal.code == .foreign {
                 add("\(name) cannot be changed: \(Messages.sentence(refusal))", state)
+                problems[problems.count - 1].place = (id, "foreign")
             } else if health.condition == .lost {
                 add("\(name) \(Self.loss(health, named))", state, isLoss: true)
+                let away = health.voters.filter { !health.running.contains($0) }
+                problems[problems.count - 1].place = (id, "lost \(away)")
             } else if health.condition == .unknown, state.policy != nil {
                 isUnknown = true
                 add(Self.unknown(id, health, state), state)
+                let silent = health.voters.filter { state.nodes[$0]?.liveness != .up }
+                problems[problems.count - 1].place = (id, "unknown \(silent)")
             }
         }
+        problems = Problem.merged(problems)
         problems += Problem.all(of: state, evidence, now: now, isAlone: isAlone, withReports: true)
         problems += Self.drift(state, now)
         checkSilence(state)

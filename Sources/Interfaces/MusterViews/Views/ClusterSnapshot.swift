@@ -45,6 +45,9 @@ package struct ClusterSnapshot {
         return health
     }
 
+    /// What the rules say about each matter. It is computed with every call.
+    package var verdicts: Verdicts { Verdicts(state, evidence ?? Evidence(), at: healthTime) }
+
     /// The health of a group as proofs count it. Nil for a past state.
     package func provable(of group: GroupID) -> GroupHealth? {
         evidence.map { state.health(of: group, evidence: $0, at: healthTime) }

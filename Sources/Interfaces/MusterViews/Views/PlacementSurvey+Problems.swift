@@ -5,27 +5,15 @@ internal import MusterModel
 // Why groups and the cluster are not as they should be.
 
 extension PlacementSurvey {
-    /// Reasons that are the same for all groups.
-    private struct Reasons {
-        /// Why a repair that is possible has not started.
-        let repair: String
-        /// The same for a move that only improves the balance.
-        let balance: String
-        let unavailable: [(node: NodeID, sentence: String)]
-    }
 
     private static let due = "its move starts with the next decision of a manager"
 
     /// The problems of groups without a move, in the order of the groups.
     package var problems: [PlacementProblem] {
         guard state.isPlaced else { return [] }
-        let reasons = Reasons(
-            repair: standstill ?? Self.due, balance: balanceObstacle ?? Self.due,
-            unavailable: state.nodes.keys.compactMap { node in
-                unavailability(of: node).map { (node, $0) }
-            })
+        let balance = balanceObstacle ?? Self.due
         return state.groups.compactMap { group, known in
-            problem(of: group, known, reasons).map { kind, sentence in
+            problem(of: group, known, balance).map { kind, sentence in
                 PlacementProblem(
                     group: group, kind: kind, replicas: known.voters.count,
                     wanted: state.replicas(of: known), sentence: sentence)
@@ -33,8 +21,9 @@ extension PlacementSurvey {
         }
     }
 
+    /// - Parameter balance: why no move for balance starts.
     private func problem(
-        of group: GroupID, _ known: GroupState, _ reasons: Reasons
+        of group: GroupID, _ known: GroupState, _ balance: String
     ) -> (PlacementProblem.Kind, String)? {
         if known.configuration == nil {
             return (
@@ -45,19 +34,17 @@ extension PlacementSurvey {
         let (voters, wanted) = (known.voters, state.replicas(of: known))
         let lost = voters.filter { !placement.keeps($0) || hasLostDisk($0, in: known) }
         let kept = voters.count - lost.count
-        if kept == wanted && lost.isEmpty { return crowding(known, reasons) }
+        if kept == wanted && lost.isEmpty { return crowding(known, balance) }
         let rest = lost.map { node in
             placement.keeps(node)
                 ? "; \(node.text) has lost its disk" : "; \(node.text) must give its replica up"
         }.joined()
-        let busy = state.seats.of(group).first(where: state.isOpen).map {
-            "another change comes first: \(Messages.wish($0)) \(group.text)"
-        }
+        let why = verdicts[.replicas(group)].wait.map { sentence($0, in: group) } ?? Self.due
         if kept >= wanted {
             let more = counted(voters.count - wanted, "replica")
-            return (.surplus, "it has \(more) too many\(rest); \(busy ?? reasons.repair)")
+            return (.surplus, "it has \(more) too many\(rest); \(why)")
         }
-        let why = busy ?? shortage(known, lost: lost, reasons)
+
         return (.short, "it lacks \(counted(wanted - kept, "replica"))\(rest); \(why)")
     }
 
@@ -66,32 +53,9 @@ extension PlacementSurvey {
         return group.member(node)?.isOn(store) == false
     }
 
-    /// Why a group gets no further replica.
-    private func shortage(_ group: GroupState, lost: [NodeID], _ reasons: Reasons) -> String {
-        let staying = group.voters.filter { !lost.contains($0) }
-        let able = placement.hosts.filter { $0.value.takes && !staying.contains($0.key) }
-        if able.isEmpty {
-            let others = reasons.unavailable.filter { !staying.contains($0.node) }
-            if !others.isEmpty {
-                return "no other node can take one: " + Self.brief(others.map(\.sentence))
-            }
-            return "no other node can take one: the cluster has only "
-                + "\(counted(placement.hosts.count, "node")); add a node"
-        }
-        let policy = state.policy ?? Policy()
-        guard standstill == nil, let setback = group.setback, !setback.isOfLeader,
-            setback.pauses(at: now, policy) || able.allSatisfy({ $0.key == setback.node })
-        else { return reasons.repair }
-        let again = setback.again(policy)
-        if again <= now { return reasons.repair }
-        return "\(setback.node.text) could not get a replica: "
-            + "\(Messages.sentence(setback.refusal)); it is tried again at "
-            + Messages.moment(again)
-    }
-
     /// The problem of a group with the wanted number of replicas. One zone for all nodes is a note.
     private func crowding(
-        _ group: GroupState, _ reasons: Reasons
+        _ group: GroupState, _ balance: String
     ) -> (PlacementProblem.Kind, String)? {
         let voters = group.voters
         let zones = Set(voters.map { placement.hosts[$0]?.zone ?? "" })
@@ -100,7 +64,7 @@ extension PlacementSurvey {
         guard let change = placement.balance(voters, of: voters.count), change.why == .zones else {
             return stops.map { (.crowded, $0 + "; no other zone has a node that would help") }
         }
-        var why = reasons.balance
+        var why = balance
         if let setback = group.setback, now < setback.until, setback.node == change.new {
             why =
                 "the last move to \(setback.node.text) failed: "
@@ -131,14 +95,14 @@ extension PlacementSurvey {
         }
         if zoneNames.count > 1, zoneNames.contains("") {
             let names = placement.hosts.filter { $0.value.zone.isEmpty }.map(\.key.text)
-            notes.append("nodes without a zone count as one zone: \(Self.brief(names))")
+            notes.append("nodes without a zone count as one zone: \(Messages.brief(names))")
         }
         let silent = placement.hosts.filter { !$0.value.isUp && $0.value.keeps }.map(\.key)
             .filter { state.nodes[$0]?.liveness == .down }
         if !silent.isEmpty {
             notes.append(
                 "silent nodes keep their replicas until their removal begins: "
-                    + "\(Self.brief(silent.map(\.text))); "
+                    + "\(Messages.brief(silent.map(\.text))); "
                     + "`\(CommandText("removals", of: named))` shows when")
         }
         let listed = state.nodes.values.filter { $0.liveness == .up }.flatMap(\.groups)
@@ -146,10 +110,10 @@ extension PlacementSurvey {
         if !unknown.isEmpty {
             notes.append(
                 "nothing moves in groups that nodes list, but no leader's agent has reported: "
-                    + Self.brief(unknown.sorted().map(\.text)))
+                    + Messages.brief(unknown.sorted().map(\.text)))
         }
-        if state.guarded != nil || state.isPaused(at: now), let standstill {
-            notes.append(standstill)
+        if isSuspended, let balanceObstacle {
+            notes.append(balanceObstacle)
         } else if isUneven, let balanceObstacle {
             notes.append("replicas or leaders could be spread more evenly; \(balanceObstacle)")
         }
@@ -169,25 +133,10 @@ extension PlacementSurvey {
 
     /// Why no move for balance starts; nil if nothing prevents it.
     private var balanceObstacle: String? {
-        if state.guarded != nil || state.isPaused(at: now) { return standstill }
-        let away = state.nodes.filter {
-            $0.value.isAdmitted && $0.value.liveness != .up || $0.value.removal != nil
-        }
-        if !away.isEmpty {
-            return "balance waits until these nodes are up or removed: "
-                + Self.brief(away.map(\.key.text))
-        }
-        let changing = state.sagas.values.filter { saga in
-            if case .stalled = saga.phase { false } else { true }
-        }
-        if let saga = changing.first {
-            return "balance waits for the \(Messages.noun(saga.kind)) of \(saga.node.text)"
-        }
-        let unreported = state.groups.filter { $0.value.configuration == nil }.map(\.key.text)
-        if !unreported.isEmpty {
-            return "balance waits until the members of these groups are reported: "
-                + Self.brief(unreported)
-        }
-        return moves.isEmpty ? standstill : "balance waits for the moves in progress"
+        guard let wait = verdicts[.placement].wait else { return nil }
+        if case .mode = wait.reason { return sentence(wait) }
+        return isSuspended ? sentence(wait) : "balance waits: \(sentence(wait))"
     }
+
+    private var isSuspended: Bool { state.guarded != nil || state.isPaused(at: now) }
 }

@@ -19,13 +19,20 @@ package struct PlacementSurvey {
     /// The cluster that suggested commands name; nil: none.
     let named: ClusterID?
     let zoneNames: [String]
-    /// The number of moves that count against `--moves-max`.
-    private var copying = 0
+    let verdicts: Verdicts
+    let words: WaitWords
     /// The groups whose moves have not begun their copy.
     package private(set) var queued: Set<GroupID> = []
 
-    /// - Parameter named: the cluster that suggested commands name; nil: none.
-    package init(_ state: ClusterState, at now: Timestamp, named: ClusterID? = nil) {
+    /// - Parameters:
+    ///   - evidence: only the obstacles of moves depend on it.
+    ///   - named: the cluster that suggested commands name; nil: none.
+    package init(
+        _ state: ClusterState, _ evidence: Evidence? = nil, at now: Timestamp,
+        named: ClusterID? = nil
+    ) {
+        verdicts = ClusterSnapshot(state, evidence, now: now).verdicts
+        words = WaitWords(state, at: now, named: named)
         self.state = state
         self.now = now
         self.named = named
@@ -35,11 +42,7 @@ package struct PlacementSurvey {
         for (group, move) in moves {
             if let node = move.newNode { traffic[node, default: Traffic()].coming += 1 }
             if let node = move.oldNode { traffic[node, default: Traffic()].going += 1 }
-            if state.seats.isCopyWaiting(in: group) {
-                queued.insert(group)
-            } else if state.seats.of(.move(group)).contains(where: \.step.name.isEntry) {
-                copying += 1
-            }
+            if state.seats.isCopyWaiting(in: group) { queued.insert(group) }
         }
     }
 
@@ -64,80 +67,25 @@ package struct PlacementSurvey {
         state.progress(of: .move(group))?.steps.values.first
     }
 
-    /// What a step of the group's move waits for; nil if it works.
-    package func obstacle(of step: Step?, in group: GroupID) -> String? {
-        let most = Int(state.policy?.movesMax ?? 0)
-        if queued.contains(group), copying >= most {
-            return "its turn: \(copying) of \(most) allowed copies are in progress (--moves-max)"
-        }
-        if let blocked = step?.blocked { return Messages.sentence(blocked) }
-        if let step, step.attempt > 1, step.outstanding == nil, now < step.notBefore {
-            return "attempt \(step.attempt) at \(Messages.moment(step.notBefore))"
-        }
-        return queued.contains(group) ? "the next decision of a manager" : nil
+    /// What the move of the group waits for; nil if a command is in progress, or a manager acts on it.
+    package func obstacle(in group: GroupID) -> String? {
+        let waits = state.seats.of(.move(group)).compactMap(verdicts.wait(of:))
+        // One seat of a replacement waits for the other one.
+        guard let wait = waits.first(where: { !$0.isForSeat }) ?? waits.first else { return nil }
+        if case .command = wait.reason { return nil }
+        return sentence(wait, in: group)
     }
 
-    /// Why automation starts no moves; nil if it does.
-    var standstill: String? {
-        if let guarded = state.guarded {
-            return "no move starts while removals are suspended: \(Messages.sentence(guarded))"
-        }
-        if let pause = state.pause, now < pause.until {
-            return "automation is paused until \(Messages.moment(pause.until)); "
-                + "`\(CommandText(.resume, of: named))` ends the pause"
-        }
-        let place = "`\(CommandText(.place, of: named))` starts the moves"
-        switch state.policy?.placement {
-        case .act, nil: return nil
-        case .observe: return "the mode of placement is observe; \(place)"
-        case .propose:
-            let open = state.proposals.first { $0.rule == .placement && $0.withheld == nil }
-            guard let open else { return "the mode of placement is propose; \(place)" }
-            return "the moves wait for an approval; "
-                + "`\(CommandText(.approve(open.id), of: named))` starts them"
+    /// The reason of a wait of placement, with the request that ends it.
+    func sentence(_ wait: Wait, in group: GroupID? = nil) -> String {
+        let reason = words.sentence(wait, in: group)
+        switch wait.refusal?.code {
+        case .frozen, .blind: return "no move starts while removals are suspended: \(reason)"
+        case .paused: return "\(reason); `\(CommandText(.resume, of: named))` ends the pause"
+        default: return reason
         }
     }
 
-    /// Why a node gets no replicas now, as a sentence; nil if it can get some, or was removed.
-    func unavailability(of node: NodeID) -> String? {
-        if placement.hosts[node] == nil {
-            return state.membership(of: node) == .removed ? nil : "\(node.text) is no member yet"
-        }
-        guard let host = placement.hosts[node], !host.takes, let known = state.nodes[node] else {
-            return nil
-        }
-        let why =
-            if known.drained != nil {
-                "is drained"
-            } else if known.liveness != .up {
-                "is \(known.liveness.rawValue)"
-            } else if known.role != .voter {
-                "has the role \(known.role.rawValue)"
-            } else if known.regressed != nil {
-                "has lost entries"
-            } else if !host.keeps {
-                "is leaving"
-            } else if state.isHeld(node, at: now) {
-                "is held"
-            } else if state.isDamped(node, at: now) {
-                "has lost contact too often"
-            } else if known.stopAnnounced {
-                "has announced its stop"
-            } else if known.conflict != nil {
-                "runs twice"
-            } else if known.problems.contains(where: \.code.isTrouble) {
-                "reports a problem"
-            } else {
-                "has the data of another cluster"
-            }
-        return "\(node.text) \(why)"
-    }
-
-    /// The first three items, and the number of the others.
-    static func brief(_ items: [String]) -> String {
-        items.prefix(3).joined(separator: ", ")
-            + (items.count > 3 ? ", and \(items.count - 3) more" : "")
-    }
 }
 
 /// A failure domain with its replicas.

@@ -8,7 +8,8 @@ extension Problem {
     ///   - cluster: the cluster that commands have to name; nil: none.
     ///   - advice: the requests that help if the server of a node cannot return.
     static func reported(
-        in state: ClusterState, _ cluster: ClusterID?, _ advice: (NodeID) -> [Advice]
+        in state: ClusterState, at now: Timestamp, _ cluster: ClusterID?,
+        _ advice: (NodeID) -> [Advice]
     ) -> [Problem] {
         var found: [(problem: NodeProblem, nodes: [NodeID])] = []
         for code in NodeProblem.Code.allCases {
@@ -26,9 +27,15 @@ extension Problem {
             }
         }
         return found.map { problem, nodes in
-            Problem(
-                cluster: state.id, sentence: sentence(problem, nodes, state, cluster, advice),
-                weight: problem.code.isTrouble ? .trouble : .notice)
+            // Somebody may stop the server of a held node.
+            let isStopped = problem.code == .serverDown || problem.code == .serverSilent
+            let isPlanned = isStopped && nodes.allSatisfy { state.isHeld($0, at: now) }
+            var result = Problem(
+                cluster: state.id,
+                sentence: sentence(problem, nodes, state, cluster) { isPlanned ? [] : advice($0) },
+                weight: problem.code.isTrouble && !isPlanned ? .trouble : .notice)
+            result.isPlanned = isPlanned
+            return result
         }
     }
 

@@ -66,6 +66,21 @@ extension ClusterState {
             ?? node.flatMap { change(of: $0) }
     }
 
+    /// The first moves that take a replica from the node, those that have begun before the others.
+    package func moves(from node: NodeID) -> [SagaView] {
+        let own = movesByGroup.filter { $0.move.oldNode == node }.map(\.group)
+        let order = own.filter { !seats.isCopyWaiting(in: $0) } + own.filter(seats.isCopyWaiting)
+        return order.prefix(10).compactMap { progress(of: .move($0)) }
+    }
+
+    /// The progress of a drain, as lines that are updated while a command waits for it.
+    package func drainLines(of node: NodeID, now: Timestamp) -> [LiveLines.Line] {
+        let left = counted(groups(of: node).count, "replica")
+        let time = Messages.length(max(.zero, now - (nodes[node]?.drained ?? now)))
+        return [.init("drain \(node.text), \(left) left, \(time)", .strong)]
+            + moves(from: node).flatMap { $0.lines(now: now).dropFirst() }
+    }
+
     /// The change of a node in progress: its own, or the one in which it replaces another node.
     package func change(of node: NodeID) -> SagaView? {
         progress(of: owner(of: node).map { .saga($0) })

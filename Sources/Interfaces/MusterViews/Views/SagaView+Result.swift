@@ -36,11 +36,13 @@ extension SagaView: ResultObject {
 package struct GroupStep: ResultObject {
     package let group: GroupID?
     package let step: Step
+    /// What it waits for now; nil if it does not wait, or if that is not known.
+    var wait: String?
 
     /// The step of the node as a whole comes first.
     package static func all(of saga: SagaView) -> [GroupStep] {
-        (saga.whole.map { [GroupStep(group: nil, step: $0)] } ?? [])
-            + saga.steps.map { GroupStep(group: $0.key, step: $0.value) }
+        (saga.whole.map { [GroupStep(group: nil, step: $0, wait: saga.wholeWait)] } ?? [])
+            + saga.steps.map { GroupStep(group: $0.key, step: $0.value, wait: saga.waits[$0.key]) }
     }
 
     private var obstacle: Refusal? {
@@ -59,8 +61,32 @@ package struct GroupStep: ResultObject {
         .init("executor", "the node whose agent carries the command out") {
             $0.step.outstanding?.command.executor.node
         },
-        .init("waitsFor", "the obstacle of the step", title: "waits for", path: "sentence") {
-            $0.obstacle
+        .init("waitsFor", "the last recorded obstacle of the step", .hidden) { $0.obstacle },
+        .init("wait", "why the step waits or has failed", title: "waits for") {
+            $0.wait ?? $0.obstacle.map(Messages.sentence)
         },
     ])
+}
+
+extension ClusterSnapshot {
+    /// Everything in progress, with what each step waits for.
+    package var changes: [SagaView] {
+        let (verdicts, words) = (verdicts, WaitWords(state, at: now, named: nil))
+        return state.allChanges.map { change in
+            var change = change
+            for each in GroupStep.all(of: change) {
+                let own = state.seats.of(each.group).filter { change.record.joins($0.node) }
+                let seat = own.first { $0.step.name == each.step.name }
+                let wait = seat.flatMap(verdicts.wait(of:)).map {
+                    words.sentence($0, in: each.group)
+                }
+                if let group = each.group {
+                    change.waits[group] = wait
+                } else {
+                    change.wholeWait = wait
+                }
+            }
+            return change
+        }
+    }
 }

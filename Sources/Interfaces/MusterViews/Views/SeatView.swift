@@ -39,34 +39,41 @@ package struct SeatView: ResultObject {
     /// - Parameters:
     ///   - entries: the decisions about the group, oldest first.
     ///   - isWhole: whether they begin with the first one.
+    ///   - evidence: nil: there is none, so wanted seats show their last recorded obstacle.
     package static func all(
         of group: GroupID, _ state: ClusterState, _ entries: [HistoryEntry], isWhole: Bool,
-        at now: Timestamp
+        _ evidence: Evidence? = nil, at now: Timestamp
     ) -> [SeatView] {
         var history = SeatHistory(group: group, isWhole: isWhole, isPlaced: state.isPlaced)
         for entry in entries { history.read(entry) }
         let members = (state.groups[group]?.configuration?.members ?? []).map(history.seat)
         let open = state.seats.of(group).filter(state.isOpen)
         if open.isEmpty { return members }
-        let survey = PlacementSurvey(state, at: now)
-        return members + open.map { wanted($0, in: group, survey) }
+        let verdicts = ClusterSnapshot(state, evidence, now: now).verdicts
+        let words = WaitWords(state, at: now, named: nil)
+        return members
+            + open.map { seat in
+                let wait = verdicts.wait(of: seat).flatMap {
+                    evidence == nil && $0.refusal != nil ? nil : $0
+                }
+                let obstacle =
+                    wait.map { words.sentence($0, in: group) }
+                    ?? seat.step.blocked.map(Messages.sentence)
+                return wanted(seat, in: group, state, obstacle)
+            }
     }
 
     private static func wanted(
-        _ seat: Seat, in group: GroupID, _ survey: PlacementSurvey
+        _ seat: Seat, in group: GroupID, _ state: ClusterState, _ obstacle: String?
     ) -> SeatView {
-        let change = survey.state.record(of: seat)
-        let move = seat.owner == .move(group) ? survey.state.groups[group]?.move : nil
+        let change = state.record(of: seat)
+        let move = seat.owner == .move(group) ? state.groups[group]?.move : nil
         let by = change.principal.map { ", requested by \($0.text)" } ?? ""
         let ofNode = "as part of the \(Messages.noun(change.kind)) of \(change.node.text)\(by)"
         let why = move.map(because) ?? (seat.owner == nil ? "because its change ended" : ofNode)
-        let successor = seat.instead.flatMap { survey.state.seats[$0, group] }
-        var progress = "the step is \(Messages.progress(seat.step.name))"
-        if let obstacle = survey.obstacle(of: seat.step, in: group) {
-            progress += "; it waits: \(obstacle)"
-        } else if seat.isExit, seat.step.outstanding == nil, let successor, !successor.isDone {
-            progress = "it waits for its successor \(successor.node.text)"
-        }
+        let progress =
+            "the step is \(Messages.progress(seat.step.name))"
+            + (obstacle.map { "; it waits: \($0)" } ?? "")
         return SeatView(
             node: seat.node, want: seat.want, origin: Origin(move, change.principal),
             principal: change.principal, since: change.began,

@@ -61,10 +61,7 @@ private struct Replay: ResultObject {
         self.troubles = troubles
         var all: [UInt8] = []
         clusters = projection.clusters.map { state in
-            // Earlier releases know no breaks, and a journal keeps its hash.
-            var hashed = state
-            hashed.breaks = []
-            let json = hashed.json(capacity: 16 << 10)
+            let json = state.asHashed.json(capacity: 16 << 10)
             all += json
             return Cluster(
                 state: state, stateHash: SHA256.hash(of: json),

@@ -12,11 +12,13 @@ enum WaitCommand {
     static let command = Command(
         "wait", "wait until a node, group, change, request or cluster has a given state",
         discussion: """
-            The conditions are: node/NAME=joined, or =WORD with a membership (known, joining, \
+            The conditions are: node/NAME=joined, =empty if it has no replica, or =WORD with a \
+            membership (known, joining, \
             member, leaving, removing, removed) or a status (up, suspect, down); \
             group/NAME=leader, or =healthy if all voters are healthy; change/NODE=ended if no \
             change of the node is in progress (saga/NODE means the same); request/ID=answered or \
-            =ended; cluster/NAME=configured, =thawed or =quiet; seq=NUMBER for a decision.
+            =ended; cluster/NAME=configured, =thawed, or =quiet if no \
+            change, move or removal is in progress or due; seq=NUMBER for a decision.
 
             If there are several conditions, they must be met at the same time. Clusters, nodes \
             and groups need not exist yet. The command ends with exit code 8 at the time limit.
@@ -136,7 +138,7 @@ struct WaitCondition {
     private static let forms: [(form: String, words: [String])] = [
         (
             "node/NAME",
-            ["joined"] + Membership.allCases.map(\.rawValue)
+            ["joined", "empty"] + Membership.allCases.map(\.rawValue)
                 + NodeState.Liveness.allCases.map(\.rawValue)
         ),
         ("group/NAME", ["leader", "healthy"]), ("change/NODE", ["ended"]),
@@ -182,7 +184,7 @@ struct WaitCondition {
             check = { Self.check(request, word, $0.state) }
         default:
             cluster = try call.name(path[1], "cluster")
-            check = { Self.check(word, $0.state) }
+            check = { Self.check(word, $0) }
         }
     }
 
@@ -208,6 +210,10 @@ struct WaitCondition {
         }
         let status = state.nodes[node]?.liveness ?? .unknown
         let hasJoined = membership == .member && state.sagas[node]?.kind != .join
+        if word == "empty" {
+            let count = state.groups(of: node).count + state.unreportedGroups(of: node).count
+            return (count == 0, [counted(count, "replica")])
+        }
         let found = [membership.rawValue, status.rawValue]
         return (word == "joined" ? hasJoined : found.contains(word), found)
     }
@@ -240,7 +246,8 @@ struct WaitCondition {
         }
     }
 
-    private static func check(_ word: String, _ state: ClusterState) -> Outcome {
+    private static func check(_ word: String, _ snapshot: ClusterSnapshot) -> Outcome {
+        let state = snapshot.state
         switch word {
         case "configured":
             return (state.policy != nil, [state.policy == nil ? "standalone" : "configured"])
@@ -249,10 +256,11 @@ struct WaitCondition {
             return (false, [refusal.code.rawValue, refusal.sentence])
         default:
             let removals = state.nodes.values.count { $0.removal != nil }
+            let moves = state.moves.count + snapshot.verdicts.movesDue
             return (
-                state.sagas.isEmpty && !state.seats.all.contains { $0.owner == nil }
-                    && removals == 0,
+                state.sagas.isEmpty && state.seats.all.isEmpty && removals == 0 && moves == 0,
                 [counted(state.sagas.count, "change"), counted(removals, "removal")]
+                    + (moves == 0 ? [] : [counted(moves, "move")])
             )
         }
     }

@@ -55,7 +55,7 @@ enum WhyCommand {
                     of: group, in: state, evidence, now: query.now, named)
             }
             if case .group(let group) = subject {
-                page.seats = try await seats(of: group, chain, query, state)
+                page.seats = try await seats(of: group, chain, query, state, evidence)
             }
             try call.show(page)
             return .ok
@@ -64,16 +64,17 @@ enum WhyCommand {
 
     /// A member may be older than the newest decisions. A short journal is then read completely.
     private static func seats(
-        of group: GroupID, _ chain: WhyChain, _ query: Query, _ state: ClusterState
+        of group: GroupID, _ chain: WhyChain, _ query: Query, _ state: ClusterState,
+        _ evidence: Evidence?
     ) async throws -> [SeatView] {
         let seats = SeatView.all(
-            of: group, state, chain.decisions.map(\.entry), isWhole: chain.rest == nil,
+            of: group, state, chain.decisions.map(\.entry), isWhole: chain.rest == nil, evidence,
             at: query.now)
         if seats.allSatisfy(\.isExplained) || state.head.sequence.value > WhyChain.countSmall {
             return seats
         }
         let all = try await ChainWalk(query, state).decisions(from: SequenceNumber(1))
-        return SeatView.all(of: group, state, all, isWhole: true, at: query.now)
+        return SeatView.all(of: group, state, all, isWhole: true, evidence, at: query.now)
     }
 }
 

@@ -90,9 +90,7 @@ enum ListCommands {
             "changes", of: SagaView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
-        try await Watching.list(call, withEvidence: false) { snapshot in
-            snapshot.state.allChanges
-        }
+        try await Watching.list(call) { $0.changes }
     }
 
     static let removals = Command(

@@ -39,7 +39,7 @@ struct PlacementPage: ResultObject {
     /// - Parameter named: the cluster that suggested commands name; nil: none.
     init(_ snapshot: ClusterSnapshot, named: ClusterID?) {
         let state = snapshot.state
-        let survey = PlacementSurvey(state, at: snapshot.now, named: named)
+        let survey = PlacementSurvey(state, snapshot.evidence, at: snapshot.now, named: named)
         self.state = state
         moves = MoveView.all(snapshot, survey)
         hosts = survey.placement.hosts.map { node, host in
@@ -169,7 +169,7 @@ struct MoveView: ResultObject {
             return MoveView(
                 group: group, move: move, step: step, copied: copied(snapshot, group, move),
                 end: end(snapshot, group, move, step),
-                obstacle: survey.obstacle(of: step, in: group))
+                obstacle: survey.obstacle(in: group))
         }
     }
 

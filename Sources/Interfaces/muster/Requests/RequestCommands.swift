@@ -193,7 +193,8 @@ enum RequestCommands {
         "drain", "move the replicas of a node to other nodes, and keep it in the cluster",
         discussion: """
             Only for clusters with a number of replicas (`configure --replicas 3`). The node \
-            gets no new replicas until `release`. `placement` shows the progress.
+            gets no new replicas until `release`. The command waits until the node has no \
+            replica. `placement` shows all moves.
             """,
         examples: [
             .init("drain n3 --dry-run", "check whether the other nodes are enough"),

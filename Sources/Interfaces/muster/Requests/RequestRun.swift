@@ -202,7 +202,15 @@ struct RequestRun {
                 if isOver { return }
             }
         }
-        if let change = change(follower, outcome) { outcome.steps = GroupStep.all(of: change) }
+        if let change = change(follower, outcome) {
+            outcome.steps = GroupStep.all(of: change)
+        } else if outcome.word == .accepted, let node,
+            let state = follower.state(of: outcome.cluster)
+        {
+            outcome.steps = state.moves(from: node).flatMap(GroupStep.all(of:))
+            outcome.about.append(
+                "\(node.text) still has \(counted(state.groups(of: node).count, "replica"))")
+        }
     }
 
     /// An agent's report of a failed command of this change; nil for other decisions.
@@ -227,6 +235,10 @@ struct RequestRun {
         if outcome.word == .accepted, let change = change(follower, outcome) {
             let joined = outcome.joined.map { [LiveLines.Line("\($0)")] } ?? []
             live.show(joined + change.lines(now: now))
+        } else if outcome.word == .accepted, let node,
+            let state = follower.state(of: outcome.cluster)
+        {
+            live.show(state.drainLines(of: node, now: now))
         } else if elapsed > .milliseconds(500) {
             let what = EscapedText(Messages.asked(request.action))
             live.show([.init("\(what): waiting for a manager, \(Messages.length(elapsed))")])

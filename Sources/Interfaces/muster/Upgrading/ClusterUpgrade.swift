@@ -97,7 +97,7 @@ struct ClusterUpgrade {
             throw Obstacle("is held by \(hold.principal.text): \(hold.reason)")
         }
         let problems = Problem.all(of: look.state, look.evidence ?? Evidence(), now: look.now)
-        let trouble = problems.first { $0.weight == .trouble }
+        let trouble = problems.first { $0.weight == .trouble || $0.isPlanned }
         if let trouble {
             throw Obstacle("is not started, because the cluster has a problem: \(trouble.sentence)")
         }

@@ -150,8 +150,7 @@ extension ManagerLoop {
         }
         if pipelines[index].isPostponed { pipelines[index].look = .everything }
         pipelines[index].isPostponed = false
-        let last = wake(index, time) ?? evaluation(index, time)
-        wait(until: last.nextDeadline, index)
+        wait(until: wake(index, time), index)
     }
 
     /// Evaluates the cluster later. Until then it is not on the agenda, because there may be
@@ -180,21 +179,27 @@ extension ManagerLoop {
 
     /// Evaluates what must be evaluated, and then what its decisions affect.
     ///
-    /// - Returns: the last evaluation, if it is of the current state.
-    private mutating func wake(_ index: Int, _ time: Timestamp) -> Evaluation? {
+    /// - Returns: the earliest time that a verdict waits for; nil if there is none. Subjects that were
+    ///   not evaluated keep their earlier time.
+    private mutating func wake(_ index: Int, _ time: Timestamp) -> Timestamp? {
         var current: Evaluation?
+        var due = pipelines[index].due
         var subjects = takeSubjects(index)
         var answered = 0
         while !subjects.isEmpty {
+            // Only a list of all subjects contains this one.
+            if subjects.contains(.liveness) { due = nil }
             var (events, next): ([Event], Int) = ([], 0)
             while next < subjects.count {
                 let evaluation = current ?? evaluation(index, time)
                 current = evaluation
-                guard let answer = evaluation.firstAnswer(to: subjects[next...]) else { break }
+                let answer = evaluation.firstAnswer(to: subjects[next...])
+                if let soonest = evaluation.due { due = min(due ?? soonest, soonest) }
+                guard let answer else { break }
                 next = answer.place + 1
                 let subject = subjects[answer.place]
                 let at = max(time, newest(index).at)
-                if asksAgainTooSoon(answer.events, at: at, index) { continue }
+
                 current = nil
                 let input = Input(
                     cluster: reader.clusters.span[index].state.id, source: .manager,
@@ -206,14 +211,14 @@ extension ManagerLoop {
                 answered += 1
                 if answered == Self.wakeUpsMax || !hasRoom(index) {
                     pipelines[index].look = .everything
-                    return nil
+                    return due
                 }
             }
             if events.isEmpty { break }
             subjects = look(ahead: index) { $0.subjects(after: events) }
             noteRest(index, subjects)
         }
-        return current
+        return due
     }
 
     private func evaluation(_ index: Int, _ time: Timestamp) -> Evaluation {
@@ -243,20 +248,6 @@ extension ManagerLoop {
     private mutating func noteRest(_ index: Int, _ subjects: [Subject]) {
         pipelines[index].restingAt =
             subjects == [.liveness] ? newest(index).head.hash : nil
-    }
-
-    /// Whether a decision only asks once more for a look at a group whose command has no known
-    /// outcome. The time between two such decisions doubles, so that the journal hardly grows
-    /// however long the outcome stays unknown.
-    private func asksAgainTooSoon(
-        _ events: [Event], at: Timestamp, _ index: Int
-    ) -> Bool {
-        guard events.count == 1, case .command(.observationAsked(let command)) = events[0],
-            let outstanding = look(
-                ahead: index, { $0.step(command.node, command.group)?.outstanding }),
-            let asked = outstanding.observeAsked
-        else { return false }
-        return at - asked < asked - outstanding.issued
     }
 
     // MARK: Appending

@@ -1,0 +1,105 @@
+import MusterModel
+
+// The requests that help with what does not end by itself. A manager would accept each of them now.
+
+extension Decider {
+    /// The requests that continue a stalled change or end it, the best first.
+    func advice(onStalled saga: Saga) -> [Advice] {
+        let own = [
+            Advice(.retry(node: saga.node), to: "try again immediately"),
+            Advice(.cancel(node: saga.node), to: "give it up"),
+        ].filter(accepts)
+        guard own.isEmpty, saga.kind == .replace else { return own }
+        // Its old member has left, and only a node that was removed could take the place.
+        let others = nodes.filter { node, known in
+            tombstones[known.identity.store] != nil && !cluster.isMember(node)
+        }
+        let returns = others.lazy.map { node, _ in
+            Advice(
+                .add(node: node, role: .voter, groups: .all, wipe: nil),
+                to: "bring \(node.text) back in its place")
+        }
+        return returns.first(where: accepts).map { [$0] } ?? []
+    }
+
+    /// The requests that help with a concern, the best first.
+    func advice(on concern: Concern) -> [Advice] {
+        let refusal = concern.wait?.refusal
+        if case .repeated(let series)? = concern.wait?.reason, concern.matter.group == nil,
+            let node = series.aim.node
+        {
+            return [Advice(.retry(node: node), to: "try again immediately")].filter(accepts)
+        }
+        let candidates: [Advice] =
+            switch concern.matter {
+            case .seat(let node, let group):
+                room(refusal) + (seats[node, group].map { waysOut(of: $0.owner, refusal) } ?? [])
+            case .change(let node) where sagas[node] != nil: waysOut(of: .saga(node), refusal)
+            // A voter that has lost its disk cannot be replaced, but it may be removed.
+            case .change(let node) where refusal?.code == .othersUnhealthy:
+                [Advice(.remove(node: node), to: "remove \(node.text)")]
+            case .change(let node) where refusal?.code == .storeRegressed:
+                [
+                    Advice(
+                        .remove(node: node),
+                        to: "remove \(node.text), so that it can join with a cleared disk")
+                ]
+            case .move(let group): waysOut(of: .move(group), refusal)
+            case .replicas(let group): waysOn(in: group, concern)
+            case .change, .liveness, .removal, .proposals, .dispute, .placement, .drain: []
+            }
+        return candidates.filter(accepts)
+    }
+
+    /// What frees the place of a learner that stays one.
+    private func room(_ refusal: Refusal?) -> [Advice] {
+        guard let refusal, refusal.code == .learnerSlot else { return [] }
+        return refusal.nodes.filter { cluster.holder(of: $0) == nil }.map { node in
+            groups.keys.contains { cluster.isVoter(node, in: $0) }
+                ? Advice(.promote(node: node), to: "make \(node.text) a voter")
+                : Advice(.remove(node: node), to: "remove \(node.text)")
+        }
+    }
+
+    /// What ends a change, or sets aside the policy that it waits for.
+    private func waysOut(of owner: Seat.Owner?, _ refusal: Refusal?) -> [Advice] {
+        switch owner {
+        case .saga(let node):
+            let cancel = Advice(.cancel(node: node), to: "give the change up")
+            guard let saga = sagas[node], saga.kind.isRemoval, let override = refusal?.override
+            else {
+                return [cancel]
+            }
+            let force = Advice(
+                .remove(node: node), overrides: [override], to: "remove \(node.text) nevertheless")
+            return [cancel, force]
+        case .move(let group): return groups[group]?.move?.oldNode.map(waysToKeep) ?? []
+        case nil: return []
+        }
+    }
+
+    /// What helps a group whose replica does not move.
+    private func waysOn(in group: GroupID, _ concern: Concern) -> [Advice] {
+        let leaving = (groups[group]?.voters ?? []).filter { !placement.keeps($0) }
+        let keep = leaving.flatMap(waysToKeep)
+        if case .noTarget? = concern.wait?.reason {
+            let force = leaving.filter { sagas[$0]?.overrides.contains(.belowFloor) == false }.map {
+                Advice(
+                    .remove(node: $0), overrides: [.belowFloor],
+                    to: "remove \($0.text) nevertheless")
+            }
+            return keep + force
+        }
+        return [Advice(.place, to: "start the moves now")] + keep
+    }
+
+    /// What lets a node that is up keep its replicas.
+    private func waysToKeep(_ node: NodeID) -> [Advice] {
+        guard let known = nodes[node], known.liveness == .up, !known.leaving else { return [] }
+        if sagas[node]?.kind.isRemoval == true {
+            return [Advice(.cancel(node: node), to: "give the removal of \(node.text) up")]
+        }
+        return known.drained == nil
+            ? [] : [Advice(.release(node: node), to: "end the drain of \(node.text)")]
+    }
+}

@@ -1,0 +1,92 @@
+import MusterModel
+
+// From what groups need to the moves that begin, with a reason for each one that does not.
+
+extension Decider {
+    /// What placement does for the groups that need something.
+    struct Plan {
+        var moves: Moves = []
+        var waits: [(group: GroupID, wait: Wait)] = []
+    }
+
+    /// What a group needs.
+    enum Need {
+        case nothing
+        case change(Placement.Change)
+        /// It needs a change that cannot be chosen now.
+        case wait(Wait)
+    }
+
+    /// Who would start the moves.
+    enum Starter {
+        case automation
+        /// Automation looks for a move to propose, whatever its mode is.
+        case proposal
+        /// Nothing pauses for a person.
+        case person
+    }
+
+    /// A move in each group that needs a change, and that nobody else changes. Each sees those before it.
+    ///
+    /// - Parameter order: the places of the groups; nil: all.
+    func plan(
+        atMost limit: Int, in order: [Int]? = nil, _ starter: Starter,
+        _ needed: (GroupID, borrowing GroupState, Placement) -> Need
+    ) -> Plan {
+        var (placement, plan) = (placement, Plan())
+        for index in order ?? Array(0..<groups.count) where plan.moves.count < limit {
+            let group = groups.keys[index]
+            let need = groups.look(at: index) {
+                $0.move == nil && $0.configuration != nil ? needed(group, $0, placement) : .nothing
+            }
+            switch need {
+            case .nothing: continue
+            case .wait(let wait): plan.waits.append((group, wait))
+            case .change(let change):
+                if let wait = obstacle(to: change, in: group, starter) {
+                    plan.waits.append((group, wait))
+                } else if let move = move(change, in: group) {
+                    if starter != .person, let pause = pause(before: move, in: group) {
+                        plan.waits.append((group, pause))
+                        continue
+                    }
+                    plan.moves.append((group, move))
+                    placement.count(change)
+                } else {
+                    // The newcomer would be superseded at once, for example by a more urgent repair.
+                    plan.waits.append((group, waitForTarget(in: group)))
+                }
+            }
+        }
+        // Only the first wait for balance is shown, but each one ends at its time.
+        for case .time(let moment) in plan.waits.map(\.wait.until) { wake(at: moment) }
+        return plan
+    }
+
+    /// Why no move of the group may begin; nil if one may.
+    private func obstacle(to change: Placement.Change, in group: GroupID, _ starter: Starter)
+        -> Wait?
+    {
+        let changing = seats.of(group).filter {
+            cluster.isOpen($0) || $0.step.outstanding?.command.require != nil
+        }
+        if let others = wait(forAnyOf: changing) { return others.wait }
+        if starter == .automation, let still = placementStandstill,
+            !(change.old.map(isToBeEmptied) ?? false)
+        {
+            // A replica that has to leave its node stays there until somebody starts its move.
+            guard case .request = still.until, change.why == .lost else { return still }
+            return Wait(still.reason, until: .person)
+        }
+        let policy = policy ?? Policy()
+        guard starter != .person, let setback = groups[group]?.setback,
+            setback.pauses(at: now, policy)
+        else { return nil }
+        return Wait(.setback(setback), until: .time(setback.again(policy)))
+    }
+
+    /// The pause after moves that have failed again and again.
+    private func pause(before move: Move, in group: GroupID) -> Wait? {
+        pause(before: move.change, .init(move), after: groups[group]?.repetition)
+    }
+}

@@ -1,0 +1,15 @@
+extension ClusterState {
+    /// The state without what later releases compute from the same events, so that a journal keeps
+    /// its state hash.
+    package var asHashed: ClusterState {
+        var state = self
+        state.breaks = []
+        state.nodes.updateAll { $0.repetition = nil }
+        state.groups.updateAll { $0.repetition = nil }
+        for var seat in seats.all where seat.step.blockedSince != nil {
+            seat.step.blockedSince = nil
+            state.seats[seat.node, seat.group] = seat
+        }
+        return state
+    }
+}

@@ -1,0 +1,98 @@
+internal import MusterCommandLine
+package import MusterCore
+package import MusterModel
+
+/// Words what matters wait for.
+package struct WaitWords {
+    let state: ClusterState
+    /// The cluster that commands have to name; nil: none.
+    let named: ClusterID?
+    /// Why each node gets no replica now.
+    private let unavailable: [(node: NodeID, sentence: String)]
+    private let hostCount: Int
+
+    package init(_ state: ClusterState, at now: Timestamp, named: ClusterID?) {
+        self.state = state
+        self.named = named
+        let hosts = state.isPlaced ? state.placement(at: now).hosts : SortedMap()
+        hostCount = hosts.count
+        unavailable = (state.isPlaced ? state.nodes.keys : []).compactMap { node in
+            Messages.unavailability(of: node, hosts[node], state, at: now).map { (node, $0) }
+        }
+    }
+
+    /// The reason of a wait, as a sentence without a full stop.
+    ///
+    /// - Parameter group: the group of the matter; nil: none.
+    package func sentence(_ wait: Wait, in group: GroupID? = nil) -> String {
+        switch wait.reason {
+        case .refusal(let refusal): Messages.sentence(refusal)
+        case .command(let outstanding): Self.progress(of: outstanding)
+        case .doubt(let outstanding): "the outcome of command \(outstanding.id) is unknown"
+        case .attempt(let number): "attempt \(number)" + Self.time(of: wait, " at ")
+        case .stalled(let refusal): Messages.sentence(refusal) + Self.nextAttempt(wait)
+        case .repeated(let series): failures(series, in: group) + Self.nextAttempt(wait)
+        case .removalDelay: "its removal delay runs" + Self.time(of: wait, " until ")
+        case .view(let group): "the leader of \(group.text) has not reported since the last step"
+        case .seat(let seat):
+            "first, \(Messages.wish(seat))" + (seat.group.map { " \($0.text)" } ?? "")
+        case .turn(let limit):
+            "its turn: \(limit) of \(limit) allowed copies are in progress (--moves-max)"
+        case .replicas(let node): "the replicas of \(node.text) move to other nodes first"
+        case .noTarget(let group): "no other node can take a replica: " + shortage(in: group)
+        case .setback(let setback): Self.failure(setback) + Self.nextAttempt(wait)
+        case .mode(let rule): mode(rule)
+        case .unreported(let groups):
+            "the members of these groups are not reported: " + Messages.brief(groups.map(\.text))
+        case .away(let nodes):
+            "these nodes are neither up nor removed: " + Messages.brief(nodes.map(\.text))
+        case .moves: "moves are in progress"
+        }
+    }
+
+    /// How often something has begun, and why it last failed.
+    func failures(_ series: Repetition, in group: GroupID?) -> String {
+        let count = "it has begun \(series.count) times since \(Messages.moment(series.since))"
+        let setback = group.flatMap { state.groups[$0]?.setback }
+        return setback.map { "\(count), and \(Self.failure($0))" } ?? count
+    }
+
+    private static func failure(_ setback: Setback) -> String {
+        let what = setback.isOfLeader ? "take over the leadership" : "get a replica"
+        return "\(setback.node.text) could not \(what): \(Messages.sentence(setback.refusal))"
+    }
+
+    private static func progress(of outstanding: Outstanding) -> String {
+        let (agent, id) = (outstanding.command.executor.node.text, outstanding.id)
+        return outstanding.succeeded == nil
+            ? "the agent of \(agent) has not reported the outcome of command \(id)"
+            : "the agent of \(agent) has carried out command \(id), and its effect is not observed yet"
+    }
+
+    private static func nextAttempt(_ wait: Wait) -> String {
+        time(of: wait, "; it is tried again at ")
+    }
+
+    private static func time(of wait: Wait, _ before: String) -> String {
+        if case .time(let moment) = wait.until { before + Messages.moment(moment) } else { "" }
+    }
+
+    private func shortage(in group: GroupID) -> String {
+        let members = state.groups[group]?.voters ?? []
+        let others = unavailable.filter { !members.contains($0.node) }
+        if !others.isEmpty { return Messages.brief(others.map(\.sentence)) }
+        return "the cluster has only \(counted(hostCount, "node")); add a node"
+    }
+
+    private func mode(_ rule: Rule) -> String {
+        let mode =
+            "the mode of \(rule.rawValue) is \(state.policy?.mode(rule).rawValue ?? "observe")"
+        guard rule == .placement else { return mode }
+        guard let open = state.proposals.first(where: { $0.rule == rule && $0.withheld == nil })
+        else {
+            return "\(mode); `\(CommandText(.place, of: named))` starts the moves"
+        }
+        return
+            "the moves wait for an approval; `\(CommandText(.approve(open.id), of: named))` starts them"
+    }
+}

@@ -1,0 +1,157 @@
+import MusterCore
+import MusterModel
+import MusterViews
+import Testing
+
+/// Every wait has a reason and an end, and `muster status` says what needs a person.
+@Suite struct VerdictTests {
+    private var runner = ScriptRunner()
+    private var state: ClusterState { runner.world.state }
+
+    private mutating func run(_ script: String) throws { _ = try runner.run(script) }
+
+    /// What `muster status` prints as problems.
+    private var problems: [String] {
+        ClusterProblems(of: state, runner.world.evidence, now: runner.world.now, isAlone: true)
+            .problems.filter { $0.weight == .trouble }.map(\.sentence)
+    }
+
+    private var lastOutcome: RequestRecord.Outcome? { state.requests.last?.outcome }
+
+    private static func placed(groups: Int) -> String {
+        "cluster n1 n2 n3 n4\n" + (1...groups).map { "found g\(100 + $0) n1 n2 n3\n" }.joined()
+            + "policy join=open replicas=3 placement=observe\nwait 5s\n"
+    }
+
+    @Test mutating func `a drain is answered when the node has no replica`() throws {
+        try run(Self.placed(groups: 2) + "request drain n3\nwait 5s")
+        #expect(lastOutcome == .accepted)
+        try run("wait 1m")
+        #expect(lastOutcome == .completed && state.groups(of: NodeID(unchecked: "n3")).isEmpty)
+    }
+
+    @Test mutating func `a drain that is released fails`() throws {
+        try run(Self.placed(groups: 2) + "request drain n3\nrequest release n3\nwait 1s")
+        #expect(
+            state.requests.dropLast().last?.outcome == .failed(.superseded(NodeID(unchecked: "n3")))
+        )
+    }
+
+    @Test mutating func `moves that keep failing are one problem, and slow down`() throws {
+        try run(
+            Self.placed(groups: 5) + "fail addMember rejected always\nrequest drain n3\nwait 5m")
+        #expect(problems.count == 1)
+        let problem = try #require(problems.first)
+        for part in ["from n3 fails again and again", "4 more groups", "`muster release n3`"] {
+            #expect(problem.contains(part), "\(problem)")
+        }
+        try run("wait 30m")
+        // Without longer pauses, there would be one attempt each minute.
+        #expect(state.groups.values.allSatisfy { (5...10).contains($0.repetition?.count ?? 0) })
+        try run("mend addMember\nrequest place\nwait 1m")
+        #expect(problems == [] && state.groups(of: NodeID(unchecked: "n3")).isEmpty)
+    }
+
+    @Test mutating func `a command in doubt asks for views less and less often`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy join=open\nwait 5s\nholdup n1\nup n4\nwait 40m"
+        )
+        let looks = runner.world.issued.count { $0.command.action == .observeGroup }
+        // At a constant pace, there would be one each minute.
+        #expect((3...8).contains(looks), "\(looks)")
+    }
+
+    @Test mutating func `one line stands for all groups of a dead node`() throws {
+        try run(Self.placed(groups: 12) + "silence n3\nwait 1m")
+        #expect(problems.count == 2, "\(problems)")
+        #expect(
+            problems.contains { $0.contains("the same applies to 11 more groups") }, "\(problems)")
+    }
+
+    @Test mutating func `a held node that is stopped is no problem`() throws {
+        try run("cluster n1 n2 n3 groups g1\npolicy\nwait 5s\nrequest hold n3\nsilence n3\nwait 2m")
+        #expect(problems == [])
+        try run("request release n3\nwait 1s")
+        #expect(problems.first?.hasPrefix("member n3 is down") == true)
+    }
+
+    @Test mutating func `a disk that was replaced is not blamed after a restart`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy\nwait 5s\nsilence n3\nwait 15s\nwipe n3\nwait 3m")
+        #expect(state.tombstones.values.map(\.reason) == [.replaced])
+        runner.world.nodes.update(NodeID(unchecked: "n3")) { $0.blank = false }
+        try run("restart n3\nwait 1m")
+        #expect(state.nodes[NodeID(unchecked: "n3")]?.blank == false && problems == [])
+    }
+
+    @Test mutating func `a join that a learner keeps out calls a person, and the advice helps`()
+        throws
+    {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy join=open learnersMax=1\nwait 5s\n"
+                + "up n4 role=replica\nwait 1m\nup n5\nwait 10s")
+        #expect(
+            problems.count == 1 && problems.first?.contains("`muster remove n4`") == true,
+            "\(problems)")
+        try run("request remove n4\nwait 2m")
+        #expect(problems == [] && state.groups.values.map(\.voters.count) == [4])
+    }
+
+    @Test mutating func `a step that waits for evidence becomes overdue`() throws {
+        try run(
+            "engine addNeedsAllVoters\ncluster n1 n2 n3 groups g1\npolicy join=open catchUpTimeout=2m\n"
+                + "wait 5s\nsilence n3\nwait 15s\nup n4\nwait 1m")
+        #expect(!problems.contains { $0.contains("is overdue since") })
+        try run("wait 90s")
+        #expect(
+            problems.contains { $0.contains("is overdue since") },
+            "\(problems)")
+    }
+
+    @Test mutating func `a step that waits for a held voter is not overdue`() throws {
+        try run(
+            "engine addNeedsAllVoters\ncluster n1 n2 n3 groups g1\npolicy join=open catchUpTimeout=2m\n"
+                + "wait 5s\nrequest hold n3\nup n4\nwait 3m")
+        #expect(state.sagas.count == 1 && problems == [])
+    }
+
+    @Test mutating func `a join that keeps failing slows down until a person tries it again`()
+        throws
+    {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy join=open\nwait 5s\nfail addMember rejected always\nup n4\nwait 110m"
+        )
+        // Without longer pauses, there would be one attempt every ten minutes.
+        #expect(state.nodes[NodeID(unchecked: "n4")]?.repetition?.count == 9)
+        #expect(problems.first?.contains("it has begun 9 times") == true, "\(problems)")
+        try run("mend addMember\nrequest retry n4\nwait 1m")
+        #expect(lastOutcome == .completed && problems == [])
+    }
+
+    @Test mutating func `a spare that joins beside a suspect voter does not raise the size`() throws
+    {
+        try run(
+            "cluster n1 n2 n3 n4 n5 groups g1\npolicy join=open removalDelay=1m\nwait 5s\n"
+                + "silence n5\nup n6\nwait 3m")
+        #expect(state.groups.values.map { [$0.voters.count, Int($0.desired)] } == [[5, 5]])
+    }
+
+    @Test mutating func `a dead member leaves before its successor at the same address comes`()
+        throws
+    {
+        try run(
+            "engine startsAfterAdd\ncluster n1 n2 n3 groups g1\npolicy join=listed\n"
+                + "address n3 host:2380\nrestart n3\nwait 10s\nsilence n3\nwait 1m\n"
+                + "up n4 address=host:2380\nwait 3s\nrequest replace n3 n4\nwait 2m")
+        let changes = runner.world.issued.map(\.command).filter(\.action.changesMembers)
+        #expect(changes.map(\.node.text) == ["n3", "n4", "n4"] && lastOutcome == .completed)
+    }
+
+    @Test mutating func `a removed node that gets a new group stays removed`() throws {
+        try run(
+            "cluster n1 n2 n3 n4\nfound g1 n1 n2 n3\npolicy join=open replicas=3\nwait 5s\n"
+                + "request remove n4\nwait 10s\nfound late n1 n2 n4\nwait 3m")
+        #expect(state.groups[GroupID(unchecked: "late")]?.voters.map(\.text) == ["n1", "n2", "n3"])
+        #expect(state.membership(of: NodeID(unchecked: "n4")) == .removed)
+    }
+}
