@@ -66,7 +66,7 @@ let simulation = [
         ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet"]),
     module(
         "Simulation/MusterSimulation", rules,
-        ["MusterManager", "MusterAgent", "MusterTesting", "MusterFleet"]),
+        ["MusterManager", "MusterAgent", "MusterViews", "MusterTesting", "MusterFleet"]),
     module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
     program(
         "muster-simulate", in: "Sources/Simulation/muster-simulate", rules,

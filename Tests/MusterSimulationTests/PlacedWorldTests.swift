@@ -7,7 +7,7 @@ import Testing
     private static let kept: [UInt64] = [
         2140, 2190, 2570, 76_000_697, 92_000_175, 92_000_289, 92_000_350, 92_000_843,
         164_000_449, 164_001_014, 164_002_304, 165_000_920, 165_002_083, 166_001_614, 168_001_850,
-        171_003_999,
+        171_003_999, 176_001_799, 178_001_235, 201_000_105,
     ]
 
     @Test func `schedules with placed groups keep all promises and move replicas`() async {

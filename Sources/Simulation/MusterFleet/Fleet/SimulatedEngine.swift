@@ -156,7 +156,9 @@ extension SimulatedEngine {
         }
         var check = Precondition(command: command, require: require)
         check.contactMax = Self.contactMax
-        if let refusal = check.refusal(seen) { return .ended(refusal) }
+        if let refusal = check.refusal(seen, isInForce: model.isInForce(require.version)) {
+            return .ended(refusal)
+        }
         let old = model.members[command.node]
         if let old, old.store != command.store {
             return .failed(.preconditionFailed, "another disk is the member")

@@ -31,6 +31,18 @@ extension SimulatedGroup {
             view: isLeader ? view(disks(), at: now) : nil)
     }
 
+    /// The version in a view: that of the configuration, or else the point at which it is read.
+    private var reportedVersion: ConfigurationVersion {
+        guard capabilities.configurationVersion == .readPoint else { return version }
+        return ConfigurationVersion(term: Term(term), index: max(version.index, LogIndex(commit)))
+    }
+
+    /// Whether a view with that version has shown the present members.
+    package func isInForce(_ reported: ConfigurationVersion) -> Bool {
+        guard capabilities.configurationVersion == .readPoint else { return reported == version }
+        return reported.term == Term(term) && version.index <= reported.index
+    }
+
     private func view(_ disks: Disks, at now: Timestamp) -> LeaderView {
         let seen = members.map { node, seat in
             let known = progress[node]
@@ -41,7 +53,7 @@ extension SimulatedGroup {
         }
         return LeaderView(
             confirmed: liveVoters(disks) >= quorum, changePermitted: isChangePermitted,
-            pending: pending != nil, version: version, commit: LogIndex(commit),
+            pending: pending != nil, version: reportedVersion, commit: LogIndex(commit),
             firstIndex: LogIndex(firstIndex), members: seen)
     }
 }

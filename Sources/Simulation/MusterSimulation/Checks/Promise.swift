@@ -61,6 +61,12 @@ package enum Promise: String, CaseIterable, Sendable {
     case everyCommandIsAnswered = "EveryCommandIsAnswered"
     /// A person who follows the advice of Muster at once is not refused.
     case adviceIsAccepted = "AdviceIsAccepted"
+    /// No matters wait only for each other, or for something that nobody works on.
+    case noWaitIsStuck = "NoWaitIsStuck"
+    /// `muster status` is not well while the world stays other than it is wanted.
+    case wellMeansWell = "WellMeansWell"
+    /// `muster status` prints no problem that the world does not have, also after agents have restarted.
+    case problemsHaveCauses = "ProblemsHaveCauses"
     /// After the faults have stopped, the projection matches the Raft groups and the policy.
     case everythingConverges = "EverythingConverges"
 }

@@ -92,6 +92,7 @@ package struct ScheduleOptions: Sendable {
         planMistakes(seed, perMille: 100)
         planHistories(seed, perMille: 200, isRough: false)
         addTruncation(seed)
+        drawVersionSource(seed)
         if let outage { calmAfter = max(calmAfter, outage.after + outage.length + .seconds(5)) }
     }
 
@@ -109,6 +110,7 @@ package struct ScheduleOptions: Sendable {
             "faults \(faults.map(\.rawValue).joined(separator: " "))",
         ]
         if let interval = operatorInterval { parts.append("operators \(interval.milliseconds) ms") }
+        if capabilities.configurationVersion == .readPoint { parts.append("read points") }
         if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
         if replicas > 0 {
@@ -228,6 +230,12 @@ package struct ScheduleOptions: Sendable {
         entriesKept = dice.one(
             of: sendsSnapshots ? [10_000, 400, 100, 30] : [10_000, 10_000, 1500])
         if !sendsSnapshots && outage != nil { entriesKept = 100_000 }
+    }
+
+    /// Some engines, such as etcd, give a configuration no version of its own.
+    private mutating func drawVersionSource(_ seed: UInt64) {
+        var dice = SeededGenerator(seed: seed ^ 0x4EAD_9017_0000_0063)
+        if dice.happens(perMille: 250) { capabilities.configurationVersion = .readPoint }
     }
 
     /// Removes all faults.

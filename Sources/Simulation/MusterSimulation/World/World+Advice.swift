@@ -5,26 +5,25 @@ internal import MusterModel
 // A person who does what `muster status` advises.
 
 extension World {
-    /// Follows the first advice that was not followed yet.
+    /// Follows the first advice that was not followed recently.
     ///
     /// - Returns: false if there is none.
     mutating func followAdvice() -> Bool {
-        let heard = managers.lazy.compactMap { $0.loop?.evidence(of: Self.cluster) }.first
-        let open = state.openAdvice(evidence: heard ?? Evidence(), at: logNow)
+        let open = state.openAdvice(evidence: heard, at: logNow)
         let next = open.first { each in
             if case .stray(let node) = each.subject { return isRightToAccept(node) }
             // Only a person knows whether data was restored from a backup. Here it never is.
             if case .adopt(.some) = each.advice.action { return false }
             // Here every server returns.
             if case .server = each.subject { return false }
-            return !followed.contains(each)
+            return followed[each.advice].map { now - $0 > Self.patience / 3 } ?? true
         }
         guard let next else { return false }
-        followed.insert(next)
+        followed[next.advice] = now
         advised = (RequestID(unchecked: "r\(requests)"), state.head.sequence)
         request(next.advice.action, next.advice.overrides)
         let action = "\(next.advice.action)".prefix { $0 != "(" }
-        let obstacle = next.refusal.map { "\($0.code)" } ?? "a disk"
+        let obstacle = next.refusal.map { "\($0.code)" } ?? "its state"
         return note("follows the advice on \(obstacle): \(action)")
     }
 

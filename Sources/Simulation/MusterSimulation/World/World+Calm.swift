@@ -49,12 +49,8 @@ extension World {
         if let moves = coverage.events["moveStarted"], moves > 15 * groups.count {
             throw violation(.everythingConverges, "\(moves) moves were started")
         }
-        guard let text = unsettled else {
-            let since = settledSince ?? now
-            settledSince = since
-            if now - since >= .seconds(1) { isOver = true }
-            return add(.look, in: .milliseconds(500))
-        }
+        let isLate = sinceDawn > options.calmAfter + Self.patience
+        guard let text = unsettled else { return try rest(isLate: isLate) }
         settledSince = nil
         try demand(refusedAdvice)
         // An earlier request of an operator may arrive late and take effect.
@@ -68,8 +64,26 @@ extension World {
             isOver = true
             return
         }
-        if sinceDawn > options.calmAfter + Self.patience {
-            throw violation(.everythingConverges, text)
+        if isLate {
+            guard let problem = problems.first else { throw violation(.wellMeansWell, text) }
+            throw violation(.everythingConverges, "\(text); status says: \(problem)")
+        }
+        add(.look, in: .milliseconds(500))
+    }
+
+    /// Ends the schedule when the world has converged, `muster status` agrees, and both stay so.
+    private mutating func rest(isLate: Bool) throws {
+        if let problem = problemWithoutCause {
+            if isLate { throw violation(.problemsHaveCauses, problem) }
+            settledSince = nil
+            actAsPerson()
+            if isGivenUp { isOver = true }
+        } else if restartAgents() {
+            return add(.look, in: .seconds(2))
+        } else {
+            let since = settledSince ?? now
+            settledSince = since
+            if now - since >= .seconds(1) { isOver = true }
         }
         add(.look, in: .milliseconds(500))
     }
@@ -88,20 +102,16 @@ extension World {
 
     // MARK: Persons
 
-    /// Performs the actions that Muster leaves to people, when nothing else has happened for a
-    /// while.
+    /// Does what Muster leaves to people, when nothing else has happened for a while. A person ends the
+    /// holds, pauses and drains of people. Anything else needs a problem in `muster status`.
     private mutating func actAsPerson() {
         guard min(sinceLastDecision, now - personActedAt) >= .seconds(4) else { return }
         // While a node is damped, requests may be refused again and again.
         if personActs >= 5 && isOneDamped { return }
-        if returnToData() || followAdvice() || endStandstill() || cancelUnknown()
-            || startInConflict()
-            || startDisplaced()
-        {
-            return
-        }
-        if endDispute() || startByHand() || startOverlooked() { return }
-        _ = makeRoom() || decideBlocked() || removeLost() || removeShort() || bringIn()
+        if returnToData() || followAdvice() || endStandstill() || problems.isEmpty { return }
+        _ =
+            startInConflict() || startDisplaced() || endDispute() || startByHand()
+            || startOverlooked() || recoverByHand()
     }
 
     mutating func note(_ act: String) -> Bool {
@@ -112,15 +122,10 @@ extension World {
         return true
     }
 
-    /// Ends a pause or a hold that a damaged message has made long, and retries a change that stalled
-    /// under a policy with a long pause between attempts.
+    /// Ends a drain, and a pause or a hold that a damaged message has made long.
     private mutating func endStandstill() -> Bool {
         let soon = logNow + .seconds(60)
-        for (node, saga) in state.sagas {
-            guard case .stalled(_, let retryAt) = saga.phase, retryAt > soon else { continue }
-            request(.retry(node: node))
-            return note("retries a change that would wait for long")
-        }
+
         if let pause = state.pause, pause.until > soon {
             request(.resume)
             return note("ends a long pause")
@@ -132,15 +137,6 @@ extension World {
         for (node, known) in state.nodes where known.drained != nil {
             request(.release(node: node))
             return note("uses a drained node again")
-        }
-        return false
-    }
-
-    /// Cancels the join of a node that does not exist: a damaged message has announced it.
-    private mutating func cancelUnknown() -> Bool {
-        for (node, saga) in state.sagas where saga.kind == .join && place(of: node) == nil {
-            request(.cancel(node: node))
-            return note("cancels the join of a node that does not exist")
         }
         return false
     }
@@ -205,91 +201,6 @@ extension World {
                 nodes[index].servers[group] = server
                 return note("starts the server of a member made by hand")
             }
-        }
-        return false
-    }
-
-    /// Makes room for a node that joins as a voter, if learners that stay learners use all places:
-    /// removes one of them, or promotes one that votes in another group.
-    private mutating func makeRoom() -> Bool {
-        for saga in state.changes {
-            for (_, step) in saga.steps where step.blocked?.code == .learnerSlot {
-                let idle = step.blocked?.nodes.filter { state.holder(of: $0) == nil } ?? []
-                func votes(_ node: NodeID) -> Bool { groups.values.contains { $0.hasVoter(node) } }
-                if let node = idle.first(where: { !votes($0) }) {
-                    request(.remove(node: node))
-                    return note("removes a learner that uses the place of others")
-                }
-                if let node = idle.first {
-                    request(.promote(node: node))
-                    return note("promotes a learner that uses the place of others")
-                }
-            }
-        }
-        return false
-    }
-
-    /// Cancels a removal that the minimum size forbids now, or continues it explicitly if it has
-    /// begun.
-    private mutating func decideBlocked() -> Bool {
-        for saga in state.changes where saga.kind.takesOut && saga.reason == .request {
-            let node = saga.node
-            let codes = saga.steps.compactMap { $0.value.blocked?.code }
-            // Such a removal cannot be cancelled. The voters that it waits for need a person instead.
-            let hasLeftOne = saga.kind.isRemoval && saga.steps.contains { $0.value.name == .done }
-            if codes.contains(.quorumAfter), !hasLeftOne {
-                request(.cancel(node: node))
-                return note("gives up a removal after which no majority would be left")
-            }
-            let isAlone = saga.steps.contains {
-                $0.value.blocked?.code == .noTransferTarget && $0.value.blocked?.nodes == [node]
-            }
-            if isAlone {
-                request(.cancel(node: node))
-                return note("gives up to take out the only voter")
-            }
-            guard codes.contains(.floor) else { continue }
-            if hasLeftOne {
-                request(.remove(node: node), [.belowFloor])
-                return note("removes below the floor what has left a group already")
-            }
-            request(.cancel(node: node))
-            return note("gives up a removal that the floor forbids")
-        }
-        return false
-    }
-
-    /// Removes a voter that lost its disk if automation must not, because others lost theirs too, or
-    /// because the node leaves and nobody can take its place.
-    private mutating func removeLost() -> Bool {
-        for (node, known) in state.nodes where state.isMember(node) {
-            let isFree = state.holder(of: node) == nil
-            // The leave of a node with placed replicas waits for other nodes.
-            let isStuck = isFree ? known.refused?.code == .floor : state.isPlaced
-            if isStuck, known.leaving, known.blank {
-                request(.remove(node: node), [.belowFloor])
-                return note("removes a voter below the floor that lost its disk and leaves")
-            }
-            guard isFree, known.refused?.code == .othersUnhealthy else { continue }
-            request(.remove(node: node))
-            return note("removes a voter that lost its disk as others did")
-        }
-        return false
-    }
-
-    /// Admits a node whose store was removed if nobody else can replace a member that has left.
-    private mutating func bringIn() -> Bool {
-        let isNeeded = state.changes.contains {
-            $0.kind == .replace && $0.isStalled && $0.steps.contains(where: \.value.removed)
-        }
-        guard isNeeded else { return false }
-        for (node, known) in state.nodes where known.liveness == .up && !state.isMember(node) {
-            let store = known.identity.store
-            guard place(of: node) != nil, state.tombstones[store] != nil,
-                state.holder(of: node) == nil
-            else { continue }
-            request(.add(node: node, role: .voter, groups: .all, wipe: store))
-            return note("lets a node in again, as nobody else can come in for one that has left")
         }
         return false
     }

@@ -25,7 +25,8 @@ extension World {
         if let stated = command.incarnation, stated != incarnation(of: model.id) {
             throw violation(.historiesAreToldApart, "\(work.id) is for another incarnation")
         }
-        if command.require?.term.value != model.term || command.require?.version != model.version {
+        let isInForce = command.require.map { model.isInForce($0.version) } ?? false
+        if command.require?.term.value != model.term || !isInForce {
             throw violation(
                 .changesAreCheckedAgain,
                 "\(work.id) is proposed on another configuration than it requires")

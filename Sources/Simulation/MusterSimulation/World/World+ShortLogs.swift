@@ -2,6 +2,7 @@ internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
 internal import MusterTesting
+import MusterViews
 
 // Logs that lose entries on their disks: lost writes, or a restored backup under the same store. A
 // voter with such a log may elect a leader that lacks entries which the voter had acknowledged. The
@@ -109,37 +110,37 @@ extension World {
         }
     }
 
-    /// Removes a voter that is known to have lost entries: by request, or by hand if Muster may not
-    /// because the others are not a majority.
-    mutating func removeShort() -> Bool {
-        let state = reference.state
-        for (node, known) in state.nodes where known.regressed != nil && state.isMember(node) {
-            // Its own change cannot go on if the others are no majority any more.
-            let lost = state.seats.all.first {
-                $0.node == node && $0.step.blocked?.code == .quorumLost
-            }?.group
-            if lost == nil, let owner = state.owner(of: node), state.sagas[owner]?.kind != .join {
-                continue
-            }
-            if let group = lost ?? groups.first(where: { isNeeded(node, $0.value.members) })?.key {
-                drifted.insert(group)
-                // The group accepts no change that leaves its majority to a voter whose disk is gone.
-                let gone = groups[group]?.members.first { member in
-                    place(of: member.key).map { nodes[$0].identity.store } != member.value.store
-                }
-                let first = gone?.key ?? node
-                madeByHand.insert(first)
-                _ = with(group) { $0.change(first, to: nil, &$1) }
-                return note("takes a voter out by hand whose log is short or gone")
-            }
-            request(.remove(node: node), [.belowFloor, .damped])
-            return note("removes a voter whose log is short")
+    /// Recovers a group with the tools of its engine, as `muster status` advises when it has lost its
+    /// majority: takes a voter out whose log is short or gone.
+    mutating func recoverByHand() -> Bool {
+        guard let group = groupWithoutMajority, let model = groups[group] else { return false }
+        drifted.insert(group)
+        // The group accepts no change that leaves its majority to a voter whose disk is gone.
+        let gone = model.members.first { member in
+            place(of: member.key).map { nodes[$0].identity.store } != member.value.store
         }
-        return false
+        guard
+            let node = gone?.key
+                ?? model.members.keys.first(where: { state.nodes[$0]?.regressed != nil })
+        else { return false }
+        madeByHand.insert(node)
+        _ = with(group) { $0.change(node, to: nil, &$1) }
+        return note("takes a voter out by hand whose log is short or gone")
+    }
+
+    /// A group that Muster reports as lost, and that really needs the vote of a short log.
+    private var groupWithoutMajority: GroupID? {
+        groups.first { group, model in
+            model.members.keys.contains {
+                state.nodes[$0]?.regressed != nil && isNeeded($0, model.members)
+            }
+                && ClusterProblems.loss(of: group, in: state, heard, now: logNow, nil) != nil
+        }?.key
     }
 
     /// Whether a person must repair what a group has lost, and everything that depends on it.
     var isGivenUp: Bool {
-        hasLostWrites && sinceDawn > options.calmAfter + .seconds(60)
+        sinceDawn > options.calmAfter + .seconds(60)
+            && (hasLostWrites || groupWithoutMajority != nil)
     }
 }

@@ -74,8 +74,10 @@ package struct World {
     var personActedAt = World.dawn
     /// How often people have acted since the faults stopped.
     var personActs = 0
-    /// The advice of Muster that people have followed since the faults stopped.
-    var followed: Set<OpenAdvice> = []
+    /// When people last followed each advice of Muster.
+    var followed: [Advice: Timestamp] = [:]
+    /// Whether the agents were restarted after the world had converged.
+    var hasRestartedAgents = false
     /// The last request that followed an advice, and the newest decision before it.
     var advised: (request: RequestID, before: SequenceNumber)?
     package internal(set) var coverage = WorldCoverage()
@@ -200,7 +202,10 @@ package struct World {
             step += 1
             try await happen(event)
             try demand(breach ?? condition?(coverage))
-            if step % 200 == 0 { try compareStates() }
+            if step % 200 == 0 {
+                try compareStates()
+                try demand(deadlock)
+            }
         }
         try compareStates()
         try await compareLoads()

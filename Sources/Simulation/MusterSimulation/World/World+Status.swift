@@ -1,0 +1,59 @@
+import MusterCore
+import MusterManager
+import MusterModel
+import MusterViews
+
+// What `muster status` says, compared with the world itself.
+
+extension World {
+    /// What the manager has heard that is furthest ahead.
+    var heard: Evidence {
+        let all = managers.compactMap { $0.loop?.evidence(of: Self.cluster) }
+        return all.max { $0.newest?.appended ?? .zero < $1.newest?.appended ?? .zero } ?? Evidence()
+    }
+
+    /// The problems that `muster status` prints, without its notices.
+    var problems: [String] {
+        ClusterProblems(of: state, heard, now: logNow, isAlone: true).problems
+            .filter { $0.weight == .trouble }.map(\.sentence)
+    }
+
+    /// A problem that is printed although everything is as wanted; nil if there is none.
+    ///
+    /// It is only asked when the world has converged. Then a person may still be needed for a node that
+    /// cannot leave, and for one that only a damaged message has announced.
+    var problemWithoutCause: String? {
+        let isPersonNeeded =
+            !state.allChanges.isEmpty
+            || state.allNodes.contains { node in
+                let isLeaving =
+                    state.nodes[node]?.leaving == true || state.nodes[node]?.drained != nil
+                return place(of: node) == nil || isLeaving && state.isMember(node)
+            }
+        return isPersonNeeded ? nil : problems.first
+    }
+
+    /// Matters that wait only for each other, or for something that nobody works on.
+    var deadlock: Breach? {
+        for concern in Verdicts(state, heard, at: logNow).concerns {
+            guard case .stuck = concern.kind else { continue }
+            let wait = concern.wait.map { "\($0.until)" } ?? ""
+            return Breach(.noWaitIsStuck, "\(concern.matter) waits until \(wait)")
+        }
+        return nil
+    }
+
+    /// Restarts the agents of all members, once. That must change no answer.
+    ///
+    /// - Returns: false if it was done before.
+    mutating func restartAgents() -> Bool {
+        if hasRestartedAgents { return false }
+        hasRestartedAgents = true
+        for (node, known) in state.nodes where state.isMember(node) && !known.leaving {
+            guard let index = place(of: node), nodes[index].loop != nil else { continue }
+            crashAgent(index)
+            add(.beginAgent(index), in: .milliseconds(100))
+        }
+        return true
+    }
+}
