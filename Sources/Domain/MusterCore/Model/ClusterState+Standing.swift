@@ -9,7 +9,7 @@ extension ClusterState {
         guard let known = nodes[node], let refused = known.refused else { return nil }
         if refused.code == .foreign { return foreignness(known) == nil ? nil : refused }
         // What forbade its removal does not matter after it has left.
-        if !isMember(node) && !refused.code.isAboutNewcomer { return nil }
+        if !isMember(node) && owner(of: node) == nil && !refused.code.isAboutNewcomer { return nil }
         let isSettled =
             isMemberAnywhere(known.identity) && boundElsewhere(known.identity) == nil
             && !known.leaving && !hasLostItsSeat(known)
