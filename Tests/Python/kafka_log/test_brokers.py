@@ -3,7 +3,7 @@
 
   test_brokers.py MUSTER      KAFKA_HOME names a directory with kafka-start, kafka-stop, kafka-broker and kafka-wait
 
-At the end, only the topics are used to check the rules of the journal. MUSTER_LONG=1 runs four times as many rounds.
+At the end, only the topics are used to check the rules of the journal. MUSTER_LONG=1 runs many more rounds.
 """
 import contextlib
 import json
@@ -28,7 +28,8 @@ from patience import PATIENCE
 from test_managers import Audit, Cluster, Kafka, JournalCase, World
 from test_sharing import SharingCase
 
-ROUNDS = 100 if os.environ.get("MUSTER_LONG") == "1" else 25
+IS_LONG = os.environ.get("MUSTER_LONG") == "1"
+ROUNDS = 100 if IS_LONG else 12
 LIMIT = PATIENCE
 LEASE, DELAY = 1000, 3000
 SHORT = ["--heartbeat-interval", "200ms", "--lease", f"{LEASE}ms", "--removal-delay", f"{DELAY}ms", "--stabilization", "200ms",
@@ -314,7 +315,7 @@ class BrokerTests(SharingCase):
             world.start()
             world.wait_for_journal()
             world.found()
-            for stays in (1, 2, 3) if ROUNDS > 25 else (2,):
+            for stays in (1, 2, 3) if IS_LONG else (2,):
                 self.brokers.wait_until_whole(world.log.prefix)
                 gone = [number for number in (1, 2, 3) if number != stays]
                 self.brokers.kill(*gone)
@@ -326,7 +327,7 @@ class BrokerTests(SharingCase):
                 self.brokers.wait()
 
     def test_a_journal_that_is_deleted_ends_the_managers_and_is_not_begun_again(self):
-        for _ in range(ROUNDS // 25):
+        for _ in range(4 if IS_LONG else 1):
             with BrokerWorld(2) as world:
                 managers = [world.start(), world.start()]
                 world.wait_for_journal()

@@ -57,7 +57,9 @@ class UpgradeTests(unittest.TestCase):
         broker.programs = NEXT
         broker.start()
         broker.until_started()
-        self.assertNotEqual(broker.ask("overview")["rabbitmq_version"], before)
+        after = broker.ask("overview")["rabbitmq_version"]
+        print(f"RabbitMQ {before} to {after}", file=sys.stderr)
+        self.assertNotEqual(after, before)
 
     def moves_metadata(self, muster, brokers):
         """The metadata moves to the store Khepri, where each broker has another id. It is the same disk nevertheless."""

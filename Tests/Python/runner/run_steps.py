@@ -174,9 +174,8 @@ class Run:
             while step := next_step():
                 self.run(step)
 
-        at_once = lanes + (0 if self.options.one_by_one else sum(step.lanes == 0 for step in wanted))
-        with concurrent.futures.ThreadPoolExecutor(at_once) as threads:
-            running = [threads.submit(lane) for _ in range(at_once)]
+        with concurrent.futures.ThreadPoolExecutor(lanes) as threads:
+            running = [threads.submit(lane) for _ in range(lanes)]
             try:
                 for each in running:
                     each.result()
@@ -221,7 +220,7 @@ class Run:
     def attempt(self, step: Step) -> Optional[str]:
         """Returns what is wrong; None if the step has passed."""
         words = command(step, self.options.only, self.values)
-        if step.lanes == 0:
+        if step.is_background:
             words = [*AT_LOWEST_PRIORITY, *words]
         more = {name: value.format_map(self.values) for name, value in step.environment.items()}
         wrong = self.execute(step.name, words, step.limit * (4 if self.options.level is Level.SEARCH else 1), step.grace, more)

@@ -42,8 +42,9 @@ class Step:
     # Whether MUSTER_LONG gives it more rounds, so that --search runs it too.
     has_long_form: bool = False
     # How many of the runner's lanes it takes. Servers use processor time while they wait, so too many at once finish nothing.
-    # A long build takes none: it runs at the lowest priority, in the time that the servers leave.
     lanes: int = 1
+    # A long build runs at the lowest priority, in the time that the servers leave.
+    is_background: bool = False
     # The steps that must have passed before.
     after: tuple[str, ...] = ("build-tests",)
     # "kafka": a broker with its address in MUSTER_TEST_KAFKA. Otherwise the name of a variable that must be set.

@@ -1,5 +1,4 @@
 """The steps of `scripts/test`, by level. Within a level, the longest steps come first."""
-import itertools
 import re
 from typing import Optional
 
@@ -16,6 +15,10 @@ KAFKA = ("kafka",)
 WITH_RELEASES = ("build-tests", "released-programs")
 # The suites that play hundreds of random schedules.
 WORLDS = "'(PlacedWorld|RoughWorld|Reach)Tests'"
+# The suites that go through all scripts or all released logs once more.
+SWEEPS = "'MusterScenarioTests[.]PrintedAdviceTests|ReleasedTests[.]BacktestTests'"
+# The suites that take longest, in this order. Each of the others takes seconds.
+LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterSimulationTests", "MusterManagerTests", "MusterWireTests")
 
 
 def quick(name: str, command: str, limit: int = 3600, **more) -> Step:
@@ -55,6 +58,7 @@ def suite(name: str) -> Step:
     simulations would leave it no processor time.
     """
     option = {"CommandTests": " --experimental-maximum-parallelization-width 4",
+              "MusterScenarioTests": f" --skip {SWEEPS}", "ReleasedTests": f" --skip {SWEEPS}",
               "MusterSimulationTests": f" --skip {STORY} --skip {WORLDS}"}.get(name, "")
     has_long_form = any("MUSTER_LONG" in path.read_text() for path in (ROOT / "Tests" / name).rglob("*.swift"))
     return quick(name, f"{{swift_test}}{option} --filter ^{name}[.]", judge=ran_tests, has_long_form=has_long_form)
@@ -82,14 +86,12 @@ def of_every_run() -> list[Step]:
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),
         early("etcd-neighbours", PYTHON + "etcd/test_etcd_disks.py {muster} -k keeps_everything_beside"),
         early("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
-        early("kafka-controllers", PYTHON + "kafka_controllers/test_kraft.py {muster}"),
         early("tls-trust", PYTHON + "agent/test_trust.py {muster}"),
         early("kafka-takeover", PYTHON + "kafka_log/test_sharing.py {muster} -k killed", needs=KAFKA),
         # Tests of the server, the packages and the documentation.
         early("start-check", PYTHON + "agent/test_start_check.py {muster}"),
         early("serving", PYTHON + "serving/test_serve.py {muster}"),
         early("access", PYTHON + "serving/test_access.py {muster}"),
-        early("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),
         early("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "project/validate.py --log {work}/dev/muster.db {specs}'"),
         early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
@@ -98,24 +100,25 @@ def of_every_run() -> list[Step]:
         early("docker-files", PYTHON + "installing/test_docker.py {muster}"),
         # CommandTests starts thousands of programs, so it runs beside steps that mostly wait. With a broker,
         # MusterLogTests also runs the contract tests of the log on Kafka.
-        suite("CommandTests"),
-        suite("MusterScenarioTests"),
-        suite("ReleasedTests"),
+        *map(suite, LONG_SUITES),
         quick("story", f"{{swift_test}} --filter {STORY}", judge=ran_tests),
-        *(suite(name) for name in suites if name not in ("CommandTests", "MusterScenarioTests", "ReleasedTests")),
+        *(suite(name) for name in suites if name not in LONG_SUITES),
     ]
 
 
 def of_claims() -> list[Step]:
     return [
+        claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
-        claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(250)),
         claim("simulated-worlds", f"{{swift_test}} --filter {WORLDS}", judge=ran_tests),
+        claim("sweeps", f"{{swift_test}} --filter {SWEEPS}", judge=ran_tests),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
+        claim("kafka-controllers", PYTHON + "kafka_controllers/test_kraft.py {muster}"),
+        claim("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
         claim("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
         claim("benchmarks-kafka", "{build}/muster-benchmarks --divide 2000 --long --brokers {kafka}", needs=KAFKA, judge=printed_figures),
@@ -124,11 +127,17 @@ def of_claims() -> list[Step]:
     ]
 
 
+def of_stories() -> list[Step]:
+    """Three clusters run at a time, and their evidence is valid for seconds. So these steps run before the others."""
+    return [Step("etcd-stories", ETCD_STORIES, lanes=4), *(step for step in versions.own_steps("etcd") if step.lanes > 1)]
+
+
 def of_installations() -> list[Step]:
     """Steps that build Muster again. If the tools cannot be installed, the step `image` says which are missing."""
     return [
-        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200, lanes=0),
-        Step("released-programs", PYTHON + "fixtures/released.py", 7200, lanes=0),
+        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200,
+             is_background=True),
+        Step("released-programs", PYTHON + "fixtures/released.py", 7200, is_background=True),
         Step("debian-package", PYTHON + f"installing/test_deb.py {RELEASE_BUILD}", after=("image",)),
         Step("large-clusters", PYTHON + f"manager/test_large_clusters.py {RELEASE_BUILD}", after=("image",)),
     ]
@@ -136,14 +145,13 @@ def of_installations() -> list[Step]:
 
 def of_etcd() -> list[Step]:
     return [
-        # Three clusters run at a time, and their evidence is valid for seconds.
-        Step("etcd-stories", ETCD_STORIES, lanes=4),
         Step("etcd-systemd", PYTHON + "etcd/test_systemd_etcd.py {muster}"),
         Step("etcd-servers", PYTHON + "etcd/test_etcd_servers.py {muster}"),
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),
         Step("etcd-disks", PYTHON + "etcd/test_etcd_disks.py {muster}", without="keeps_everything_beside"),
         Step("etcd-watch", PYTHON + "etcd/test_etcd.py {muster}"),
         Step("etcd-health", PYTHON + "etcd/test_health.py {muster}"),
+        *(step for step in versions.own_steps("etcd") if step.lanes == 1),
     ]
 
 
@@ -164,14 +172,16 @@ def of_kafka() -> list[Step]:
         Step("kafka-own-store", PYTHON + "agent/test_own_agent.py {muster}", needs=KAFKA),
         Step("kafka-bad-batches", PYTHON + "kafka_log/test_bad_batches.py {muster}", needs=KAFKA),
         Step("kafka-packed", PYTHON + "kafka_log/test_distribution.py {kafka_home}/libs", needs=KAFKA),
+        *versions.own_steps("kafka"),
     ]
 
 
 def of_rabbitmq() -> list[Step]:
     return [
         Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2, after=WITH_RELEASES),
-        Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=3),
+        Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=2),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
+        *versions.own_steps("rabbitmq"),
     ]
 
 
@@ -203,8 +213,6 @@ def of_searches() -> list[Step]:
 
 
 def steps() -> list[Step]:
-    # Each list begins with its longest steps, so they take turns.
-    turns = itertools.zip_longest(of_installations(), of_rabbitmq(), of_muster(), of_kafka(), of_etcd(), versions.own_steps())
-    # Builds take no lane, so they begin at once.
-    long = sorted((step for turn in turns for step in turn if step), key=lambda step: step.lanes > 0)
+    # The steps of etcd and of Muster itself mostly wait, so they run beside the long builds. Kafka has the shortest steps, which fill the end.
+    long = [*of_stories(), *of_installations(), *of_etcd(), *of_muster(), *of_rabbitmq(), *of_kafka()]
     return [versions.checked(step) for step in (*of_every_run(), *of_claims(), *long, *of_searches())]

@@ -259,9 +259,8 @@ class RunnerTests(unittest.TestCase):
         self.run_steps(code=0)
         self.assertEqual((self.root / "order").read_text().split(), ["one", "one", "wide", "wide", "last", "last"])
 
-    def test_a_step_without_a_lane_runs_beside_all_others_at_the_lowest_priority(self):
-        self.plant("""quick("beside", "sh -c 'nice >priority; until test -e wide; do sleep 0.05; done'", 20, after=(), lanes=0)""",
-                   'quick("wide", "touch wide", after=(), lanes=4)')
+    def test_a_step_in_the_background_has_the_lowest_priority(self):
+        self.plant("""quick("long", "sh -c 'nice >priority'", after=(), is_background=True)""")
         self.run_steps(code=0)
         self.assertEqual((self.root / "priority").read_text(), "19\n")
 

@@ -88,9 +88,9 @@ static quorum of 3.9.2 is refused. If a controller does not know a request of th
         rabbitmq("3.13.7", "conda-forge"),
         # The first line whose queues have members without a vote by default.
         rabbitmq("4.0.5", "Debian 13", tests=""),
-        rabbitmq("4.1.3", "conda-forge"),
+        Release("4.1.3", "conda-forge", "rabbitmq-upgrade"),
         rabbitmq("4.2.4", "conda-forge"),
-        rabbitmq("4.2.5", "conda-forge"),
+        Release("4.2.5", "conda-forge", "rabbitmq-upgrade"),
         rabbitmq("4.3.6", "Debian sid"),
     ], """\
 The step `rabbitmq-upgrade` upgrades running brokers from 4.1.3 to 4.2.5, and then moves them to the store Khepri. If a
@@ -119,9 +119,9 @@ The package is built on Debian 12. The step `debian-package` installs, uses, upg
 sid. Ubuntu is not tried."""
 
 
-def own_steps() -> list[Step]:
-    """The steps that exist only for a release."""
-    return [release.step for release in RELEASES if isinstance(release.step, Step)]
+def own_steps(system: str) -> list[Step]:
+    """The steps that exist only for a release, and whose names begin with the system."""
+    return [release.step for release in RELEASES if isinstance(release.step, Step) and release.step.name.startswith(f"{system}-")]
 
 
 def checked(step: Step) -> Step:
