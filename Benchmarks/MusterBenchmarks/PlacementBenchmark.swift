@@ -60,9 +60,9 @@ package struct PlacementBenchmark {
     package mutating func loseNode() -> (seconds: Double, moves: Int) {
         let lost = identity(0)
         evolve(
-            .saga(
+            .change(
                 .started(
-                    Saga(
+                    Change(
                         kind: .remove, node: lost.node, store: lost.store, reason: .silence,
                         principal: nil, requests: [], role: .voter, groups: .all, overrides: [],
                         began: state.at, correlation: ""), proofs: [])))

@@ -8,8 +8,8 @@ import Testing
 struct JoinStoryTests {
     /// The step of n4's change in g1, from `muster node`.
     private func step(_ scene: Scene) async throws -> [String: Any] {
-        let saga = try await scene.muster("node", "n4", "-o", "json").json()["saga"]
-        let steps = (saga as? [String: Any])?["steps"] as? [[String: Any]]
+        let change = try await scene.muster("node", "n4", "-o", "json").json()["saga"]
+        let steps = (change as? [String: Any])?["steps"] as? [[String: Any]]
         return steps?.first ?? [:]
     }
 
@@ -117,10 +117,10 @@ struct JoinStoryTests {
         #expect(first["group"] as? String == "g1" && first["executor"] as? String == "n4")
         #expect(first["attempt"] as? Int == 1 && first["command"] is String, "\(first)")
         let page = try await scene.muster("node", "n4", "-o", "json").json()
-        let saga = try #require(page["saga"] as? [String: Any])
+        let change = try #require(page["saga"] as? [String: Any])
         #expect(page["membership"] as? String == "joining")
-        #expect(saga["kind"] as? String == "join" && saga["principal"] as? String == "lia")
-        #expect(saga["phase"] as? String == "active" && saga["reason"] as? String == "request")
+        #expect(change["kind"] as? String == "join" && change["principal"] as? String == "lia")
+        #expect(change["phase"] as? String == "active" && change["reason"] as? String == "request")
         try await terminal.until("g1  starting the server: sent to n4")
         #expect(terminal.out.contains("join n4, 0 of 1 groups done"), "\(terminal.out)")
         try await scene.say("commandSucceeded", of: scene.command("startMember"))

@@ -8,16 +8,16 @@ import Testing
 /// The live lines of a change in several groups. The cluster of a scene has only one group.
 @Suite struct ProgressLineTests {
     @Test func `a change has a live line for each group, and counts the groups that are done`() {
-        let saga = Saga(
+        let change = Change(
             kind: .remove, node: NodeID(unchecked: "n3"), store: Identifier(high: 0, low: 3),
             reason: .request, principal: nil, requests: [], role: .voter, groups: .all,
             overrides: [], began: .zero, correlation: "")
         let seats = [("g1", Step.Name.done), ("g20", .remove)].map { group, name in
             Seat(
-                saga.own, in: GroupID(unchecked: group), .out, owner: .saga(saga.node),
+                change.own, in: GroupID(unchecked: group), .out, owner: .change(change.node),
                 step: Step(name: name, since: .zero))
         }
-        let lines: [String] = saga.showing(seats).lines(now: .zero).map { $0.text.text }
+        let lines: [String] = change.showing(seats).lines(now: .zero).map { $0.text.text }
         #expect(
             lines == [
                 "remove n3, 1 of 2 groups done, 0 ms", "  g1   done",

@@ -59,7 +59,7 @@ extension CoreWalk {
             try request(.replace(node: node, with: isNamed ? someNode() : nil))
         default: if let newest = commands.last { try carryOut(newest) }
         }
-        // Every 50 steps more time passes, and the newest commands are carried out, so that sagas
+        // Every 50 steps more time passes, and the newest commands are carried out, so that changes
         // can finish.
         let extra = step % 50 == 0 ? 30 : 0
         try live(for: 1 + extra + Int(random.next() % 4), isCalm: extra > 0)

@@ -95,10 +95,10 @@ struct CoreWalk {
         lastEvents = lastEvents.suffix(5) + events
         for event in events {
             eventKinds.insert("\(event.kind)")
-            if case .saga(.started(let saga, _)) = event {
-                eventKinds.insert("started: \(saga.kind)")
+            if case .change(.started(let change, _)) = event {
+                eventKinds.insert("started: \(change.kind)")
             }
-            if case .saga(.ended(let node, nil)) = event, let kind = state.sagas[node]?.kind {
+            if case .change(.ended(let node, nil)) = event, let kind = state.changes[node]?.kind {
                 eventKinds.insert("completed: \(kind)")
             }
             if case .node(.removed(_, _, let reason)) = event {

@@ -106,7 +106,7 @@ struct InvariantTests {
             "no change asks for the seat of v01 in g",
             Damage {
                 remove(voter, from: &$0)
-                $0.sagas[voter] = nil
+                $0.changes[voter] = nil
             }
         ),
         (
@@ -126,7 +126,7 @@ struct InvariantTests {
     private static func remove(_ node: NodeID, from state: inout ClusterState) {
         let identity = VotingGroup.identity(node)
         let leader = VotingGroup.name(0)
-        let saga = Saga(
+        let change = Change(
             kind: .remove, node: node, store: identity.store, reason: .policy, principal: nil,
             requests: [], role: .voter, groups: .all, overrides: [], began: state.at,
             correlation: "")
@@ -140,8 +140,8 @@ struct InvariantTests {
         var step = Step(name: .remove, since: state.at)
         let id = CommandID(sequence: SequenceNumber(0), index: 0, prefix: node.prefix)
         step.phase = .issued(Outstanding(id: id, command: command, issued: state.at))
-        state.seats[node, group] = Seat(saga.own, in: group, .out, owner: .saga(node), step: step)
-        state.sagas[node] = saga
+        state.seats[node, group] = Seat(change.own, in: group, .out, owner: .change(node), step: step)
+        state.changes[node] = change
         state.groups.update(group) { $0.closedAt = version }
     }
 }

@@ -145,7 +145,7 @@ private struct PlacedCluster {
     }
 
     private mutating func make(
-        _ change: Placement.Change, _ index: Int, _ changes: inout Int
+        _ change: Placement.Choice, _ index: Int, _ changes: inout Int
     ) {
         let before = cost(of: index)
         groups[index].removeAll { $0 == change.old }

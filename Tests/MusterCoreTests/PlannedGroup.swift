@@ -171,8 +171,8 @@ struct PlannedGroup: Hashable {
         case .blank:
             state.nodes.update(node) { $0.identity.store = Self.newStore }
             begin(.replace, node, .remove, in: &state)
-            state.sagas.update(node) {
-                $0.newcomer = Saga.Newcomer(node: node, store: Self.newStore)
+            state.changes.update(node) {
+                $0.newcomer = Change.Newcomer(node: node, store: Self.newStore)
             }
             state.seats[node, VotingGroup.group]?.store = Self.newStore
             state.seats[node, VotingGroup.group]?.instead = node
@@ -184,16 +184,16 @@ struct PlannedGroup: Hashable {
     }
 
     private func begin(
-        _ kind: Saga.Kind, _ node: NodeID, _ step: Step.Name, in state: inout ClusterState
+        _ kind: Change.Kind, _ node: NodeID, _ step: Step.Name, in state: inout ClusterState
     ) {
-        let saga = Saga(
+        let change = Change(
             kind: kind, node: node, store: VotingGroup.identity(node).store, reason: .request,
             principal: nil, requests: [], role: .voter, groups: .all, overrides: [],
             began: .zero, correlation: "")
         state.seats[node, VotingGroup.group] = Seat(
-            saga.own, in: VotingGroup.group, kind.isRemoval ? .out : .voter, owner: .saga(node),
+            change.own, in: VotingGroup.group, kind.isRemoval ? .out : .voter, owner: .change(node),
             step: Step(name: step, since: .zero))
-        state.sagas[node] = saga
+        state.changes[node] = change
     }
 
     private func evidence(_ leader: Int) -> Evidence {

@@ -45,7 +45,7 @@ struct PlannedRun {
         start = group
         self.outcome = outcome
         state = group.state(index)
-        for node in state.sagas.keys { state.sagas.update(node) { $0.reason = .policy } }
+        for node in state.changes.keys { state.changes.update(node) { $0.reason = .policy } }
         leader = VotingGroup.name(index)
         members = SortedMap()
         for member in state.groups[VotingGroup.group]?.configuration?.members ?? [] {
@@ -110,7 +110,7 @@ struct PlannedRun {
             for subject in state.subjects(heardOf: nil) {
                 switch subject {
                 case .liveness, .removal, .blindness: continue
-                case .saga, .seats, .placement, .old:
+                case .change, .seats, .placement, .old:
                     if decide(.wake(subject), .timer(subject)) { isQuiet = false }
                 }
             }

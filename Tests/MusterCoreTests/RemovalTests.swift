@@ -61,18 +61,18 @@ struct RemovalTests {
     @Test func `a request turns a removal for silence into a removal by request`() {
         let group = VotingGroup(count: 5, healthy: 0b11111, desired: 3)
         var state = group.state
-        let saga = Saga(
+        let change = Change(
             kind: .remove, node: Self.node, store: VotingGroup.identity(Self.node).store,
             reason: .silence, principal: nil, requests: [], role: .voter, groups: .all,
             overrides: [], began: state.at, correlation: "")
         state.seats[Self.node, VotingGroup.group] = Seat(
-            saga.own, in: VotingGroup.group, .out, owner: .saga(Self.node),
+            change.own, in: VotingGroup.group, .out, owner: .change(Self.node),
             step: Step(name: .remove, since: state.at))
-        state.sagas[Self.node] = saga
+        state.changes[Self.node] = change
         let accepted = decide(request("r1"), &state, group.evidence)
         #expect(accepted.first == .request(.accepted(RequestID(unchecked: "r1"), nil)))
-        #expect(state.sagas[Self.node]?.reason == .request)
-        let events = decide(.wake(.saga(Self.node)), &state, group.evidence)
+        #expect(state.changes[Self.node]?.reason == .request)
+        let events = decide(.wake(.change(Self.node)), &state, group.evidence)
         #expect(events == [] && state.checkInvariants() == [])
     }
 }

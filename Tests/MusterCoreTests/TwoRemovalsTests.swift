@@ -10,7 +10,7 @@ import Testing
     /// Its command in another group is running or only planned.
     private func state(_ group: VotingGroup, isRunning: Bool) -> ClusterState {
         var state = group.state
-        let saga = Saga(
+        let change = Change(
             kind: .remove, node: Self.first, store: VotingGroup.identity(Self.first).store,
             reason: .request, principal: nil, requests: [], role: .voter, groups: .all,
             overrides: [], began: VotingGroup.now, correlation: "")
@@ -19,7 +19,7 @@ import Testing
         if isRunning {
             step.voter = true
             let command = Command(
-                action: .removeMember, group: other, node: Self.first, store: saga.store,
+                action: .removeMember, group: other, node: Self.first, store: change.store,
                 executor: VotingGroup.identity(VotingGroup.name(0)), require: nil,
                 notAfter: VotingGroup.now + .seconds(20), attempt: 1)
             let id = CommandID(sequence: SequenceNumber(1), index: 0, prefix: 1)
@@ -29,9 +29,9 @@ import Testing
         later.notBefore = VotingGroup.now + .seconds(5)
         for (group, step) in [(other, step), (VotingGroup.group, later)] {
             state.seats[Self.first, group] = Seat(
-                saga.own, in: group, .out, owner: .saga(Self.first), step: step)
+                change.own, in: group, .out, owner: .change(Self.first), step: step)
         }
-        state.sagas[Self.first] = saga
+        state.changes[Self.first] = change
         return state
     }
 
@@ -57,7 +57,7 @@ import Testing
         let group = VotingGroup(count: 5, healthy: 0b11111, desired: 5)
         var state = state(group, isRunning: isRunning)
         for event in ask(state, group) {
-            if case .saga(.started(let saga, _)) = event { state.sagas[saga.node] = saga }
+            if case .change(.started(let change, _)) = event { state.changes[change.node] = change }
             if case .seats(let event) = event { state.seats = Seats(state.seats.all + event.seats) }
         }
         let commands = decide(.wake(.seats(VotingGroup.group)), state, group).compactMap { event in

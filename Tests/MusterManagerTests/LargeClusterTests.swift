@@ -32,12 +32,12 @@ import Testing
         cluster.silent = [dead]
         #expect(try cluster.run { $0.nodes[dead]?.liveness == .suspect })
         #expect(try cluster.run { $0.nodes[dead]?.liveness == .down })
-        #expect(try cluster.run { $0.membership(of: dead) == .removed && $0.sagas.isEmpty })
+        #expect(try cluster.run { $0.membership(of: dead) == .removed && $0.changes.isEmpty })
         try join(&cluster)
 
         #expect(cluster.state.groups.contains { $0.value.leader == leaving })
         try cluster.leave(leaving)
-        #expect(try cluster.run { $0.membership(of: leaving) == .removed && $0.sagas.isEmpty })
+        #expect(try cluster.run { $0.membership(of: leaving) == .removed && $0.changes.isEmpty })
         try join(&cluster)
 
         try cluster.ask(.remove(node: unwanted))
@@ -52,7 +52,7 @@ import Testing
     private func join(_ cluster: inout LargeCluster) throws {
         let new = try cluster.join()
         let isIn = try cluster.run { state in
-            state.sagas.isEmpty && state.groups.keys.allSatisfy { state.isVoter(new, in: $0) }
+            state.changes.isEmpty && state.groups.keys.allSatisfy { state.isVoter(new, in: $0) }
         }
         #expect(isIn)
     }

@@ -43,7 +43,7 @@ import Testing
         try #require(states.count > 10)
         for (index, seated) in states.enumerated() where index.isMultiple(of: min(3, Self.step)) {
             var state = seated
-            for saga in seated.changes { state.sagas[saga.node] = Self.withOldSteps(saga) }
+            for change in seated.nodeChanges { state.changes[change.node] = Self.withOldSteps(change) }
             for (group, move) in seated.movesByGroup {
                 let change = Self.withOldSteps(move.change.showing(seated.seats.of(.move(group))))
                 state.groups.update(group) { $0.move?.change = change }
@@ -62,11 +62,11 @@ import Testing
         }
     }
 
-    private static func withOldSteps(_ progress: SagaView) -> Saga {
-        var saga = progress.record
-        saga.oldSteps.whole = progress.whole
-        saga.oldSteps.byGroup = progress.steps
-        return saga
+    private static func withOldSteps(_ progress: ChangeView) -> Change {
+        var change = progress.record
+        change.oldSteps.whole = progress.whole
+        change.oldSteps.byGroup = progress.steps
+        return change
     }
 
     /// The states after each decision of all scripts.
@@ -100,11 +100,11 @@ import Testing
     private static func errors(of state: ClusterState) -> [String] {
         var world = ScriptWorld(continuing: state)
         world.wait(.seconds(900))
-        let waiting = world.state.allChanges.flatMap { saga in
-            saga.isStalled || world.state.proposals.contains { $0.node == saga.node }
+        let waiting = world.state.allChanges.flatMap { change in
+            change.isStalled || world.state.proposals.contains { $0.node == change.node }
                 ? []
-                : saga.steps.filter { !hasReason($0.value, in: $0.key, world.state) }.map {
-                    "\(saga.kind) of \(saga.node) waits in \($0.key) without a reason: \($0.value)"
+                : change.steps.filter { !hasReason($0.value, in: $0.key, world.state) }.map {
+                    "\(change.kind) of \(change.node) waits in \($0.key) without a reason: \($0.value)"
                 }
         }
         let closed = world.state.groups.keys.filter { group in

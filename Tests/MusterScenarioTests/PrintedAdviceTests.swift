@@ -73,9 +73,9 @@ import Testing
                 + [known.hold.map { _ in "held" }, known.drained.map { _ in "drained" }]
                 .compactMap { $0 } + ["\(known.liveness)"]
         }
-        let ofChanges = state.sagas.map { _, saga -> String in
-            if case .stalled(let refusal, _) = saga.phase { return "stalled \(refusal.code)" }
-            return "\(saga.kind)"
+        let ofChanges = state.changes.map { _, change -> String in
+            if case .stalled(let refusal, _) = change.phase { return "stalled \(refusal.code)" }
+            return "\(change.kind)"
         }
         let ofCluster = [
             state.policy == nil ? "standalone" : nil, state.pause.map { _ in "paused" },

@@ -60,7 +60,7 @@ import Testing
             runner.world.failures[name] = nil
             runner.world.failing.remove(name)
         }
-        if isByRequest, runner.world.state.sagas[NodeID(unchecked: story.node)] != nil {
+        if isByRequest, runner.world.state.changes[NodeID(unchecked: story.node)] != nil {
             _ = try runner.run("request retry \(story.node)")
             runner.world.wait(.seconds(180))
         } else {
@@ -74,6 +74,6 @@ import Testing
         world.state.groups.map { group, known in
             let members = known.configuration?.members ?? []
             return "\(group): " + members.map { "\($0.node) \($0.role)" }.joined(separator: " ")
-        } + world.state.sagas.map { "\($0.value.kind) of \($0.key) in \($0.value.phase)" }
+        } + world.state.changes.map { "\($0.value.kind) of \($0.key) in \($0.value.phase)" }
     }
 }

@@ -441,9 +441,9 @@ extension ScriptRunner {
         for (node, known) in world.state.nodes {
             if let why = known.removal?.blocked { lines.append("\(node): \(why.sentence)") }
         }
-        for saga in world.state.changes {
-            for (group, step) in saga.steps {
-                if let why = step.blocked { lines.append("\(saga.node)/\(group): \(why.sentence)") }
+        for change in world.state.nodeChanges {
+            for (group, step) in change.steps {
+                if let why = step.blocked { lines.append("\(change.node)/\(group): \(why.sentence)") }
             }
         }
         world.output += lines

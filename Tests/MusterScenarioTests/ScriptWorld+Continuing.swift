@@ -27,8 +27,8 @@ extension ScriptWorld {
             guard let configuration = known.configuration else { continue }
             found(name, known, configuration, commit: newest.max() ?? 0)
         }
-        for saga in state.allChanges {
-            let steps = saga.steps.map { $0.value } + (saga.whole.map { [$0] } ?? [])
+        for change in state.allChanges {
+            let steps = change.steps.map { $0.value } + (change.whole.map { [$0] } ?? [])
             for step in steps {
                 guard let outstanding = step.outstanding else { continue }
                 if outstanding.succeeded != nil {

@@ -112,7 +112,7 @@ import Testing
         try run(
             "engine addNeedsAllVoters\ncluster n1 n2 n3 groups g1\npolicy join=open catchUpTimeout=2m\n"
                 + "wait 5s\nrequest hold n3\nup n4\nwait 3m")
-        #expect(state.sagas.count == 1 && problems == [])
+        #expect(state.changes.count == 1 && problems == [])
     }
 
     @Test mutating func `a join that keeps failing slows down until a person tries it again`()

@@ -79,9 +79,9 @@ extension FleetRun {
         switch disturbance.kind {
         case .managerCrashes: takeOver()
         case .groupOpens:
-            // The only voter of the new group is a node without a saga, because the last voter is
+            // The only voter of the new group is a node without a change, because the last voter is
             // never removed.
-            let founder = Self.names.first { state.sagas[$0] == nil && state.isMember($0) }
+            let founder = Self.names.first { state.changes[$0] == nil && state.isMember($0) }
             let engine = fleet.groups[Self.groups[0]]?.capabilities ?? Capabilities()
             fleet.open(
                 Self.newcomer, on: founder ?? Self.names[0], capabilities: engine, commit: 1000,

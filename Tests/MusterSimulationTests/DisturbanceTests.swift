@@ -6,15 +6,15 @@ import MusterSimulation
 import MusterWire
 import Testing
 
-/// Disturbs every saga with every kind of fault. An undisturbed run counts the decisions and
-/// commands. The saga is then repeated with a fault at each of them.
+/// Disturbs every change with every kind of fault. An undisturbed run counts the decisions and
+/// commands. The change is then repeated with a fault at each of them.
 @Suite struct DisturbanceTests {
     /// The time limit for a disturbed run to reach the required end.
     private static let limit: Duration = .seconds(60)
 
-    @Test(arguments: SagaStory.all, Disturbance.Kind.passing)
+    @Test(arguments: ChangeStory.all, Disturbance.Kind.passing)
     func `a saga with a single fault has the same end as without the fault`(
-        story: SagaStory, kind: Disturbance.Kind
+        story: ChangeStory, kind: Disturbance.Kind
     ) throws {
         let start = try #require(story.prepared())
         let plain = undisturbed(story, from: start)
@@ -26,9 +26,9 @@ import Testing
         }
     }
 
-    @Test(arguments: SagaStory.all, Disturbance.Kind.lasting)
+    @Test(arguments: ChangeStory.all, Disturbance.Kind.lasting)
     func `a saga whose engine refuses a change undoes its additions and reports the reason`(
-        story: SagaStory, kind: Disturbance.Kind
+        story: ChangeStory, kind: Disturbance.Kind
     ) throws {
         let start = try #require(story.prepared())
         let started = FleetRun(copying: start, disturbed: nil)
@@ -47,8 +47,8 @@ import Testing
         }
     }
 
-    /// The run without a disturbance, until the saga has ended.
-    private func undisturbed(_ story: SagaStory, from start: FleetRun) -> FleetRun {
+    /// The run without a disturbance, until the change has ended.
+    private func undisturbed(_ story: ChangeStory, from start: FleetRun) -> FleetRun {
         let run = FleetRun(copying: start, disturbed: nil)
         story.begin(run)
         #expect(run.run(Self.limit) { isOver($0, since: start) })
@@ -64,7 +64,7 @@ import Testing
     /// Disturbs several of the decisions or commands, one in each run. Each run must fulfil the
     /// condition in the end.
     private func disturb(
-        _ story: SagaStory, from start: FleetRun, _ kind: Disturbance.Kind, _ count: Int,
+        _ story: ChangeStory, from start: FleetRun, _ kind: Disturbance.Kind, _ count: Int,
         until condition: (FleetRun) -> Bool
     ) {
         var failures: [String] = []
@@ -76,7 +76,7 @@ import Testing
             let run = FleetRun(copying: start, disturbed: disturbance)
             story.begin(run)
             if !run.run(Self.limit, until: condition) {
-                failures.append("\(index): \(Ending(run)) \(run.sagaSummary)")
+                failures.append("\(index): \(Ending(run)) \(run.changeSummary)")
             }
             failures += Set(run.violations).map { "\(index): \($0)" }
         }
@@ -85,16 +85,16 @@ import Testing
     }
 
     @Test func `the stories cover every kind of saga and every kind of command`() throws {
-        var kinds: Set<Saga.Kind> = []
+        var kinds: Set<Change.Kind> = []
         var actions: Set<String> = []
-        for story in SagaStory.all {
+        for story in ChangeStory.all {
             let start = try #require(story.prepared())
             let run = FleetRun(copying: start, disturbed: nil)
             story.begin(run)
             #expect(run.run(Self.limit) { isOver($0, since: start) })
-            var own: Set<Saga.Kind> = []
+            var own: Set<Change.Kind> = []
             for event in run.events.dropFirst(start.events.count) {
-                if case .saga(.started(let saga, _)) = event { own.insert(saga.kind) }
+                if case .change(.started(let change, _)) = event { own.insert(change.kind) }
                 if case .command(.issued(let command, _)) = event {
                     actions.insert(command.action.name)
                 }
@@ -102,24 +102,24 @@ import Testing
             #expect(own == [story.kind])
             kinds.formUnion(own)
         }
-        #expect(kinds == Set(Saga.Kind.allCases))
+        #expect(kinds == Set(Change.Kind.allCases))
         // `observeGroup` does not belong to a step.
         #expect(actions.union(["observeGroup"]) == Set(Command.Action.cases.all))
     }
 
-    /// Whether a saga has ended and no change is in progress.
+    /// Whether a change has ended and no change is in progress.
     private func isOver(_ run: FleetRun, since start: FleetRun) -> Bool {
         run.isCalmNow
             && run.events.dropFirst(start.events.count).contains {
                 switch $0 {
-                case .node(.joined), .node(.removed), .saga(.ended), .request(.completed): true
+                case .node(.joined), .node(.removed), .change(.ended), .request(.completed): true
                 default: false
                 }
             }
     }
 }
 
-extension SagaStory {
+extension ChangeStory {
     /// The expected end of a group in which the engine refuses the command; nil if no change may
     /// stay incomplete.
     ///
@@ -143,17 +143,17 @@ extension SagaStory {
 }
 
 extension FleetRun {
-    /// The sagas in progress, for failure messages.
-    fileprivate var sagaSummary: String {
-        state.allChanges.map { saga in
-            let steps = saga.steps.map { "\($0.key):\($0.value.name) \($0.value.phase)" }
-            return "\(saga.kind) \(saga.node): \(steps.joined(separator: ", "))"
+    /// The changes in progress, for failure messages.
+    fileprivate var changeSummary: String {
+        state.allChanges.map { change in
+            let steps = change.steps.map { "\($0.key):\($0.value.name) \($0.value.phase)" }
+            return "\(change.kind) \(change.node): \(steps.joined(separator: ", "))"
         }.joined(separator: "; ")
     }
 
-    /// Whether all sagas are stalled without an outstanding command.
+    /// Whether all changes are stalled without an outstanding command.
     fileprivate var isResting: Bool {
-        state.sagas.values.allSatisfy(\.isStalled) && state.outstandingCommands.isEmpty
+        state.changes.values.allSatisfy(\.isStalled) && state.outstandingCommands.isEmpty
             && !state.seats.all.contains(where: state.isOpen)
     }
 
@@ -161,7 +161,7 @@ extension FleetRun {
     fileprivate func hasReason(since start: FleetRun) -> Bool {
         events.dropFirst(start.events.count).contains {
             switch $0 {
-            case .saga(.stalled), .saga(.ended(_, .some)), .request(.completed(_, .some)): true
+            case .change(.stalled), .change(.ended(_, .some)), .request(.completed(_, .some)): true
             default: false
             }
         }

@@ -21,7 +21,7 @@ import Testing
         run.fleet.speed.writes = 2000
         #expect(run.form(3), "\(run.events.suffix(20))")
         run.fleet.start(names[3])
-        #expect(run.run(.seconds(60)) { $0.vote(4) && $0.state.sagas.isEmpty })
+        #expect(run.run(.seconds(60)) { $0.vote(4) && $0.state.changes.isEmpty })
         #expect(run.state.membership(of: names[3]) == .member)
         #expect(run.violations.isEmpty)
     }
@@ -85,7 +85,7 @@ import Testing
             run.fleet.start(leader)
             run.run(.milliseconds(900))
         }
-        #expect(run.run(.seconds(120)) { $0.vote(4) && $0.state.sagas.isEmpty })
+        #expect(run.run(.seconds(120)) { $0.vote(4) && $0.state.changes.isEmpty })
         #expect(run.violations.isEmpty)
     }
 
@@ -101,7 +101,7 @@ import Testing
         for node in names where run.fleet.nodes[node]?.isUp == false { run.start(node) }
         // A node that restarted too often is not promoted for up to half an hour.
         let isCalm = run.run(.seconds(2400)) { $0.isCalm }
-        #expect(isCalm, "\(run.state.sagas)")
+        #expect(isCalm, "\(run.state.changes)")
         #expect(run.violations.isEmpty)
     }
 

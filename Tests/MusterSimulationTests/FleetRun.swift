@@ -78,7 +78,7 @@ final class FleetRun {
         fleet.start(Self.names[0])
         guard run(.seconds(10), until: { $0.vote(1) }) else { return false }
         for name in Self.names[1..<count] { fleet.start(name) }
-        return run(.seconds(60)) { $0.vote(count) && $0.state.sagas.isEmpty }
+        return run(.seconds(60)) { $0.vote(count) && $0.state.changes.isEmpty }
     }
 
     func ask(_ action: Request.Action, _ overrides: [Request.Override] = []) {
@@ -104,9 +104,9 @@ final class FleetRun {
         fleet.groups.contains { $0.value.latest[node] != nil }
     }
 
-    /// Whether no saga is in progress, and the state contains the real members of each group.
+    /// Whether no change is in progress, and the state contains the real members of each group.
     var isCalm: Bool {
-        state.sagas.isEmpty
+        state.changes.isEmpty
             && Self.groups.allSatisfy { group in
                 let real = fleet.groups[group]?.members.keys ?? []
                 let known = state.groups[group]?.configuration?.members ?? []
@@ -250,10 +250,10 @@ final class FleetRun {
     /// group falls below its floor.
     private func check(_ command: Command) {
         guard case .removeMember = command.action, let group = command.group,
-            state.sagas[command.node]?.kind == .remove
+            state.changes[command.node]?.kind == .remove
         else { return }
         let delay = Self.policy.removalDelay ?? .zero
-        if state.sagas[command.node]?.reason == .silence, let up = lastUp[command.store],
+        if state.changes[command.node]?.reason == .silence, let up = lastUp[command.store],
             fleet.now - up < delay
         {
             violations.append("\(command.node) was alive but is removed for silence")

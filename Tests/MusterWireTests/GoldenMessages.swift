@@ -159,7 +159,7 @@ enum GoldenMessages {
         let least: [(String, Decision.Cause)] = [
             ("decision.liveness", .timer(.liveness)),
             ("decision.removal", .timer(.removal(Sample.n3))),
-            ("decision.saga", .timer(.saga(Sample.n3))), ("decision.step", .timer(step)),
+            ("decision.saga", .timer(.change(Sample.n3))), ("decision.step", .timer(step)),
             ("decision.sight", .timer(.blindness(Sample.blindness))),
             ("decision.sight.clear", .timer(.blindness(nil))),
             ("decision.placement", .timer(.placement)),

@@ -24,26 +24,26 @@ extension Sample {
         return outstanding
     }()
 
-    static let saga: Saga = {
-        var saga = Saga(
+    static let change: Change = {
+        var change = Change(
             kind: .join, node: n3, store: store(3), reason: .request, principal: alice,
             requests: [request], role: .voter, groups: .list([g2, g1]), overrides: [.damped],
             began: time(1), correlation: "c-1")
-        saga.phase = .stalled(refusal, retryAt: time(600_000))
-        saga.oldSteps.whole = step(.clear, .failed(refusalLeast))
-        saga.oldSteps.byGroup[g1] = step(.learner, .issued(outstanding))
-        saga.oldSteps.byGroup[g2] = step(.catchUp, .ready, full: false)
-        return saga
+        change.phase = .stalled(refusal, retryAt: time(600_000))
+        change.oldSteps.whole = step(.clear, .failed(refusalLeast))
+        change.oldSteps.byGroup[g1] = step(.learner, .issued(outstanding))
+        change.oldSteps.byGroup[g2] = step(.catchUp, .ready, full: false)
+        return change
     }()
-    static let sagaRollingBack: Saga = {
-        var saga = Saga(
+    static let sagaRollingBack: Change = {
+        var change = Change(
             kind: .replace, node: n1, store: store(1), reason: .replaced, principal: nil,
             requests: [], role: .replica, groups: .all, overrides: [], began: time(1),
             correlation: "")
-        saga.phase = .old(.rollingBack(refusalLeast))
-        saga.newcomer = Saga.Newcomer(node: n3, store: store(3))
-        saga.oldSteps.byGroup[g1] = step(.takeBack, .inDoubt(outstanding))
-        return saga
+        change.phase = .old(.rollingBack(refusalLeast))
+        change.newcomer = Change.Newcomer(node: n3, store: store(3))
+        change.oldSteps.byGroup[g1] = step(.takeBack, .inDoubt(outstanding))
+        return change
     }()
 
     static let evidence: Evidence = {
@@ -94,13 +94,13 @@ extension Sample {
 
     /// The events of the first release. Their golden file never changes.
     static let firstEvents: [Event] =
-        clusterEvents + nodeEvents + groupEvents + sagaEvents + stepEvents + keepingEvents
+        clusterEvents + nodeEvents + groupEvents + changeEvents + stepEvents + keepingEvents
 
     static let seatEvents: [Event] = {
-        let (who, step) = (saga.own, Step(name: .remove, since: saga.began))
+        let (who, step) = (change.own, Step(name: .remove, since: change.began))
         let seats = [
-            Seat(who, in: nil, .stopped, owner: nil, step: Step(name: .stop, since: saga.began)),
-            Seat(who, in: g1, .out, instead: n1, owner: .saga(n3), step: step),
+            Seat(who, in: nil, .stopped, owner: nil, step: Step(name: .stop, since: change.began)),
+            Seat(who, in: g1, .out, instead: n1, owner: .change(n3), step: step),
         ]
         let moved = Seat(who, in: g1, .voter, instead: n3, owner: .move(g1), step: step)
         return [.old(.seatsDerived(seats)), .seats(.wanted([moved], of: n3))]
@@ -146,19 +146,19 @@ extension Sample {
         .cluster(.forgotten), .node(.problemsChanged(n3, [problem, problemLeast])),
         .node(.drained(n3, by: alice)), .move(.started(g1, move, proofs: [proof])),
         .old(.moveRollingBack(g1, refusal)), .move(.ended(g1, nil)), .move(.ended(g1, refusal)),
-        .saga(.started(wiping, proofs: [])), .group(.replicasAsked(g1, 5)),
+        .change(.started(wiping, proofs: [])), .group(.replicasAsked(g1, 5)),
         .group(.replicasAsked(g1, nil)),
     ]
 
     /// The data on the disk of the joining node may be deleted.
-    private static let wiping: Saga = {
+    private static let wiping: Change = {
         var clear = outstanding
         clear.command = command(.prepareNode, full: false)
         clear.command.wipes = true
-        var saga = Self.saga
-        saga.oldSteps.whole = step(.clear, .issued(clear))
-        saga.wipes = true
-        return saga
+        var change = Self.change
+        change.oldSteps.whole = step(.clear, .issued(clear))
+        change.wipes = true
+        return change
     }()
 
     static let move = Move(change: sagaRollingBack, why: .lost)
@@ -241,14 +241,14 @@ extension Sample {
         .node(.syncChanged(n3, g1, .failed("disk full", attempts: 2))),
     ]
 
-    private static let sagaEvents: [Event] = [
+    private static let changeEvents: [Event] = [
         .removal(.scheduled(n3, store: store(3), due: time(300_000))),
         .removal(.rescheduled(n3, due: time(600_000), why: .extended)),
         .removal(.cancelled(n3, why: .contact)), .removal(.blocked(n3, refusal, proofs: [proof])),
-        .saga(.started(saga, proofs: [proof])), .saga(.started(sagaRollingBack, proofs: [])),
-        .old(.sagaRollingBack(n3, refusal)), .saga(.stalled(n3, refusal, retryAt: time(600_000))),
-        .old(.sagaResumed(n3)), .saga(.superseded(n3, by: .leave)), .saga(.ended(n3, refusal)),
-        .saga(.ended(n3, nil)),
+        .change(.started(change, proofs: [proof])), .change(.started(sagaRollingBack, proofs: [])),
+        .old(.sagaRollingBack(n3, refusal)), .change(.stalled(n3, refusal, retryAt: time(600_000))),
+        .old(.sagaResumed(n3)), .change(.superseded(n3, by: .leave)), .change(.ended(n3, refusal)),
+        .change(.ended(n3, nil)),
     ]
 
     private static let stepEvents: [Event] =
@@ -305,8 +305,8 @@ extension Sample {
         group.trail.append(SequenceNumber(1840))
         state.groups[g1] = group
         state.groups[g2] = GroupState()
-        state.sagas[n1] = sagaRollingBack
-        state.sagas[n3] = saga
+        state.changes[n1] = sagaRollingBack
+        state.changes[n3] = change
         state.tombstones[store(2)] = Tombstone(
             node: n3, reason: .request, at: time(1), stopped: false)
         state.requests = [

@@ -74,6 +74,6 @@ extension ClusterState {
     /// Whether the cluster still has any content. A cluster without nodes and policy is not shown.
     package var isKept: Bool {
         head.sequence.value > 0
-            && !(nodes.isEmpty && groups.isEmpty && sagas.isEmpty && policy == nil)
+            && !(nodes.isEmpty && groups.isEmpty && changes.isEmpty && policy == nil)
     }
 }

@@ -56,9 +56,9 @@ package struct PolicyOutcome: Hashable, Sendable {
         let at = decision.at
         for event in decision.events {
             switch event {
-            case .saga(.started(let saga, _)) where Self.isAutomatic(saga):
+            case .change(.started(let change, _)) where Self.isAutomatic(change):
                 decisions.append(
-                    .init(kind: .removal, nodes: [saga.node], store: saga.store, began: at))
+                    .init(kind: .removal, nodes: [change.node], store: change.store, began: at))
             case .command(.issued(let command, _)) where command.action == .promoteMember:
                 guard let group = command.group else { continue }
                 let promotion = AutomaticDecision(
@@ -81,8 +81,8 @@ package struct PolicyOutcome: Hashable, Sendable {
     }
 
     /// Whether automation began it and nobody has cancelled it.
-    private static func isAutomatic(_ saga: Saga) -> Bool {
-        saga.reason == .silence && (saga.removesNode || saga.kind == .replace)
+    private static func isAutomatic(_ change: Change) -> Bool {
+        change.reason == .silence && (change.removesNode || change.kind == .replace)
     }
 
     mutating func note(_ spare: Int, of group: GroupID, at moment: Timestamp) {

@@ -68,7 +68,7 @@ struct DemoTold: Sendable {
     private static func progress(_ event: Event) -> Progress? {
         switch event {
         case .node(.down), .group(.driftDetected): .detected
-        case .saga(.started), .removal(.cancelled): .decided
+        case .change(.started), .removal(.cancelled): .decided
         case .command(.issued): .commanded
         default: nil
         }

@@ -25,7 +25,7 @@ extension OneGroupStory {
 
     func untilItVotes(_ node: NodeID) async throws {
         try await wait("\(node) votes") { state in
-            state.groups[Self.group]?.voters.contains(node) == true && state.sagas[node] == nil
+            state.groups[Self.group]?.voters.contains(node) == true && state.changes[node] == nil
         }
     }
 
@@ -34,7 +34,7 @@ extension OneGroupStory {
         try await wait("\(node) votes on its new disk") { state in
             guard let store = state.nodes[node]?.identity.store, store != old else { return false }
             let seat = state.groups[Self.group]?.member(node)
-            return seat?.role == .voter && seat?.store == store && state.sagas[node] == nil
+            return seat?.role == .voter && seat?.store == store && state.changes[node] == nil
         }
     }
 
@@ -43,7 +43,7 @@ extension OneGroupStory {
             guard let group = state.groups[Self.group], let leader = group.leader else {
                 return false
             }
-            return state.sagas.isEmpty && state.freeze == nil && group.voters.contains(leader)
+            return state.changes.isEmpty && state.freeze == nil && group.voters.contains(leader)
                 && group.voters.allSatisfy {
                     state.nodes[$0]?.liveness == .up && state.nodes[$0]?.removal == nil
                 }

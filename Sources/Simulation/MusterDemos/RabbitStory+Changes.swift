@@ -55,7 +55,7 @@ extension RabbitStory {
         try await changeAtOnce(max(2, queues.count / 10))
         servers.lose(gone)
         try await wait("the removal of \(gone) begins") { state in
-            state.sagas[gone] != nil || state.membership(of: gone) == .removed
+            state.changes[gone] != nil || state.membership(of: gone) == .removed
         }
         servers.giveUp(gone)
         say("an operator empties \(emptied) at the same time")
@@ -106,7 +106,7 @@ extension RabbitStory {
     /// - Returns: the number of these queues, and of the others.
     private func checkOrder(afterLossOf gone: NodeID) throws -> (endangered: Int, later: Int) {
         let since = events.map(\.event).drop { event in
-            if case .saga(.started(let saga, _)) = event { saga.node != gone } else { true }
+            if case .change(.started(let change, _)) = event { change.node != gone } else { true }
         }
         var order: [GroupID] = []
         var endangered = Set<GroupID>()

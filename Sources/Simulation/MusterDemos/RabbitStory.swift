@@ -118,7 +118,7 @@ struct RabbitStory: DemoStory {
 
     func settle() async throws {
         try await follow("every queue has its replicas, and every broker is up") { state in
-            isWhole(state) && state.sagas.isEmpty && state.freeze == nil
+            isWhole(state) && state.changes.isEmpty && state.freeze == nil
                 && members.allSatisfy {
                     state.nodes[$0]?.liveness == .up && state.nodes[$0]?.removal == nil
                 }

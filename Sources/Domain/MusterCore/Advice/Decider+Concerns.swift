@@ -4,12 +4,12 @@ import MusterModel
 
 extension Decider {
     /// The requests that continue a stalled change or end it, the best first.
-    func advice(onStalled saga: Saga) -> [Advice] {
+    func advice(onStalled change: Change) -> [Advice] {
         let own = [
-            Advice(.retry(node: saga.node), to: "try again immediately"),
-            Advice(.cancel(node: saga.node), to: "give it up"),
+            Advice(.retry(node: change.node), to: "try again immediately"),
+            Advice(.cancel(node: change.node), to: "give it up"),
         ].filter(accepts)
-        guard own.isEmpty, saga.kind == .replace else { return own }
+        guard own.isEmpty, change.kind == .replace else { return own }
         // Its old member has left, and only a node that was removed could take the place.
         let others = nodes.filter { node, known in
             tombstones[known.identity.store] != nil && !cluster.isMember(node)
@@ -34,7 +34,7 @@ extension Decider {
             switch concern.matter {
             case .seat(let node, let group):
                 room(refusal) + (seats[node, group].map { waysOut(of: $0.owner, refusal) } ?? [])
-            case .change(let node) where sagas[node] != nil: waysOut(of: .saga(node), refusal)
+            case .change(let node) where changes[node] != nil: waysOut(of: .change(node), refusal)
             // A voter that has lost its disk cannot be replaced, but it may be removed.
             case .change(let node) where refusal?.code == .othersUnhealthy:
                 [Advice(.remove(node: node), to: "remove \(node.text)")]
@@ -64,9 +64,9 @@ extension Decider {
     /// What ends a change, or sets aside the policy that it waits for.
     private func waysOut(of owner: Seat.Owner?, _ refusal: Refusal?) -> [Advice] {
         switch owner {
-        case .saga(let node):
+        case .change(let node):
             let cancel = Advice(.cancel(node: node), to: "give the change up")
-            guard let saga = sagas[node], saga.kind.isRemoval, let override = refusal?.override
+            guard let change = changes[node], change.kind.isRemoval, let override = refusal?.override
             else {
                 return [cancel]
             }
@@ -83,7 +83,7 @@ extension Decider {
         let leaving = (groups[group]?.voters ?? []).filter { !placement.keeps($0) }
         let keep = leaving.flatMap(waysToKeep)
         if case .noTarget? = concern.wait?.reason {
-            let force = leaving.filter { sagas[$0]?.overrides.contains(.belowFloor) == false }.map {
+            let force = leaving.filter { changes[$0]?.overrides.contains(.belowFloor) == false }.map {
                 Advice(
                     .remove(node: $0), overrides: [.belowFloor],
                     to: "remove \($0.text) nevertheless")
@@ -96,7 +96,7 @@ extension Decider {
     /// What lets a node that is up keep its replicas.
     private func waysToKeep(_ node: NodeID) -> [Advice] {
         guard let known = nodes[node], known.liveness == .up, !known.leaving else { return [] }
-        if sagas[node]?.kind.isRemoval == true {
+        if changes[node]?.kind.isRemoval == true {
             return [Advice(.cancel(node: node), to: "give the removal of \(node.text) up")]
         }
         return known.drained == nil

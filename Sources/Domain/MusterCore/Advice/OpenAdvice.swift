@@ -65,9 +65,9 @@ extension ClusterState {
                 add(.disk(node), nil, ways(to: remove))
             }
         }
-        for (node, saga) in sagas {
-            guard case .stalled(let refusal, _) = saga.phase else { continue }
-            add(.change(node), refusal, decider.advice(onStalled: saga))
+        for (node, change) in changes {
+            guard case .stalled(let refusal, _) = change.phase else { continue }
+            add(.change(node), refusal, decider.advice(onStalled: change))
         }
         for concerns in verdicts.concernsByCause {
             let first = concerns[0]

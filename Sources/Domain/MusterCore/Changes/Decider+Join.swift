@@ -3,7 +3,7 @@ internal import MusterModel
 // Rules 1.7, 6.3 and 6.4: which nodes may join, and when a join begins.
 
 extension Decider {
-    /// Starts a saga for a node without one: a join, a leave, a replacement in place, or the stop
+    /// Starts a change for a node without one: a join, a leave, a replacement in place, or the stop
     /// of a removed store.
     func begin(_ node: NodeID) -> Verdict {
         guard let policy, let known = nodes[node], known.liveness == .up else { return .settled }
@@ -25,7 +25,7 @@ extension Decider {
         }
         if let tombstone = tombstones[known.identity.store] {
             if !tombstone.stopped && !cluster.isMemberAnywhere(known.identity) {
-                let order = newSaga(.remove, node, known.identity.store, known.role, .policy)
+                let order = newChange(.remove, node, known.identity.store, known.role, .policy)
                 guard canStop(order.own) else { return waitForAgent(of: node) }
                 return .act(start(order, [chore(.stopped, order.own, of: order)]))
             }
@@ -65,8 +65,8 @@ extension Decider {
             let seen = unusable.group.flatMap { evidence.group($0).view?.heard.appended }
             return .wait(wait(for: unusable, since: max(known.started, seen ?? cluster.at)))
         }
-        let saga = newJoin(known, known.role, selection, .policy)
-        if !isNeedless(saga) { return automatic(.act(startJoin(saga))) }
+        let change = newJoin(known, known.role, selection, .policy)
+        if !isNeedless(change) { return automatic(.act(startJoin(change))) }
         if isMember { return .settled }
         // Somebody removed it from all groups by hand, one after the other.
         return turnAway(known, .tombstoned(node, Tombstone.Reason.external.rawValue))
@@ -95,7 +95,7 @@ extension Decider {
     }
 
     /// Whether a join has nothing to do. Where replicas are placed, the node only has to be admitted.
-    func isNeedless(_ join: Saga) -> Bool {
+    func isNeedless(_ join: Change) -> Bool {
         guard cluster.isPlaced else { return seats(for: join).isEmpty }
         return nodes[join.node].map { $0.isAdmitted && $0.role == join.role } ?? false
     }
@@ -126,7 +126,7 @@ extension Decider {
         }
     }
 
-    /// Why no saga may start yet: a group has no usable view. Nil if all have one. Where replicas are
+    /// Why no change may start yet: a group has no usable view. Nil if all have one. Where replicas are
     /// placed, a join changes no group.
     var noUsableView: Refusal? {
         if cluster.isPlaced { return nil }
@@ -136,38 +136,38 @@ extension Decider {
     }
 
     func newJoin(
-        _ known: NodeState, _ role: Role, _ selection: GroupSelection, _ reason: Saga.Reason,
+        _ known: NodeState, _ role: Role, _ selection: GroupSelection, _ reason: Change.Reason,
         _ request: Request? = nil
-    ) -> Saga {
+    ) -> Change {
         let identity = known.identity
-        return newSaga(
+        return newChange(
             .join, identity.node, identity.store, role, reason, request, groups: selection)
     }
 
     /// Starts a join. A disk that was removed is cleared first.
     ///
     /// - Parameter clears: whether any other disk is cleared, too.
-    func startJoin(_ join: Saga, clears: Bool = false) -> Events {
+    func startJoin(_ join: Change, clears: Bool = false) -> Events {
         let isToClear = (clears || tombstones[join.store] != nil) && !cluster.isMember(join.node)
         return start(
             join, (isToClear ? [chore(.blank, join.own, of: join)] : []) + seats(for: join))
     }
 
     /// The same join from the current state, for the node's present disk.
-    func joinAgain(_ saga: Saga, _ known: NodeState) -> Events {
+    func joinAgain(_ change: Change, _ known: NodeState) -> Events {
         // The member with the old disk has to leave first. That needs a replacement.
-        if let bar = cluster.boundElsewhere(known.identity) { return end(saga, bar) }
-        let isSame = saga.store == known.identity.store
+        if let bar = cluster.boundElsewhere(known.identity) { return end(change, bar) }
+        let isSame = change.store == known.identity.store
         if let tombstone = tombstones[known.identity.store], tombstone.reason != .silence,
-            !known.blank, !(isSame && saga.reason == .request && tombstone.at <= saga.began)
+            !known.blank, !(isSame && change.reason == .request && tombstone.at <= change.began)
         {
             // Only a request since the removal allows to clear the data.
-            return end(saga, .tombstoned(saga.node, tombstone.reason.rawValue))
+            return end(change, .tombstoned(change.node, tombstone.reason.rawValue))
         }
-        var again = saga.resumed
+        var again = change.resumed
         (again.store, again.began) = (known.identity.store, now)
-        let clears = isSame && seats[saga.node, nil]?.step.name == .clear
-        again.wipes = clears && saga.wipes
-        return isNeedless(again) ? end(saga) : startJoin(again, clears: clears)
+        let clears = isSame && seats[change.node, nil]?.step.name == .clear
+        again.wipes = clears && change.wipes
+        return isNeedless(again) ? end(change) : startJoin(again, clears: clears)
     }
 }

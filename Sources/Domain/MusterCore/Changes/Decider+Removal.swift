@@ -9,15 +9,15 @@ extension Decider {
     ///   - request: nil for silence and leave.
     ///   - earlier: the change that it continues or supersedes by itself.
     func planRemoval(
-        of node: NodeID, _ reason: Saga.Reason, _ request: Request? = nil,
-        after earlier: Saga? = nil
+        of node: NodeID, _ reason: Change.Reason, _ request: Request? = nil,
+        after earlier: Change? = nil
     ) throws(Obstacle) -> Verdict {
-        var saga = newSaga(
-            reason == .leave ? .leave : .remove, node, storeToRemove(node, sagas[node]),
+        var change = newChange(
+            reason == .leave ? .leave : .remove, node, storeToRemove(node, changes[node]),
             nodes[node]?.role ?? .voter, reason, request)
-        if let earlier { saga.correlation = earlier.correlation }
+        if let earlier { change.correlation = earlier.correlation }
         // A retry keeps the overrides of the request.
-        if let earlier, earlier.kind.isRemoval { saga.overrides = earlier.overrides }
+        if let earlier, earlier.kind.isRemoval { change.overrides = earlier.overrides }
         // Where replicas are placed, they move to other nodes first.
         if cluster.isPlaced, let request {
             try refuse(noRoom(without: node, request.overrides))
@@ -33,19 +33,19 @@ extension Decider {
             proofs.append(
                 prove(
                     member?.role == .learner ? .removeLearner : .removeVoter, of: node, in: group,
-                    mover: node, overrides: saga.overrides))
+                    mover: node, overrides: change.overrides))
         }
         let refusal =
             proofs.compactMap(\.refusal).first
-            ?? (request == nil && reason != .leave ? nil : shortage(after: proofs, saga.overrides))
+            ?? (request == nil && reason != .leave ? nil : shortage(after: proofs, change.overrides))
         if refusal?.code == .floor || refusal == nil && needsSuccessor(proofs),
             let replaced = replaceInstead(node, reason)
         {
             return replaced
         }
         if let refusal { throw Obstacle(refusal, proofs) }
-        let before = (request.map { accepted($0).all } ?? []) + supersede(node, by: saga.kind)
-        return .act(start(saga, seats(for: saga), proofs).after(before))
+        let before = (request.map { accepted($0).all } ?? []) + supersede(node, by: change.kind)
+        return .act(start(change, seats(for: change), proofs).after(before))
     }
 
     /// The refusal if a group cannot lose this voter and those that leave already.
@@ -56,7 +56,7 @@ extension Decider {
     }
 
     /// The same by automation.
-    func removeByItself(_ node: NodeID, _ reason: Saga.Reason, after earlier: Saga? = nil)
+    func removeByItself(_ node: NodeID, _ reason: Change.Reason, after earlier: Change? = nil)
         -> Verdict
     {
         byItself(about: node) { () throws(Obstacle) in
@@ -79,11 +79,11 @@ extension Decider {
     }
 
     /// A change that starts now, by a request or by automation.
-    func newSaga(
-        _ kind: Saga.Kind, _ node: NodeID, _ store: StoreID, _ role: Role, _ reason: Saga.Reason,
+    func newChange(
+        _ kind: Change.Kind, _ node: NodeID, _ store: StoreID, _ role: Role, _ reason: Change.Reason,
         _ request: Request? = nil, groups: GroupSelection = .all
-    ) -> Saga {
-        Saga(
+    ) -> Change {
+        Change(
             kind: kind, node: node, store: store, reason: reason, principal: request?.principal,
             requests: request.map { [$0.id] } ?? [], role: role, groups: groups,
             overrides: request?.overrides ?? [], began: now, correlation: correlation)
@@ -97,16 +97,16 @@ extension Decider {
         }
     }
 
-    /// The events that end a saga of the node which a removal or replacement supersedes.
-    func supersede(_ node: NodeID, by kind: Saga.Kind) -> [Event] {
-        guard let old = sagas[node], old.kind.isSuperseded else { return [] }
-        return [.saga(.superseded(node, by: kind))]
+    /// The events that end a change of the node which a removal or replacement supersedes.
+    func supersede(_ node: NodeID, by kind: Change.Kind) -> [Event] {
+        guard let old = changes[node], old.kind.isSuperseded else { return [] }
+        return [.change(.superseded(node, by: kind))]
             + answers(old, Refusal.superseded(node))
     }
 
     /// The store of the member. If the node returned with another disk, that is the old one. It is
     /// also known for a member that was never heard.
-    func storeToRemove(_ node: NodeID, _ old: Saga?) -> StoreID {
+    func storeToRemove(_ node: NodeID, _ old: Change?) -> StoreID {
         if let old, old.kind.isSuperseded { return old.store }
         let stores = groups.compactMap { $0.value.member(node)?.store }
         // Some groups may already have the new disk. The old one still has to leave the others.

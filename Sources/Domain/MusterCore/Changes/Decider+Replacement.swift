@@ -10,21 +10,21 @@ extension Decider {
     ///   - newcomer: nil: any suitable node.
     ///   - request: nil for automation.
     func planReplacement(
-        of node: NodeID, with newcomer: NodeID?, _ reason: Saga.Reason, _ request: Request? = nil
+        of node: NodeID, with newcomer: NodeID?, _ reason: Change.Reason, _ request: Request? = nil
     ) throws(Obstacle) -> Events {
-        let (saga, proofs) = try replacement(of: node, with: newcomer, reason, request)
+        let (change, proofs) = try replacement(of: node, with: newcomer, reason, request)
         var events = request.map { accepted($0).all } ?? []
         events += supersede(node, by: .replace)
-        if let join = sagas[saga.joiner.node] {
-            events.append(.saga(.superseded(saga.joiner.node, by: .replace)))
-            events += join.isStalled ? [.saga(.ended(saga.joiner.node, nil))] : []
+        if let join = changes[change.joiner.node] {
+            events.append(.change(.superseded(change.joiner.node, by: .replace)))
+            events += join.isStalled ? [.change(.ended(change.joiner.node, nil))] : []
         }
-        return start(saga, seats(for: saga), proofs).after(events)
+        return start(change, seats(for: change), proofs).after(events)
     }
 
     /// A replacement instead of a removal that the minimum size does not allow. Only for a silent
     /// node, and for one that leaves and has lost its disk. Nil if there is no newcomer.
-    func replaceInstead(_ node: NodeID, _ reason: Saga.Reason) -> Verdict? {
+    func replaceInstead(_ node: NodeID, _ reason: Change.Reason) -> Verdict? {
         guard let newcomer = bestNewcomer(for: node) else { return nil }
         switch reason {
         case .silence: return replaceByItself(node, with: nil, .silence)
@@ -37,7 +37,7 @@ extension Decider {
 
     /// A replacement by automation.
     func replaceByItself(
-        _ node: NodeID, with newcomer: NodeID?, _ reason: Saga.Reason
+        _ node: NodeID, with newcomer: NodeID?, _ reason: Change.Reason
     ) -> Verdict {
         byItself(about: node) { () throws(Obstacle) in
             automatic(.act(try planReplacement(of: node, with: newcomer, reason)))
@@ -45,9 +45,9 @@ extension Decider {
     }
 
     private func replacement(
-        of node: NodeID, with newcomer: NodeID?, _ reason: Saga.Reason, _ request: Request?
-    ) throws(Obstacle) -> (Saga, [Proof]) {
-        let store = storeToRemove(node, sagas[node])
+        of node: NodeID, with newcomer: NodeID?, _ reason: Change.Reason, _ request: Request?
+    ) throws(Obstacle) -> (Change, [Proof]) {
+        let store = storeToRemove(node, changes[node])
         let isBack = nodes[node].map { $0.identity.store != store || cluster.isShort($0) } ?? false
         guard
             let name = newcomer ?? (isBack ? node : nil)
@@ -69,28 +69,28 @@ extension Decider {
             return cluster.isVoter(node, in: group) && seat == store
         }
         let role = votes.isEmpty ? known.role : .voter
-        var saga = newSaga(.replace, node, store, role, reason, request)
-        saga.newcomer = Saga.Newcomer(node: name, store: known.identity.store)
-        if let join = sagas[name], !join.isStalled { saga.requests += join.requests }
-        let proofs = votes.map { proveReplacement(saga, in: $0, request) }
+        var change = newChange(.replace, node, store, role, reason, request)
+        change.newcomer = Change.Newcomer(node: name, store: known.identity.store)
+        if let join = changes[name], !join.isStalled { change.requests += join.requests }
+        let proofs = votes.map { proveReplacement(change, in: $0, request) }
         if let refusal = proofs.compactMap(\.refusal).first { throw Obstacle(refusal, proofs) }
-        return (saga, proofs)
+        return (change, proofs)
     }
 
     /// The proof with which the replacement of a voter begins in a group. The only voter of a group
     /// leaves when the newcomer votes. So the newcomer's first step is proved instead of the removal.
-    func proveReplacement(_ saga: Saga, in group: GroupID, _ request: Request?) -> Proof {
-        var (change, subject) = (Proof.Change.replaceVoter, saga.node)
+    func proveReplacement(_ change: Change, in group: GroupID, _ request: Request?) -> Proof {
+        var (operation, subject) = (Proof.Change.replaceVoter, change.node)
         let canGrow = (policy ?? Policy()).votersMax > 1
-        if canGrow, groups[group]?.voters == [saga.node], !saga.isInPlace,
-            let step = seats(for: saga, in: group).last?.step.name, step.isEntry
+        if canGrow, groups[group]?.voters == [change.node], !change.isInPlace,
+            let step = seats(for: change, in: group).last?.step.name, step.isEntry
         {
-            subject = saga.joiner.node
+            subject = change.joiner.node
             let hasLearners = capabilities(of: group, for: subject).learnersMax > 0
-            change = step != .learner ? .start : hasLearners ? .addLearner : .addVoter
+            operation = step != .learner ? .start : hasLearners ? .addLearner : .addVoter
         }
         return prove(
-            change, of: subject, in: group, mover: saga.node, overrides: request?.overrides ?? [])
+            operation, of: subject, in: group, mover: change.node, overrides: request?.overrides ?? [])
     }
 
     // MARK: Who can come in
@@ -133,7 +133,7 @@ extension Decider {
             case .replica: return wanted.allSatisfy { groups[$0]?.member(name)?.role == .learner }
             case .voter:
                 let mayJoin =
-                    byRequest || sagas[name]?.kind == .join || policy.joinPolicy == .open
+                    byRequest || changes[name]?.kind == .join || policy.joinPolicy == .open
                     || policy.listed.contains(name)
                 return mayJoin && !wanted.contains { cluster.isVoter(name, in: $0) }
             }
@@ -144,7 +144,7 @@ extension Decider {
     private func groupsToFill(for node: NodeID) -> [GroupID] {
         groups.compactMap { group, state in
             if cluster.isVoter(node, in: group) { return group }
-            let hasLeft = sagas[node]?.kind == .replace && seats[node, group]?.step.removed == true
+            let hasLeft = changes[node]?.kind == .replace && seats[node, group]?.step.removed == true
             return hasLeft && state.voters.count < Int(state.desired) ? group : nil
         }
     }
@@ -163,14 +163,14 @@ extension Decider {
             return .nodeDown(name)
         }
         if known.role == .readonly { return .readonly(name) }
-        if known.leaving { return .busy([name], nil, nil, Saga.Kind.leave.rawValue) }
+        if known.leaving { return .busy([name], nil, nil, Change.Kind.leave.rawValue) }
         if let tombstone = tombstones[known.identity.store] {
             return .tombstoned(name, tombstone.reason.rawValue)
         }
         if let conflict = known.conflict { return conflict }
         if isInPlace {
             if known.blank || cluster.isShort(known) { return nil }
-            let isBack = known.identity.store != storeToRemove(node, sagas[node])
+            let isBack = known.identity.store != storeToRemove(node, changes[node])
             return isBack
                 ? Refusal.storeWithData(name)
                 : Refusal.alreadyMember(name)
@@ -180,15 +180,15 @@ extension Decider {
         if let group = wanted.first(where: { cluster.isVoter(name, in: $0) }) {
             return .alreadyMember(in: group, name)
         }
-        guard let owner = cluster.owner(of: name), owner != node, let saga = sagas[owner] else {
+        guard let owner = cluster.owner(of: name), owner != node, let change = changes[owner] else {
             return nil
         }
         let canTakeOver =
-            saga.kind == .join && saga.store == known.identity.store
-            && seats.of(.saga(owner)).allSatisfy { seat in
+            change.kind == .join && change.store == known.identity.store
+            && seats.of(.change(owner)).allSatisfy { seat in
                 seat.group.map { wanted.contains($0) && seat.want != .givenUp } ?? seat.isDone
             }
-        return canTakeOver ? nil : .busy(name, with: saga, at: now)
+        return canTakeOver ? nil : .busy(name, with: change, at: now)
     }
 }
 

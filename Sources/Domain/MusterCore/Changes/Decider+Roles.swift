@@ -6,7 +6,7 @@ extension Decider {
 
     func promote(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(barred(node, for: .promote))
-        if let saga = sagas[node], saga.kind == .promote, !saga.isStalled {
+        if let change = changes[node], change.kind == .promote, !change.isStalled {
             return accepted(request, joining: node)
         }
         if nodes[node]?.role == .readonly { throw Obstacle(.readonly(node)) }
@@ -22,7 +22,7 @@ extension Decider {
 
     func demote(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(barred(node, for: .demote))
-        if let saga = sagas[node], saga.kind == .demote, !saga.isStalled {
+        if let change = changes[node], change.kind == .demote, !change.isStalled {
             return accepted(request, joining: node)
         }
         let votes = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
@@ -45,9 +45,9 @@ extension Decider {
         -> Events
     {
         try refuse(unknown(request.action) ?? barred(node, for: .transfer))
-        if let saga = sagas[node], saga.kind == .transfer {
+        if let change = changes[node], change.kind == .transfer {
             if seats[node, group] != nil { return accepted(request, joining: node) }
-            throw Obstacle(.busy(node, with: saga, at: now))
+            throw Obstacle(.busy(node, with: change, at: now))
         }
         if let move = groups[group]?.move {
             throw Obstacle(.busy(move.change.node, with: move.change, group: group, at: now))
@@ -75,15 +75,15 @@ extension Decider {
             let text = "the replicas of a removed node move to other nodes; remove it instead"
             throw Obstacle(.unsupported(node, text))
         }
-        if let owner = cluster.holder(of: node), let saga = sagas[owner] {
-            if owner == node && saga.kind == .replace && !saga.isStalled,
-                newcomer == nil || newcomer == saga.joiner.node
+        if let owner = cluster.holder(of: node), let change = changes[owner] {
+            if owner == node && change.kind == .replace && !change.isStalled,
+                newcomer == nil || newcomer == change.joiner.node
             {
                 return accepted(request, joining: node)
             }
-            let givesWay = saga.kind == .remove || saga.kind == .replace && !hasTakenOut(saga)
-            if owner != node || !saga.isStalled || !givesWay {
-                throw Obstacle(.busy(node, with: saga, at: now))
+            let givesWay = change.kind == .remove || change.kind == .replace && !hasTakenOut(change)
+            if owner != node || !change.isStalled || !givesWay {
+                throw Obstacle(.busy(node, with: change, at: now))
             }
         }
         if !cluster.isMember(node) { throw Obstacle(.notMember(node)) }
@@ -91,15 +91,15 @@ extension Decider {
     }
 
     /// Why a request cannot change the member, without regard to its groups; nil if it can.
-    private func barred(_ node: NodeID, for kind: Saga.Kind) -> Refusal? {
+    private func barred(_ node: NodeID, for kind: Change.Kind) -> Refusal? {
         if let refusal = standalone ?? absent(node) { return refusal }
         if cluster.isPlaced && kind != .transfer {
             return .unsupported(node, "replicas of placed groups all vote")
         }
         if !cluster.isMember(node) { return .notMember(node) }
-        guard let owner = cluster.holder(of: node), let saga = sagas[owner] else { return nil }
-        let givesWay = saga.isStalled ? saga.kind.isSuperseded : saga.kind == kind
-        return owner == node && givesWay ? nil : .busy(node, with: saga, at: now)
+        guard let owner = cluster.holder(of: node), let change = changes[owner] else { return nil }
+        let givesWay = change.isStalled ? change.kind.isSuperseded : change.kind == kind
+        return owner == node && givesWay ? nil : .busy(node, with: change, at: now)
     }
 
     func proofs(
@@ -110,12 +110,12 @@ extension Decider {
     }
 
     private func begin(
-        _ kind: Saga.Kind, _ node: NodeID, _ request: Request, _ proofs: [Proof]
+        _ kind: Change.Kind, _ node: NodeID, _ request: Request, _ proofs: [Proof]
     ) -> Events {
-        let saga = newSaga(
+        let change = newChange(
             kind, node, nodes[node]?.identity.store ?? storeToRemove(node, nil),
             kind == .demote ? .replica : nodes[node]?.role ?? .voter, .request, request,
             groups: kind == .transfer ? .list(proofs.map(\.group)) : .all)
-        return accepted(request).then(start(saga, seats(for: saga), proofs).all)
+        return accepted(request).then(start(change, seats(for: change), proofs).all)
     }
 }

@@ -40,7 +40,7 @@ extension ClusterState {
         case .request(let event): apply(event)
         case .proposal(let event): apply(event, id: id.sequence)
         case .removal(let event): nodes.update(event.node) { [at] in $0.apply(event, at: at) }
-        case .saga(let event): apply(event)
+        case .change(let event): apply(event)
         case .seats(let event): want(event.seats)
         case .step(let event): apply(event)
         case .command(let event): apply(event, id: id)
@@ -119,8 +119,8 @@ extension ClusterState {
         case .accepted(let id, let node):
             remember(id, .accepted)
             if let node {
-                sagas.update(node) { saga in
-                    if !saga.requests.contains(id) { saga.requests.append(id) }
+                changes.update(node) { change in
+                    if !change.requests.contains(id) { change.requests.append(id) }
                 }
             }
         case .rejected(let id, let refusal, _):

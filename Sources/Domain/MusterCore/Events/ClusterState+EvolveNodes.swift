@@ -19,7 +19,7 @@ extension ClusterState {
             if forgotten.count == Self.forgottenMax { forgotten.removeFirst() }
             forgotten.append(node)
         case .joined(let node):
-            endSaga(of: node)
+            endChange(of: node)
             if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
         case .removed(let node, let store, let reason): bury(node, store, reason)
         case .strayAccepted(_, let group): leaveHistory(of: group)
@@ -35,17 +35,17 @@ extension ClusterState {
 
     /// The store of the node is removed for good.
     private mutating func bury(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) {
-        let progress = progress(of: .saga(node))
-        let saga = progress?.record
-        if let saga { takeRole(saga) }
-        endSaga(of: node)
-        let stopped = progress?.whole?.name == .done || saga?.isInPlace ?? false
+        let progress = progress(of: .change(node))
+        let change = progress?.record
+        if let change { takeRole(change) }
+        endChange(of: node)
+        let stopped = progress?.whole?.name == .done || change?.isInPlace ?? false
         tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
         nodes.update(node) {
             $0.removal = nil
             $0.isAdmitted = false
             $0.drained = nil
-            if saga?.kind.isRemoval ?? true { $0.roleIsSet = false }
+            if change?.kind.isRemoval ?? true { $0.roleIsSet = false }
         }
     }
 
@@ -81,7 +81,7 @@ extension ClusterState {
             new.problems = old.problems
         }
         // The role of a member comes from a request or from its group, not from its own settings.
-        let isInside = isMember(node) || sagas[node] != nil
+        let isInside = isMember(node) || changes[node] != nil
         if old.roleIsSet || isInside { new.role = old.role }
         if isInside { new.removedFrom = old.removedFrom }
         nodes[node] = new
@@ -128,7 +128,7 @@ extension ClusterState {
 
     /// Rule 2.6: a learner that existed before Muster stays a learner.
     private mutating func adoptRole(of node: NodeID, in group: GroupID) {
-        guard !isPlaced, sagas[node] == nil, groups[group]?.member(node)?.role == .learner else {
+        guard !isPlaced, changes[node] == nil, groups[group]?.member(node)?.role == .learner else {
             return
         }
         takeOverRole(of: node, in: group)

@@ -28,7 +28,7 @@ extension ClusterState {
         switch rule {
         case .removal, .replacement: nodes.update(node) { $0.removal?.blocked = nil }
         case .promotion:
-            seats.update(of: .saga(node)) { seat in
+            seats.update(of: .change(node)) { seat in
                 if seat.step.name == .promote { seat.step.blocked = withheld }
                 return true
             }

@@ -24,7 +24,7 @@ extension ClusterState {
         let now = at
         switch event {
         case .started(let node, let group, let name):
-            change(node, group, default: Step(name: name, since: now)) { step in
+            changeStep(node, group, default: Step(name: name, since: now)) { step in
                 let again = name == .seed && step.name == .start
                 var new = Step(name: name, since: now)
                 new.added = step.added
@@ -36,13 +36,13 @@ extension ClusterState {
             let isNew = seats[node, group].map {
                 $0.step.blocked?.code.remedy != refusal.code.remedy
             }
-            change(node, group) { step in
+            changeStep(node, group) { step in
                 if isNew == true { step.blockedSince = now }
                 step.blocked = refusal
             }
         case .done(let node, let group, let name, let following):
             let hasRemoved = name == .remove && !isOldRollbackWithoutCommand(node, group)
-            change(node, group) { step in
+            changeStep(node, group) { step in
                 var new = Step(name: following ?? .done, since: now)
                 new.added = step.added
                 new.misses = step.misses
@@ -51,7 +51,7 @@ extension ClusterState {
                 step = new
             }
         case .failed(let node, let group, _, let refusal):
-            change(node, group) { $0.phase = .failed(refusal) }
+            changeStep(node, group) { $0.phase = .failed(refusal) }
         }
     }
 
@@ -65,7 +65,7 @@ extension ClusterState {
                 }
             }
             let voter = command.action == .removeMember && isVoter(command.node, in: command.group)
-            change(worker(command), command.group) { step in
+            changeStep(worker(command), command.group) { step in
                 step.phase = .issued(Outstanding(id: id, command: command, issued: now))
                 (step.blocked, step.blockedSince) = (nil, nil)
                 if case .addMember = command.action { step.added = true }
@@ -75,17 +75,17 @@ extension ClusterState {
                 groups.update(group) { $0.closedAt = command.require?.version }
             }
         case .reported(_, let node, let group):
-            change(node, group) { $0.outstanding?.succeeded = now }
+            changeStep(node, group) { $0.outstanding?.succeeded = now }
         case .failed(_, let node, let group, _, let notBefore):
             tryAgain(node, group, notBefore: notBefore)
         case .inDoubt(_, let node, let group):
-            change(node, group) { step in
+            changeStep(node, group) { step in
                 if case .issued(let outstanding) = step.phase { step.phase = .inDoubt(outstanding) }
             }
         case .doubtResolved(_, let node, let group, let hadEffect):
             if !hadEffect { tryAgain(node, group, notBefore: now) }
         case .observationAsked(let command):
-            change(worker(command), command.group) {
+            changeStep(worker(command), command.group) {
                 $0.outstanding?.observeAsked = now
             }
         }
@@ -98,7 +98,7 @@ extension ClusterState {
         if let group, step(node, group)?.outstanding?.command.action.changesMembers ?? false {
             groups.update(group) { $0.closedAt = nil }
         }
-        change(node, group) { step in
+        changeStep(node, group) { step in
             step.phase = .ready
             step.attempt += 1
             step.notBefore = moment
@@ -106,7 +106,7 @@ extension ClusterState {
         }
     }
 
-    private mutating func change(
+    private mutating func changeStep(
         _ node: NodeID, _ group: GroupID?, default initial: Step? = nil,
         _ body: (inout Step) -> Void
     ) {

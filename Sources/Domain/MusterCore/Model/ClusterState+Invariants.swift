@@ -13,10 +13,10 @@ extension ClusterState {
         checkKeeping(&found)
         for (node, state) in nodes { check(node, state, &found) }
         for (group, state) in groups { check(group, state, &found) }
-        for (node, saga) in sagas {
-            found.expect(saga.node == node, "the saga of \(node) names \(saga.node)")
-            check(saga, &found)
-            checkNewcomer(saga, &found)
+        for (node, change) in changes {
+            found.expect(change.node == node, "the saga of \(node) names \(change.node)")
+            check(change, &found)
+            checkNewcomer(change, &found)
         }
         for seat in seats.all { check(seat, &found) }
         checkCommands(&found)
@@ -26,7 +26,7 @@ extension ClusterState {
     private func checkCluster(_ found: inout Violations) {
         found.expectOrder(nodes.keys, "nodes")
         found.expectOrder(groups.keys, "groups")
-        found.expectOrder(sagas.keys, "sagas")
+        found.expectOrder(changes.keys, "sagas")
         found.expectOrder(tombstones.keys, "tombstones")
         found.expectOrder(next.keys, "input partitions")
         check(trail, of: "the cluster", &found)
@@ -40,19 +40,19 @@ extension ClusterState {
         for (store, tombstone) in tombstones {
             found.expect(tombstone.at <= at, "\(store) went out at a moment that has not come")
         }
-        found.expect(policy != nil || sagas.isEmpty, "a saga runs without a policy")
+        found.expect(policy != nil || changes.isEmpty, "a saga runs without a policy")
         if let text = policy?.invalidity?.text { found.add("the policy cannot be kept: \(text)") }
     }
 
-    /// Each accepted request belongs to one saga, which answers it once.
+    /// Each accepted request belongs to one change, which answers it once.
     private func checkRequests(_ found: inout Violations) {
         let count = requests.count
         found.expect(count <= Self.requestsMax, "\(count) requests are remembered")
         found.expectOrder(requests.map(\.id).sorted(), "requests")
         var awaited = drains.map(\.request)
-        for (node, saga) in sagas {
-            found.expectOrder(saga.requests.sorted(), "requests of the saga of \(node)")
-            if !saga.isStalled { awaited += saga.requests }
+        for (node, change) in changes {
+            found.expectOrder(change.requests.sorted(), "requests of the saga of \(node)")
+            if !change.isStalled { awaited += change.requests }
         }
         groups.eachValue { if let move = $0.move { awaited += move.change.requests } }
         for record in requests {
@@ -112,7 +112,7 @@ extension ClusterState {
         found.expect(removal.since <= at, "the deadline of \(node) begins later than now")
         found.expect(removal.since <= removal.due, "the deadline of \(node) ends before it begins")
         found.expect(state.liveness == .down, "\(node) is \(state.liveness) and is to be removed")
-        if let kind = sagas[node]?.kind {
+        if let kind = changes[node]?.kind {
             found.expect(kind.isSuperseded, "\(node) has a deadline beside its \(kind)")
         }
     }

@@ -1,18 +1,18 @@
 package import MusterModel
 
-// Values that are derived from configurations, sagas and tombstones. They are not stored.
+// Values that are derived from configurations, changes and tombstones. They are not stored.
 
 extension ClusterState {
     /// The membership of a node; nil if it is unknown.
     package func membership(of node: NodeID) -> Membership? {
-        if let saga = sagas[node] {
-            switch saga.kind {
+        if let change = changes[node] {
+            switch change.kind {
             case .join where !isMemberEverywhere(node): return .joining
             case .leave: return .leaving
             // Only its server is stopped again.
-            case .remove where tombstones[saga.store] != nil && !isMember(node): return .removed
+            case .remove where tombstones[change.store] != nil && !isMember(node): return .removed
             case .remove: return .removing
-            case .replace where !saga.isInPlace: return .removing
+            case .replace where !change.isInPlace: return .removing
             case .replace where !isMemberEverywhere(node): return .joining
             case .join, .promote, .demote, .transfer, .replace: break
             }
@@ -24,18 +24,18 @@ extension ClusterState {
         return tombstones[state.identity.store] == nil ? .known : .removed
     }
 
-    /// The node whose saga this node takes part in, as itself or as the newcomer; nil if there is
+    /// The node whose change this node takes part in, as itself or as the newcomer; nil if there is
     /// none.
     package func owner(of node: NodeID) -> NodeID? {
-        if sagas[node] != nil { return node }
-        return sagas.first { $0.value.newcomer?.node == node }?.key
+        if changes[node] != nil { return node }
+        return changes.first { $0.value.newcomer?.node == node }?.key
     }
 
     /// The same, but a stalled replacement does not hold a newcomer that is down, or a member on a
     /// lost disk: it is to be removed, or has to replace itself first.
     package func holder(of node: NodeID) -> NodeID? {
         guard let owner = owner(of: node) else { return nil }
-        guard owner != node, let saga = sagas[owner], saga.isStalled,
+        guard owner != node, let change = changes[owner], change.isStalled,
             let known = nodes[node], known.liveness == .down || hasLostItsSeat(known)
         else { return owner }
         return nil

@@ -22,7 +22,7 @@ extension ClusterState {
         guard let known = nodes[node], !known.blank, isMember(node) else { return nil }
         if let foreign = foreignness(known) { return foreign }
         if DeliberateBug.problemOutlivesCause.isOn { return known.refused }
-        let isReplacing = isPlaced || sagas[node]?.newcomer?.store == known.identity.store
+        let isReplacing = isPlaced || changes[node]?.newcomer?.store == known.identity.store
         return isReplacing ? nil : boundElsewhere(known.identity)
     }
 

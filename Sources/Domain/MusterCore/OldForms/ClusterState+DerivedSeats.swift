@@ -7,7 +7,7 @@ extension ClusterState {
     /// Whether the record of a change contains steps.
     package var hasOldSteps: Bool {
         guard seats.all.isEmpty else { return false }
-        if sagas.hasValue({ !$0.oldSteps.isEmpty }) { return true }
+        if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
         // Every decision asks, and reading `policy` would copy the state.
         return storedPolicy.wrappedValue?.replicas ?? 0 > 0
             && groups.hasValue { $0.move?.change.oldSteps.isEmpty == false }
@@ -25,9 +25,9 @@ extension ClusterState {
         bare.apply(OldEvent.seatsDerived([]))
         let decider = bare.decider(Evidence(), at: at)
         // A running change may have taken the newcomer of a stalled one. The later seat counts.
-        let changes = sagas.values.filter(\.isStalled) + sagas.values.filter { !$0.isStalled }
+        let ordered = changes.values.filter(\.isStalled) + changes.values.filter { !$0.isStalled }
         let seats =
-            changes.flatMap { decider.derivedSeats($0, .saga($0.node)) }
+            ordered.flatMap { decider.derivedSeats($0, .change($0.node)) }
             + movesByGroup.flatMap { decider.derivedSeats($1.change, .move($0)) }
         let event = OldEvent.seatsDerived(Seats(seats).all)
         bare.apply(event)
@@ -38,21 +38,21 @@ extension ClusterState {
 
 extension Decider {
     /// The seats that the change wants now. The one that its step is about continues that step.
-    fileprivate func derivedSeats(_ saga: Saga, _ owner: Seat.Owner) -> [Seat] {
+    fileprivate func derivedSeats(_ change: Change, _ owner: Seat.Owner) -> [Seat] {
         var result: [Seat] = []
-        if let step = saga.oldSteps.whole {
+        if let step = change.oldSteps.whole {
             let want: Seat.Want =
-                step.name == .clear || saga.kind == .join && saga.oldFailure == nil
+                step.name == .clear || change.kind == .join && change.oldFailure == nil
                 ? .blank : .stopped
-            result.append(Seat(saga.subject(of: .stop), in: nil, want, owner: owner, step: step))
+            result.append(Seat(change.subject(of: .stop), in: nil, want, owner: owner, step: step))
         }
-        for (group, step) in saga.oldSteps.byGroup {
-            for var seat in wishes(of: saga, in: group, after: step, owner: owner) {
-                if seat.node == saga.subject(of: step.name).node || step.name == .done {
+        for (group, step) in change.oldSteps.byGroup {
+            for var seat in wishes(of: change, in: group, after: step, owner: owner) {
+                if seat.node == change.subject(of: step.name).node || step.name == .done {
                     seat.step = step
                 }
-                seat.step.added = step.added && seat.node == saga.joiner.node
-                seat.step.removed = step.removed && seat.node == saga.node
+                seat.step.added = step.added && seat.node == change.joiner.node
+                seat.step.removed = step.removed && seat.node == change.node
                 result.append(seat)
             }
         }
@@ -60,7 +60,7 @@ extension Decider {
     }
 }
 
-extension Saga {
+extension Change {
     /// The node of a step. In a replacement that is the newcomer, except for steps that remove the
     /// old member.
     fileprivate func subject(of step: Step.Name) -> Newcomer {

@@ -7,13 +7,13 @@ extension ClusterState {
     mutating func apply(_ event: OldEvent) {
         switch event {
         case .sagaRollingBack(let node, let refusal):
-            sagas.update(node) { $0.phase = .old(.rollingBack(refusal)) }
+            changes.update(node) { $0.phase = .old(.rollingBack(refusal)) }
         case .sagaResumed(let node):
-            sagas.update(node) { $0.phase = .active }
+            changes.update(node) { $0.phase = .active }
         case .moveRollingBack(let group, let refusal):
             groups.update(group) { $0.move?.change.phase = .old(.rollingBack(refusal)) }
         case .seatsDerived(let derived):
-            sagas.updateAll { $0.oldSteps = OldSteps() }
+            changes.updateAll { $0.oldSteps = OldSteps() }
             groups.updateAll { $0.move?.change.oldSteps.byGroup = SortedMap() }
             want(derived)
         }
@@ -27,11 +27,11 @@ extension ClusterState {
 
     /// The step of the node in the record of a change; nil if there is none.
     func oldStep(_ node: NodeID, _ group: GroupID?) -> Step? {
-        guard let group else { return sagas[node]?.oldSteps.whole }
+        guard let group else { return changes[node]?.oldSteps.whole }
         if let change = groups[group]?.move?.change, change.joins(node) {
             return change.oldSteps.byGroup.values.first
         }
-        return sagas[node]?.oldSteps.byGroup[group]
+        return changes[node]?.oldSteps.byGroup[group]
     }
 
     /// - Parameter initial: the step of a node's change that has none there; nil: none begins.
@@ -42,33 +42,33 @@ extension ClusterState {
             groups.update(group) { $0.move?.change.oldSteps.byGroup.update(group, body) }
             return
         }
-        sagas.update(node) { saga in
+        changes.update(node) { change in
             if let group {
-                if let initial, saga.oldSteps.byGroup[group] == nil {
-                    saga.oldSteps.byGroup[group] = initial
+                if let initial, change.oldSteps.byGroup[group] == nil {
+                    change.oldSteps.byGroup[group] = initial
                 }
-                saga.oldSteps.byGroup.update(group, body)
-            } else if var whole = saga.oldSteps.whole ?? initial {
+                change.oldSteps.byGroup.update(group, body)
+            } else if var whole = change.oldSteps.whole ?? initial {
                 body(&whole)
-                saga.oldSteps.whole = whole
+                change.oldSteps.whole = whole
             }
         }
     }
 
     /// Whether a rollback ends the step before a command is issued. Then no member was removed.
     func isOldRollbackWithoutCommand(_ node: NodeID, _ group: GroupID?) -> Bool {
-        sagas.look(node) { $0.oldFailure != nil } == true && step(node, group)?.outstanding == nil
+        changes.look(node) { $0.oldFailure != nil } == true && step(node, group)?.outstanding == nil
     }
 
     mutating func blockOldPromotions(of node: NodeID, _ refusal: Refusal?) {
-        sagas.update(node) { saga in
-            saga.oldSteps.byGroup.updateAll { step in
+        changes.update(node) { change in
+            change.oldSteps.byGroup.updateAll { step in
                 if step.name == .promote { step.blocked = refusal }
             }
         }
     }
 
     mutating func forgetOldSteps(in group: GroupID) {
-        sagas.updateAll { $0.oldSteps.byGroup[group] = nil }
+        changes.updateAll { $0.oldSteps.byGroup[group] = nil }
     }
 }

@@ -50,7 +50,7 @@ extension ClusterState {
     }
 
     private func host(_ node: NodeID, _ known: NodeState, at moment: Timestamp) -> Placement.Host {
-        let leaving = sagas[node].flatMap { $0.kind.isRemoval ? $0 : nil }
+        let leaving = changes[node].flatMap { $0.kind.isRemoval ? $0 : nil }
         let keeps = keeps(node, known)
         let isUp = known.liveness != .down && known.conflict == nil && !isBad(known)
         var host = Placement.Host(
@@ -67,7 +67,7 @@ extension ClusterState {
 
     /// Whether a member keeps the replicas that it has.
     private func keeps(_ node: NodeID, _ known: NodeState) -> Bool {
-        sagas[node]?.kind.isRemoval != true && known.drained == nil && !known.leaving
+        changes[node]?.kind.isRemoval != true && known.drained == nil && !known.leaving
             && !isBad(known) && known.role == .voter
     }
 

@@ -82,7 +82,7 @@ extension Decider {
             placement.balance(
                 state.voters, of: cluster.replicas(of: state), without: failed(in: state)
             )
-            .map(Need.change) ?? .nothing
+            .map(Need.choice) ?? .nothing
         }
         if !replicas.moves.isEmpty { return replicas }
         var leaders = plan(atMost: limit, starter) { group, state, placement in
@@ -90,7 +90,7 @@ extension Decider {
                 let new = placement.leader(of: state.voters, insteadOf: old),
                 capabilities(of: group).transfer
             else { return .nothing }
-            return .change(.init(old: old, new: new, why: .leaders))
+            return .choice(.init(old: old, new: new, why: .leaders))
         }
         // The journal may not know a new leader yet. Its move would end and begin until then.
         leaders.moves.removeAll { evidence.group($0).view?.leader.node == $1.change.node }
@@ -106,7 +106,7 @@ extension Decider {
     /// Whether a person has asked for the node to be emptied or removed. While removals are suspended,
     /// the request has to override that.
     func isToBeEmptied(_ node: NodeID) -> Bool {
-        let removal = sagas[node].flatMap {
+        let removal = changes[node].flatMap {
             $0.kind.isRemoval && $0.reason == .request ? $0 : nil
         }
         if cluster.guarded != nil { return removal?.overrides.contains(.frozen) ?? false }
@@ -124,8 +124,8 @@ extension Decider {
         if let first = away.first {
             return Wait(.away(away.map(\.node)), until: .evidence(overdueAt: overdue(first.since)))
         }
-        if let saga = sagas.values.first(where: { !$0.isStalled }) {
-            return waitForChange(of: saga.node)?.wait
+        if let change = changes.values.first(where: { !$0.isStalled }) {
+            return waitForChange(of: change.node)?.wait
         }
         if groups.hasValue({ $0.configuration == nil }) {
             let names = groups.filter { $0.value.configuration == nil }.map(\.key)
@@ -137,32 +137,32 @@ extension Decider {
 
     // MARK: Moves
 
-    /// The move that makes a change; nil if there is nothing to do.
-    func move(_ change: Placement.Change, in group: GroupID, _ request: Request? = nil) -> Move? {
-        let isAsked = request != nil || change.old.map(isToBeEmptied) ?? false
-        let reason: Saga.Reason = isAsked ? .request : .policy
-        let seat = change.old.flatMap { groups[group]?.member($0)?.store }
-        let saga: Saga
-        switch (change.old, change.new) {
-        case (_, let new?) where change.why == .leaders:
-            saga = newSaga(.transfer, new, store(of: new), .voter, .policy)
+    /// The move that carries a choice out; nil if there is nothing to do.
+    func move(_ choice: Placement.Choice, in group: GroupID, _ request: Request? = nil) -> Move? {
+        let isAsked = request != nil || choice.old.map(isToBeEmptied) ?? false
+        let reason: Change.Reason = isAsked ? .request : .policy
+        let seat = choice.old.flatMap { groups[group]?.member($0)?.store }
+        let change: Change
+        switch (choice.old, choice.new) {
+        case (_, let new?) where choice.why == .leaders:
+            change = newChange(.transfer, new, store(of: new), .voter, .policy)
         case (let old?, let new?):
-            var replacement = newSaga(
+            var replacement = newChange(
                 .replace, old, seat ?? store(of: old), .voter, reason, request)
-            replacement.newcomer = Saga.Newcomer(node: new, store: store(of: new))
-            replacement.overrides += sagas[old]?.overrides ?? []
-            saga = replacement
+            replacement.newcomer = Change.Newcomer(node: new, store: store(of: new))
+            replacement.overrides += changes[old]?.overrides ?? []
+            change = replacement
         case (nil, let new?):
-            saga = newSaga(
+            change = newChange(
                 .join, new, store(of: new), .voter, reason, request, groups: .list([group]))
         case (let old?, nil):
-            var removal = newSaga(.remove, old, seat ?? store(of: old), .voter, reason, request)
+            var removal = newChange(.remove, old, seat ?? store(of: old), .voter, reason, request)
             // The request to remove the node may allow fewer voters than the policy.
-            removal.overrides += sagas[old]?.overrides ?? []
-            saga = removal
+            removal.overrides += changes[old]?.overrides ?? []
+            change = removal
         case (nil, nil): return nil
         }
-        let (move, wanted) = (Move(change: saga, why: change.why), seats(for: saga, in: group))
+        let (move, wanted) = (Move(change: change, why: choice.why), seats(for: change, in: group))
         // It would end at once, and begin again.
         let isOver = request == nil && whyOver(move, in: group, wanted) != nil
         return isOver || wanted.allSatisfy(\.isDone) ? nil : move

@@ -102,8 +102,8 @@ extension Decider {
                 holding(of: new) ?? damping(of: new)
                     ?? (isLeaving ? drained : Refusal.nodeDown(new)))
         }
-        let change = Placement.Change(old: old, new: new, why: .request)
-        guard let move = move(change, in: group, request) else { return completed(request) }
+        let choice = Placement.Choice(old: old, new: new, why: .request)
+        guard let move = move(choice, in: group, request) else { return completed(request) }
         let proof = proveReplacement(move.change, in: group, request)
         if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
         return accepted(request).then(start(move, in: group, [proof]).all)

@@ -12,7 +12,7 @@ extension Decider {
     /// What a group needs.
     enum Need {
         case nothing
-        case change(Placement.Change)
+        case choice(Placement.Choice)
         /// It needs a change that cannot be chosen now.
         case wait(Wait)
     }
@@ -42,16 +42,16 @@ extension Decider {
             switch need {
             case .nothing: continue
             case .wait(let wait): plan.waits.append((group, wait))
-            case .change(let change):
-                if let wait = obstacle(to: change, in: group, starter) {
+            case .choice(let choice):
+                if let wait = obstacle(to: choice, in: group, starter) {
                     plan.waits.append((group, wait))
-                } else if let move = move(change, in: group) {
+                } else if let move = move(choice, in: group) {
                     if starter != .person, let pause = pause(before: move, in: group) {
                         plan.waits.append((group, pause))
                         continue
                     }
                     plan.moves.append((group, move))
-                    placement.count(change)
+                    placement.count(choice)
                 } else {
                     // The newcomer would be superseded at once, for example by a more urgent repair.
                     plan.waits.append((group, waitForTarget(in: group)))
@@ -64,7 +64,7 @@ extension Decider {
     }
 
     /// Why no move of the group may begin; nil if one may.
-    private func obstacle(to change: Placement.Change, in group: GroupID, _ starter: Starter)
+    private func obstacle(to choice: Placement.Choice, in group: GroupID, _ starter: Starter)
         -> Wait?
     {
         let changing = seats.of(group).filter {
@@ -72,10 +72,10 @@ extension Decider {
         }
         if let others = wait(forAnyOf: changing) { return others.wait }
         if starter == .automation, let still = placementStandstill,
-            !(change.old.map(isToBeEmptied) ?? false)
+            !(choice.old.map(isToBeEmptied) ?? false)
         {
             // A replica that has to leave its node stays there until somebody starts its move.
-            guard case .request = still.until, change.why == .lost else { return still }
+            guard case .request = still.until, choice.why == .lost else { return still }
             return Wait(still.reason, until: .person)
         }
         let policy = policy ?? Policy()

@@ -13,7 +13,7 @@ extension Decider {
         }
         return plan(atMost: limit, in: due.sorted(by: <).map(\.1), starter) {
             group, state, placement in
-            repair(of: state, placement, retries: starter == .person).map(Need.change)
+            repair(of: state, placement, retries: starter == .person).map(Need.choice)
                 ?? .wait(waitForTarget(in: group))
         }
     }
@@ -21,7 +21,7 @@ extension Decider {
     /// The most useful repair of a group; nil if there is none. Learners that somebody else has added
     /// leave, but one of them can become the replica that the group lacks.
     private func repair(of state: GroupState, _ placement: Placement, retries: Bool) -> Placement
-        .Change?
+        .Choice?
     {
         let learners = state.strangers(placement)
         let next = learners.first(where: placement.canVote)
@@ -42,7 +42,7 @@ extension Decider {
     func repairVoters(
         of state: GroupState, _ placement: Placement, with learner: NodeID? = nil,
         retries: Bool = false
-    ) -> Placement.Change? {
+    ) -> Placement.Choice? {
         let returning = state.configuration?.members.first {
             $0.role == .voter && placement.canReturn($0)
         }
@@ -50,11 +50,11 @@ extension Decider {
         let failed = state.setback.flatMap { $0.isOfLeader || hasCome($0.until) ? nil : $0 }
         let replicas = cluster.replicas(of: state)
         let mute = (state.configuration?.members ?? []).filter { !placement.votes($0) }.map(\.node)
-        let change = placement.repair(
+        let choice = placement.repair(
             state.voters, to: replicas, with: learner, without: failed?.node, mute: mute)
         // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
-        guard change == nil, let failed, retries || hasCome(failed.again(policy ?? Policy())) else {
-            return change
+        guard choice == nil, let failed, retries || hasCome(failed.again(policy ?? Policy())) else {
+            return choice
         }
         return placement.repair(state.voters, to: replicas, with: learner, mute: mute)
     }

@@ -37,7 +37,7 @@ package struct Placement: Sendable {
     }
 
     /// One replica that moves, comes or goes, or a leadership that moves.
-    package struct Change: Hashable, Sendable {
+    package struct Choice: Hashable, Sendable {
         /// The node that loses the replica; nil: the group gets one more.
         package var old: NodeID?
         /// The node that gets it; nil: the group gets one less.
@@ -59,17 +59,17 @@ package struct Placement: Sendable {
     }
 
     /// Counts a replica that a group wants or no longer wants on a node.
-    package mutating func count(_ node: NodeID?, _ change: Int) {
-        if let node { hosts.update(node) { $0.replicas += change } }
+    package mutating func count(_ node: NodeID?, _ gain: Int) {
+        if let node { hosts.update(node) { $0.replicas += gain } }
     }
 
     /// Counts a change that was decided.
-    package mutating func count(_ change: Change) {
-        if change.why == .leaders, let old = change.old, let new = change.new {
+    package mutating func count(_ choice: Choice) {
+        if choice.why == .leaders, let old = choice.old, let new = choice.new {
             return moveLeader(from: old, to: new)
         }
-        count(change.old, -1)
-        count(change.new, 1)
+        count(choice.old, -1)
+        count(choice.new, 1)
         settle()
     }
 
@@ -139,7 +139,7 @@ package struct Placement: Sendable {
     package func repair(
         _ group: [NodeID], to replicas: Int, with learner: NodeID? = nil,
         without failed: NodeID? = nil, mute: [NodeID] = []
-    ) -> Change? {
+    ) -> Choice? {
         // Members that cannot vote leave first.
         let lost =
             group.first { !keeps($0) && (hosts[$0]?.isUp == false || mute.contains($0)) }
@@ -152,15 +152,15 @@ package struct Placement: Sendable {
             let rest = group.filter { $0 != old }
             let new = learner ?? newcomer(beside: rest, to: group, without: failed)
             if let new {
-                return Change(old: old, new: new, why: lost == nil ? .missing : .lost)
+                return Choice(old: old, new: new, why: lost == nil ? .missing : .lost)
             }
             // A lost replica stays a member if no node can take its place: its node may return.
             guard let lost, hosts[lost]?.isGivenUp ?? false, group.count > 1 else { return nil }
-            return Change(old: lost, new: nil, why: .lost)
+            return Choice(old: lost, new: nil, why: .lost)
         }
-        if let lost { return Change(old: lost, new: nil, why: .lost) }
+        if let lost { return Choice(old: lost, new: nil, why: .lost) }
         guard group.count > replicas, let worst = fullest(group) else { return nil }
-        return Change(old: worst, new: nil, why: .surplus)
+        return Choice(old: worst, new: nil, why: .surplus)
     }
 
     /// Whether the member can vote: its node is up, with the member's disk.
@@ -204,9 +204,9 @@ package struct Placement: Sendable {
     /// even; nil if there is none.
     package func balance(
         _ group: [NodeID], of replicas: Int, without failed: NodeID? = nil
-    ) -> Change? {
+    ) -> Choice? {
         if group.count != replicas || isEven && isSpread(group) { return nil }
-        var best: (change: Change, spread: Int, even: Int)?
+        var best: (choice: Choice, spread: Int, even: Int)?
         for node in group {
             let rest = group.filter { $0 != node }
             guard let new = newcomer(beside: rest, to: group, without: failed) else { continue }
@@ -217,9 +217,9 @@ package struct Placement: Sendable {
             guard spread > 0 || spread == 0 && even > slack else { continue }
             if let best, (best.spread, best.even) >= (spread, even) { continue }
             let why: Move.Why = spread > 0 ? .zones : .load
-            best = (Change(old: node, new: new, why: why), spread, even)
+            best = (Choice(old: node, new: new, why: why), spread, even)
         }
-        return best?.change
+        return best?.choice
     }
 
     /// Whether every replica of the group has a zone of its own.

@@ -140,7 +140,7 @@ extension GroupContext {
         guard isHeard(node), decider.capabilities(of: group, for: node).sharesServer,
             let store = nodes[node]?.identity.store
         else { return false }
-        return cluster.isServing(Saga.Newcomer(node: node, store: store))
+        return cluster.isServing(Change.Newcomer(node: node, store: store))
     }
 
     private func refusePromotion(_ node: NodeID, _ proof: Proof) -> Refusal? {
@@ -244,15 +244,15 @@ extension GroupContext {
             return .isLeader(in: group, node)
         }
         // A node that is leaving would have to transfer the leadership again.
-        if let saga = decider.sagas[node], saga.kind.takesOut {
-            return .busy(node, with: saga, group: group, at: now)
+        if let change = decider.changes[node], change.kind.takesOut {
+            return .busy(node, with: change, group: group, at: now)
         }
         // If all others want to leave too, one of them has to lead until the first has left.
         let isOneStaying = healthyVoters.contains {
             $0 != observation?.leader.node && nodes[$0]?.leaving == false
         }
         if known.leaving && isOneStaying {
-            return .busy(in: group, [node], nil, nil, Saga.Kind.leave.rawValue)
+            return .busy(in: group, [node], nil, nil, Change.Kind.leave.rawValue)
         }
         if let returned = known.returned, now < returned + policy.trustDelay {
             return .returning(in: group, node, nil)

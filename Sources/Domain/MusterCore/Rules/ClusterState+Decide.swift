@@ -55,11 +55,11 @@ extension Input {
         case .request(let request): return (request.principal, correlation)
         case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement): owner = nil
         case .wake(.old(let old)): owner = old.owner
-        case .wake(.saga(let node)): owner = .saga(node)
+        case .wake(.change(let node)): owner = .change(node)
         case .wake(.seats(let group)):
             let node = events.lazy.compactMap(\.subject.node).first
             owner = node.flatMap { state.seats[$0, group]?.owner } ?? .move(group)
         }
-        return state.change(owner).map { ($0.principal, $0.correlation) } ?? (nil, "")
+        return state.record(of: owner).map { ($0.principal, $0.correlation) } ?? (nil, "")
     }
 }

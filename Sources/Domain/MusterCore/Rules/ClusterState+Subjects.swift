@@ -13,21 +13,21 @@ extension ClusterState {
         result += (heard ?? groups.keys).filter(isDisputed).map(Subject.seats)
         if policy == nil { return result }
         let wanted = wantedChanges(heard)
-        var changes: [Subject] = []
+        var ofNodes: [Subject] = []
         for index in nodes.keys.indices {
             let node = nodes.keys[index]
             let isDue = nodes.look(at: index) { $0.removal != nil }
             if isDue && (heard == nil || isMember(node)) { result.append(.removal(node)) }
-            if sagas.place(holding: node) != nil || isCandidate(at: index, isWanted: wanted[index])
+            if changes.place(holding: node) != nil || isCandidate(at: index, isWanted: wanted[index])
             {
-                changes.append(.saga(node))
+                ofNodes.append(.change(node))
             }
         }
         // A member that was never heard has no node state. It can be removed, too.
         let others =
-            sagas.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
-        for node in others where !changes.contains(.saga(node)) { changes.append(.saga(node)) }
-        result += busyGroups(heard) + changes
+            changes.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
+        for node in others where !ofNodes.contains(.change(node)) { ofNodes.append(.change(node)) }
+        result += busyGroups(heard) + ofNodes
         if heard == nil && (isPlaced || !drains.isEmpty) { result.append(.placement) }
         return result
     }
@@ -48,7 +48,7 @@ extension ClusterState {
         return result
     }
 
-    /// Whether a node without a saga may start one: it is up and no member, it wants to leave, its
+    /// Whether a node without a change may start one: it is up and no member, it wants to leave, its
     /// store was removed, or its store lost acknowledged entries. Automation promotes a member that
     /// should vote. It adds no member to another group.
     ///
@@ -115,14 +115,14 @@ extension ClusterState {
     /// If a cluster has only one change, and it has just started or issued a command, only the
     /// seats and the change itself can have other verdicts. Otherwise everything is evaluated.
     package func subjects(after events: [Event]) -> [Subject] {
-        guard !isPlaced, sagas.count == 1 else { return subjects(heardOf: nil) }
+        guard !isPlaced, changes.count == 1 else { return subjects(heardOf: nil) }
         for event in events {
             switch event {
-            case .command(.issued), .saga(.started), .seats(.wanted), .step(.started): continue
+            case .command(.issued), .change(.started), .seats(.wanted), .step(.started): continue
             default: return subjects(heardOf: nil)
             }
         }
-        let others = seats.of(nil).map(\.node).filter { $0 != sagas.keys[0] }
-        return busyGroups(nil) + (sagas.keys + others).map(Subject.saga)
+        let others = seats.of(nil).map(\.node).filter { $0 != changes.keys[0] }
+        return busyGroups(nil) + (changes.keys + others).map(Subject.change)
     }
 }

@@ -1,7 +1,7 @@
 internal import MusterModel
 
 extension Decider {
-    /// The direct changes by a fact. Wake-ups decide what follows for sagas and removals.
+    /// The direct changes by a fact. Wake-ups decide what follows for changes and removals.
     ///
     /// - Parameter said: when the fact was appended. It may be decided much later.
     func decideFact(_ fact: Fact, said: Timestamp) -> [Event] {
@@ -144,10 +144,10 @@ extension Decider {
         if tombstones[identity.store]?.reason == .replaced {
             return !isAlone || known.map { cluster.isMemberAnywhere($0.identity) } ?? false
         }
-        guard let saga = sagas[identity.node], saga.kind == .replace, saga.isInPlace,
-            saga.store == identity.store
+        guard let change = changes[identity.node], change.kind == .replace, change.isInPlace,
+            change.store == identity.store
         else { return false }
-        return !isAlone && seats.of(.saga(saga.node)).contains(where: \.step.removed)
+        return !isAlone && seats.of(.change(change.node)).contains(where: \.step.removed)
     }
 
     /// Rule 1.6: another process or another disk uses the name of the node.

@@ -103,12 +103,12 @@ extension Decider {
         let (plan, stalled) = try nextAttempt(of: node, request.overrides)
         let answered = plan.all.flatMap { event -> [Event] in
             switch event {
-            case .saga(.started(var again, let proofs)):
+            case .change(.started(var again, let proofs)):
                 again.principal = request.principal
                 again.requests.append(request.id)
                 again.overrides += request.overrides.filter { !again.overrides.contains($0) }
-                return accepted(request).all + [.saga(.started(again, proofs: proofs))]
-            case .saga(.ended(_, let refusal)):
+                return accepted(request).all + [.change(.started(again, proofs: proofs))]
+            case .change(.ended(_, let refusal)):
                 return [event, .request(.completed(request.id, refusal))]
             default: return [event]
             }
@@ -124,13 +124,13 @@ extension Decider {
     private func nextAttempt(
         of node: NodeID, _ overrides: [Request.Override]
     ) throws(Obstacle) -> (Events, Refusal) {
-        if var saga = sagas[node], case .stalled(let stalled, _) = saga.phase {
+        if var change = changes[node], case .stalled(let stalled, _) = change.phase {
             // The overrides of the request count for the proofs of this attempt.
-            saga.overrides += overrides.filter { !saga.overrides.contains($0) }
-            return (try atOnce(retry(saga), otherwise: stalled), stalled)
+            change.overrides += overrides.filter { !change.overrides.contains($0) }
+            return (try atOnce(retry(change), otherwise: stalled), stalled)
         }
         let idle = Refusal.notStalled(node)
-        guard sagas[node] == nil, let known = nodes[node], known.repetition?.isLong == true,
+        guard changes[node] == nil, let known = nodes[node], known.repetition?.isLong == true,
             case .act(let plan) = known.removal == nil
                 ? begin(node) : verdict(onPendingRemovalOf: node)
         else { throw Obstacle(idle) }
@@ -180,10 +180,10 @@ extension Decider {
         if let group = unseenGroup(of: node, known) {
             throw Obstacle(.maybeMember(in: group, node))
         }
-        guard let saga = sagas[node] else { return [.node(.forgotten(node))] }
-        if !saga.isStalled { throw Obstacle(.busy(node, with: saga, at: now)) }
+        guard let change = changes[node] else { return [.node(.forgotten(node))] }
+        if !change.isStalled { throw Obstacle(.busy(node, with: change, at: now)) }
         let reason = Refusal.supersededBy(node, request.text)
-        return [.saga(.ended(node, reason)), .node(.forgotten(node))]
+        return [.change(.ended(node, reason)), .node(.forgotten(node))]
     }
 
     /// Removes a cluster that was created by mistake. No node may be up. It must have no policy or
@@ -197,7 +197,7 @@ extension Decider {
         }
         let reason = Refusal.supersededBy(nil, request.text)
         let drains = cluster.drains.map { Event.request(.completed($0.request, reason)) }
-        return sagas.values.flatMap { end($0, reason).all } + drains
+        return changes.values.flatMap { end($0, reason).all } + drains
             + nodes.keys.map { .node(.forgotten($0)) }
             + groups.keys.flatMap { end(of: $0, by: .deleted($0)) } + [.cluster(.forgotten)]
     }

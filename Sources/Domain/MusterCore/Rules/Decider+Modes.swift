@@ -12,16 +12,16 @@ extension Decider {
     /// is only proposed or reported.
     func automatic(_ verdict: Verdict) -> Verdict {
         guard case .act(let plan) = verdict else { return verdict }
-        for case .saga(.started(let saga, let proofs)) in plan.all {
-            let node = saga.node
+        for case .change(.started(let change, let proofs)) in plan.all {
+            let node = change.node
             let (rule, action): (Rule, Request.Action)
-            switch saga.kind {
+            switch change.kind {
             case .join:
                 rule = .join
-                action = .add(node: node, role: saga.role, groups: saga.groups, wipe: nil)
+                action = .add(node: node, role: change.role, groups: change.groups, wipe: nil)
             case .remove: (rule, action) = (.removal, .remove(node: node))
             case .replace:
-                (rule, action) = (.replacement, .replace(node: node, with: saga.joiner.node))
+                (rule, action) = (.replacement, .replace(node: node, with: change.joiner.node))
             case .leave, .promote, .demote, .transfer: continue
             }
             if mode(rule, of: node) != .act { return propose(rule, node, action, proofs: proofs) }

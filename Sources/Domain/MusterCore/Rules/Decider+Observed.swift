@@ -182,7 +182,7 @@ extension Decider {
     /// Whether a command for its seat may have caused the difference, or the store was removed before.
     private func isExplained(_ member: Member, _ group: GroupID, _ difference: Difference) -> Bool {
         if difference == .vanished, let store = member.store, tombstones[store] != nil,
-            sagas[member.node]?.kind != .join
+            changes[member.node]?.kind != .join
         {
             return true
         }

@@ -41,11 +41,11 @@ extension Decider {
         .removal(.rescheduled(node, due: max(removal.due, now + policy.removalDelay), why: why))
     }
 
-    /// Whether the node takes part in a saga that a removal does not replace. That saga must end
+    /// Whether the node takes part in a change that a removal does not replace. That change must end
     /// first.
     func isTakenCareOf(_ node: NodeID) -> Bool {
-        guard let saga = sagas[node] else { return cluster.holder(of: node) != nil }
-        return !saga.kind.isSuperseded
+        guard let change = changes[node] else { return cluster.holder(of: node) != nil }
+        return !change.kind.isSuperseded
     }
 
     /// The refusal if a leader has contact with the node: then only its agent is down.

@@ -72,8 +72,8 @@ extension Decider {
             return policy?.placement == .propose && !wantedMoves(atMost: 1).isEmpty
                 ? nil : .superseded(node)
         case .promotion:
-            guard let saga = sagas[node], saga.requests.isEmpty, case .active = saga.phase,
-                seats.of(.saga(node)).contains(where: { $0.step.name == .promote })
+            guard let change = changes[node], change.requests.isEmpty, case .active = change.phase,
+                seats.of(.change(node)).contains(where: { $0.step.name == .promote })
             else { return .superseded(node) }
             return nil
         case .replacement where isOfLostDisk(entry, known):

@@ -89,7 +89,7 @@ extension Decider {
 
     /// The refusal if the node takes part in a change; nil otherwise.
     func whatIsUnderWay(of node: NodeID) -> Refusal? {
-        cluster.holder(of: node).flatMap { sagas[$0] }.map { .busy(node, with: $0, at: now) }
+        cluster.holder(of: node).flatMap { changes[$0] }.map { .busy(node, with: $0, at: now) }
     }
 
     /// The refusal if a request has expired, or names another version of the membership.
@@ -127,40 +127,40 @@ extension Decider {
             throw Obstacle(.unknownNode(node))
         }
         try refuse(unknown(request.action))
-        if let owner = cluster.holder(of: node), let saga = sagas[owner], !saga.isStalled {
-            if saga.kind == .join && saga.role == role {
+        if let owner = cluster.holder(of: node), let change = changes[owner], !change.isStalled {
+            if change.kind == .join && change.role == role {
                 return accepted(request, joining: node)
             }
-            throw Obstacle(.busy(node, with: saga, at: now))
+            throw Obstacle(.busy(node, with: change, at: now))
         }
         if known.liveness != .up { throw Obstacle(.nodeDown(node)) }
         try refuse(
             inadmissible(known) ?? noReplica(role, of: node)
                 ?? noPlace(for: node, role, in: selection) ?? noUsableView)
         if groups.isEmpty { throw Obstacle(.noLeader(Term(0))) }
-        var saga = newJoin(known, role, selection, .request, request)
-        if isNeedless(saga) { return completed(request) }
-        if let wipe, wipe != saga.store { throw Obstacle(.otherStore(node, "\(saga.store)")) }
-        saga.wipes = wipe != nil
+        var change = newJoin(known, role, selection, .request, request)
+        if isNeedless(change) { return completed(request) }
+        if let wipe, wipe != change.store { throw Obstacle(.otherStore(node, "\(change.store)")) }
+        change.wipes = wipe != nil
         // A store with data is cleared first, but only if the request names it. A node that was
         // announced as blank may have got data since then.
-        let clears = saga.wipes && !(known.blank && known.groups.isEmpty)
-        return accepted(request).then(startJoin(saga, clears: clears).all)
+        let clears = change.wipes && !(known.blank && known.groups.isEmpty)
+        return accepted(request).then(startJoin(change, clears: clears).all)
     }
 
     // MARK: Remove
 
     private func remove(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(standalone ?? absent(node))
-        if let saga = sagas[node], !saga.isStalled {
-            if saga.removesNode {
+        if let change = changes[node], !change.isStalled {
+            if change.removesNode {
                 if cluster.isPlaced {
-                    try refuse(noRoom(without: node, saga.overrides + request.overrides))
+                    try refuse(noRoom(without: node, change.overrides + request.overrides))
                 }
-                return join(request, saga)
+                return join(request, change)
             }
-            if !saga.kind.isSuperseded { throw Obstacle(.busy(node, with: saga, at: now)) }
-        } else if sagas[node] == nil, let busy = whatIsUnderWay(of: node) {
+            if !change.kind.isSuperseded { throw Obstacle(.busy(node, with: change, at: now)) }
+        } else if changes[node] == nil, let busy = whatIsUnderWay(of: node) {
             throw Obstacle(busy)
         } else if !cluster.isMember(node) {
             throw Obstacle(.notMember(node))
@@ -170,20 +170,20 @@ extension Decider {
 
     /// A request for a removal that is already running waits for its end. Its overrides count from
     /// now on.
-    private func join(_ request: Request, _ saga: Saga) -> Events {
-        let more = request.overrides.filter { !saga.overrides.contains($0) }
+    private func join(_ request: Request, _ change: Change) -> Events {
+        let more = request.overrides.filter { !change.overrides.contains($0) }
         // A removal for silence ends when the node is heard. A person wants it removed in any case.
-        if more.isEmpty && saga.reason != .silence {
-            return accepted(request, joining: saga.node)
+        if more.isEmpty && change.reason != .silence {
+            return accepted(request, joining: change.node)
         }
-        var again = saga
+        var again = change
         again.overrides += more
         again.requests.append(request.id)
         if again.reason == .silence {
             again.reason = .request
             again.principal = request.principal
         }
-        return accepted(request).then(start(again, seats.of(.saga(saga.node))).all)
+        return accepted(request).then(start(again, seats.of(.change(change.node))).all)
     }
 
     /// Why no pending removal can be cancelled or extended.

@@ -37,7 +37,7 @@ final class Decider {
 
     var nodes: SortedMap<NodeID, NodeState> { cluster.nodes }
     var groups: SortedMap<GroupID, GroupState> { cluster.groups }
-    var sagas: SortedMap<NodeID, Saga> { cluster.sagas }
+    var changes: SortedMap<NodeID, Change> { cluster.changes }
     var seats: Seats { cluster.seats }
     var tombstones: SortedMap<StoreID, Tombstone> { cluster.tombstones }
     var policy: Policy? { cluster.policy }

@@ -4,12 +4,12 @@ package import MusterModel
 
 extension ClusterState {
     /// A change with its current step in each group; nil if there is no such change.
-    package func progress(of owner: Seat.Owner?) -> SagaView? {
-        owner.flatMap { change($0)?.showing(seats.of($0)) }
+    package func progress(of owner: Seat.Owner?) -> ChangeView? {
+        owner.flatMap { record(of: $0)?.showing(seats.of($0)) }
     }
 
     /// The changes of nodes with their progress, in node order.
-    package var changes: [SagaView] { sagas.keys.compactMap { progress(of: .saga($0)) } }
+    package var nodeChanges: [ChangeView] { changes.keys.compactMap { progress(of: .change($0)) } }
 
     /// The moves, in group order.
     package var movesByGroup: [(group: GroupID, move: Move)] {
@@ -32,12 +32,12 @@ extension ClusterState {
     package var moves: [Move] { movesByGroup.map(\.move) }
 
     /// Everything in progress.
-    package var allChanges: [SagaView] {
-        changes + movesByGroup.map { $1.change.showing(seats.of(.move($0))) } + leftovers
+    package var allChanges: [ChangeView] {
+        nodeChanges + movesByGroup.map { $1.change.showing(seats.of(.move($0))) } + leftovers
     }
 
     /// For each node, what ended changes have left.
-    package var leftovers: [SagaView] {
+    package var leftovers: [ChangeView] {
         var left = SortedMap<NodeID, [Seat]>()
         for seat in seats.all where seat.owner == nil {
             left.update(seat.node, default: []) { $0.append(seat) }

@@ -5,18 +5,18 @@ package import MusterModel
 
 extension ClusterState {
     /// The record of a change; nil if there is none.
-    package func change(_ owner: Seat.Owner?) -> Saga? {
+    package func record(of owner: Seat.Owner?) -> Change? {
         switch owner {
-        case .saga(let node): sagas[node]
+        case .change(let node): changes[node]
         case .move(let group): groups.look(group) { $0.move?.change } ?? nil
         case nil: nil
         }
     }
 
     /// The change that asks for a seat. What an ended change has left counts as an automatic removal.
-    package func record(of seat: Seat) -> Saga {
-        change(seat.owner)
-            ?? Saga(
+    package func record(of seat: Seat) -> Change {
+        record(of: seat.owner)
+            ?? Change(
                 kind: .remove, node: seat.node, store: seat.store, reason: .policy, principal: nil,
                 requests: [], role: .voter, groups: .all, overrides: [], began: seat.step.since,
                 correlation: "")
@@ -25,9 +25,9 @@ extension ClusterState {
     /// Whether a seat is wanted, is not reality yet, and has not failed.
     package func isOpen(_ seat: Seat) -> Bool {
         if seat.isDone || seat.step.failure != nil { return false }
-        guard case .saga(let node)? = seat.owner else { return seat.owner != nil || seat.isCleanup }
+        guard case .change(let node)? = seat.owner else { return seat.owner != nil || seat.isCleanup }
         return seat.want == .givenUp
-            || sagas.look(node) { $0.isRunning } ?? false
+            || changes.look(node) { $0.isRunning } ?? false
     }
 
     /// Whether the step of a seat may make a move. The outcome of a command counts in any case.
@@ -41,7 +41,7 @@ extension ClusterState {
 
     /// Whether a server runs on that disk for some group: the node has announced data there, or one of
     /// its seats is past the start.
-    func isServing(_ who: Saga.Newcomer) -> Bool {
+    func isServing(_ who: Change.Newcomer) -> Bool {
         nodes.look(who.node) { $0.identity.store == who.store && $0.hasData } ?? false
             || seats.all.contains {
                 $0.node == who.node && $0.store == who.store && $0.want.isEntry

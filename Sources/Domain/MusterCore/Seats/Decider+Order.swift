@@ -15,7 +15,7 @@ extension Decider {
             .filter { cluster.isWorking($0) && (owner == nil || $0.owner == owner) }
             .filter { $0.owner != .move(group) || hasTurn(group) }
             .map { StepMachine(self, $0) }
-        machines.sort { ($0.rank, $0.saga.began, $0.node) < ($1.rank, $1.saga.began, $1.node) }
+        machines.sort { ($0.rank, $0.change.began, $0.node) < ($1.rank, $1.change.began, $1.node) }
         for machine in machines where !listen(Matter(machine.seat), machine.verdict) { return }
     }
 }
@@ -71,7 +71,7 @@ extension StepMachine {
         let getsItsVoteNext = new.step.name == (capabilities.learnersMax == 0 ? .learner : .promote)
         if !getsItsVoteNext { return true }
         // A silent member may return, and would then be one voter too many.
-        if saga.reason == .silence || !isOldHealthy { return false }
+        if change.reason == .silence || !isOldHealthy { return false }
         let quorum = Quorum(voters: context.voters.count, healthy: context.healthyVoters.count)
         return quorum.canGrow && quorum.voters < Int(policy.votersMax)
     }

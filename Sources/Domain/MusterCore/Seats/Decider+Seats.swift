@@ -7,88 +7,88 @@ extension Decider {
     /// placed, moves bring nodes into groups and out of them.
     ///
     /// - Parameter isRunning: whether only those count that the running change has not asked for yet.
-    func seats(for saga: Saga, isRunning: Bool = false) -> [Seat] {
-        if cluster.isPlaced && (saga.kind == .join || saga.kind.isRemoval) { return [] }
+    func seats(for change: Change, isRunning: Bool = false) -> [Seat] {
+        if cluster.isPlaced && (change.kind == .join || change.kind.isRemoval) { return [] }
         // Only a new request adds a node to a group from which somebody has removed it.
-        let isFree = saga.kind != .join || !saga.requests.isEmpty && !isRunning
-        let outside = isFree ? [] : nodes.look(saga.node) { $0.removedFrom } ?? []
+        let isFree = change.kind != .join || !change.requests.isEmpty && !isRunning
+        let outside = isFree ? [] : nodes.look(change.node) { $0.removedFrom } ?? []
         var names = groups.keys
-        if case .list(let list) = saga.groups { names = list.sorted() }
+        if case .list(let list) = change.groups { names = list.sorted() }
         return names.flatMap { group -> [Seat] in
-            guard !isRunning || seats[saga.node, group]?.owner != .saga(saga.node),
+            guard !isRunning || seats[change.node, group]?.owner != .change(change.node),
                 !outside.contains(group),
                 groups.look(group, { $0.move == nil }) == true
             else { return [] }
-            return seats(for: saga, in: group)
+            return seats(for: change, in: group)
         }
     }
 
     /// The seats that a change wants in one group; empty if it has nothing to do there.
-    func seats(for saga: Saga, in group: GroupID, owner: Seat.Owner? = nil) -> [Seat] {
-        let earlier = seats[saga.node, group]
+    func seats(for change: Change, in group: GroupID, owner: Seat.Owner? = nil) -> [Seat] {
+        let earlier = seats[change.node, group]
         // A replacement that is tried again fills the places that it has emptied.
         let isAgain =
-            saga.kind == .replace && owner == nil && sagas[saga.node]?.began == saga.began
-            && earlier?.owner == .saga(saga.node) && earlier?.hasLeft == true
-        let isMember = groups.look(group) { $0.has(saga.node, on: saga.store) } ?? false
+            change.kind == .replace && owner == nil && changes[change.node]?.began == change.began
+            && earlier?.owner == .change(change.node) && earlier?.hasLeft == true
+        let isMember = groups.look(group) { $0.has(change.node, on: change.store) } ?? false
         let isBusy = earlier?.step.outstanding != nil
-        switch saga.kind {
+        switch change.kind {
         case .join, .transfer: break
         case .remove, .leave: if !isMember && !isBusy { return [] }
-        case .promote, .demote: if groups[group]?.has(saga.node) != true { return [] }
+        case .promote, .demote: if groups[group]?.has(change.node) != true { return [] }
         case .replace: if !isMember && !isAgain { return [] }
         }
         let wanted = wishes(
-            of: saga, in: group, after: isAgain ? earlier?.step : nil,
-            owner: owner ?? .saga(saga.node))
+            of: change, in: group, after: isAgain ? earlier?.step : nil,
+            owner: owner ?? .change(change.node))
         return isAgain || !wanted.allSatisfy(\.isDone) ? wanted : []
     }
 
     /// The seats of a change in a group, each with its first step.
     ///
     /// - Parameter earlier: a step with which the old member of a replacement may have left.
-    func wishes(of saga: Saga, in group: GroupID, after earlier: Step?, owner: Seat.Owner) -> [Seat]
+    func wishes(of change: Change, in group: GroupID, after earlier: Step?, owner: Seat.Owner) -> [Seat]
     {
-        func seat(_ who: Saga.Newcomer, _ want: Seat.Want, instead: NodeID? = nil) -> Seat {
+        func seat(_ who: Change.Newcomer, _ want: Seat.Want, instead: NodeID? = nil) -> Seat {
             var step = Step(name: .done, since: now)
             step.added = seats[who.node, group].map { $0.who == who && $0.step.added } ?? false
-            if who.node == saga.node, let earlier {
+            if who.node == change.node, let earlier {
                 (step.removed, step.voter) = (earlier.removed, earlier.voter)
             }
             var seat = Seat(who, in: group, want, instead: instead, owner: owner, step: step)
             seat.step.name = SeatPlan(seat, GroupContext(self, group, mover: who.node)).next
             // A learner that is promoted by request runs already.
-            if saga.kind == .promote && !seat.isDone { seat.step.name = .promote }
+            if change.kind == .promote && !seat.isDone { seat.step.name = .promote }
             if let busy = seats[who.node, group]?.step, busy.outstanding != nil { seat.step = busy }
             return seat
         }
-        switch saga.kind {
-        case .join: return [seat(saga.own, saga.role == .voter ? .voter : .voterOrLearner)]
-        case .remove, .leave: return [seat(saga.own, .out)]
-        case .promote: return [seat(saga.own, .voter)]
-        case .demote: return [seat(saga.own, .demoted)]
-        case .transfer: return [seat(saga.own, .leader)]
+        switch change.kind {
+        case .join: return [seat(change.own, change.role == .voter ? .voter : .voterOrLearner)]
+        case .remove, .leave: return [seat(change.own, .out)]
+        case .promote: return [seat(change.own, .voter)]
+        case .demote: return [seat(change.own, .demoted)]
+        case .transfer: return [seat(change.own, .leader)]
         case .replace: break
         }
-        let (new, state) = (saga.joiner, groups[group] ?? GroupState())
+        let (new, state) = (change.joiner, groups[group] ?? GroupState())
         // Rule 1.5: a store that lost entries leaves. The node comes in again when it is cleared.
-        if saga.isOnOldStore { return [seat(saga.own, .out, instead: saga.node)] }
+        if change.isOnOldStore { return [seat(change.own, .out, instead: change.node)] }
         let lacksVoter = state.voters.count < Int(state.desired)
         // Rule 1.8: a replica that replaces its own disk stays a learner.
         let votes =
-            state.member(saga.node)?.role == .voter || earlier?.voter == true
-            || lacksVoter && (!saga.isInPlace || saga.role == .voter)
-        var successor = seat(new, votes ? .voter : .voterOrLearner, instead: saga.node)
-        if saga.isInPlace { return [successor] }
-        let isOver = !state.has(saga.node, on: saga.store) && earlier?.name != .remove
+            state.member(change.node)?.role == .voter || earlier?.voter == true
+            || lacksVoter && (!change.isInPlace || change.role == .voter)
+        var successor = seat(new, votes ? .voter : .voterOrLearner, instead: change.node)
+        if change.isInPlace { return [successor] }
+        let isOver = !state.has(change.node, on: change.store) && earlier?.name != .remove
         if isOver && !lacksVoter { successor.step.name = .done }
-        return [seat(saga.own, .out, instead: new.node), successor]
+        return [seat(change.own, .out, instead: new.node), successor]
     }
 
     /// A wish of a change about all servers of a node, or about its disk.
-    func chore(_ want: Seat.Want, _ who: Saga.Newcomer, of saga: Saga?) -> Seat {
+    func chore(_ want: Seat.Want, _ who: Change.Newcomer, of change: Change?) -> Seat {
         let step = Step(name: want == .blank ? .clear : .stop, since: now)
-        return Seat(who, in: nil, want, owner: saga.map { .saga($0.node) }, step: step)
+        return Seat(who, in: nil, want, owner: change.map { .change($0.node) }, step: step)
     }
 
     /// Rule 6.6: the seats that take back the learners which were added for these seats.
@@ -113,13 +113,13 @@ extension Decider {
     }
 
     /// Records a change and the seats that it wants. They replace those of the node's earlier change.
-    func start(_ saga: Saga, _ wanted: [Seat], _ proofs: [Proof] = []) -> Events {
-        Events(.saga(.started(saga, proofs: proofs))).then(want(wanted, for: saga))
+    func start(_ change: Change, _ wanted: [Seat], _ proofs: [Proof] = []) -> Events {
+        Events(.change(.started(change, proofs: proofs))).then(want(wanted, for: change))
     }
 
-    func want(_ wanted: [Seat], for saga: Saga) -> [Event] {
+    func want(_ wanted: [Seat], for change: Change) -> [Event] {
         var wanted = wanted
         for index in wanted.indices { wanted[index].step.blockedSince = nil }
-        return wanted.isEmpty ? [] : [.seats(.wanted(wanted, of: saga.node))]
+        return wanted.isEmpty ? [] : [.seats(.wanted(wanted, of: change.node))]
     }
 }

@@ -14,15 +14,15 @@ extension StepMachine {
         case .promote: return try promote()
         case .transfer: return try transfer()
         case .remove: return try remove()
-        case .takeBack: return try change(.removeLearner, .removeMember)
-        case .demote: return try change(.demote, .demoteMember)
+        case .takeBack: return try alter(.removeLearner, .removeMember)
+        case .demote: return try alter(.demote, .demoteMember)
         case .done: return .settled
         }
     }
 
     /// The refusal if the identity of a newcomer is not valid. Steps that remove it continue.
     private var identityBar: Refusal? {
-        guard saga.kind != .promote, step.name == .clear || step.name.isEntry,
+        guard change.kind != .promote, step.name == .clear || step.name.isEntry,
             let known = cluster.nodes[node], known.identity.store == store
         else { return nil }
         return decider.identityBar(known)
@@ -32,9 +32,9 @@ extension StepMachine {
     // MARK: Commands
 
     /// The proof of a change that is allowed now.
-    func prove(_ change: Proof.Change, of subject: NodeID) throws(Obstacle) -> Proof {
+    func prove(_ operation: Proof.Change, of subject: NodeID) throws(Obstacle) -> Proof {
         let proof = decider.prove(
-            change, of: subject, in: context.group, mover: node, overrides: saga.overrides)
+            operation, of: subject, in: context.group, mover: node, overrides: change.overrides)
         if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
         return proof
     }
@@ -46,7 +46,7 @@ extension StepMachine {
         var command = Command(
             action: action, group: group, node: node, store: store, executor: executor,
             require: require, notAfter: now + limit, attempt: step.attempt)
-        command.wipes = action == .prepareNode && saga.wipes
+        command.wipes = action == .prepareNode && change.wipes
         command.incarnation = group.flatMap { cluster.groups[$0]?.incarnation }
         return command
     }
@@ -64,11 +64,11 @@ extension StepMachine {
     }
 
     /// A command for the node's own agent that affects all its groups. Each of them needs a proof.
-    private func onWholeNode(_ change: Proof.Change, _ action: Command.Action)
+    private func onWholeNode(_ operation: Proof.Change, _ action: Command.Action)
         throws(Obstacle) -> Verdict
     {
         let proofs = ownGroups.map {
-            decider.prove(change, of: node, in: $0, mover: node, overrides: saga.overrides)
+            decider.prove(operation, of: node, in: $0, mover: node, overrides: change.overrides)
         }
         for proof in proofs {
             if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
@@ -103,8 +103,8 @@ extension StepMachine {
     }
 
     /// A command for the leader's agent, with the proof of its change.
-    func change(_ change: Proof.Change, _ action: Command.Action) throws(Obstacle) -> Verdict {
-        try onLeader(action, policy.changeLimit, prove(change, of: node))
+    func alter(_ operation: Proof.Change, _ action: Command.Action) throws(Obstacle) -> Verdict {
+        try onLeader(action, policy.changeLimit, prove(operation, of: node))
     }
 
     func onLeader(_ action: Command.Action, _ limit: Duration, _ proof: Proof)
@@ -184,9 +184,9 @@ extension StepMachine {
             throw Obstacle(.nodeDown(in: group, node))
         }
         let capabilities = decider.capabilities(of: context.group, for: node)
-        if capabilities.learnersMax == 0 { return try change(.addVoter, .addMember(as: .voter)) }
+        if capabilities.learnersMax == 0 { return try alter(.addVoter, .addMember(as: .voter)) }
         // A learner that promotes itself would not wait for a proof.
-        return try change(
+        return try alter(
             .addLearner, .addMember(as: capabilities.selfPromotes ? .nonVoter : .learner))
     }
 
@@ -207,13 +207,13 @@ extension StepMachine {
 
     private func promote() throws(Obstacle) -> Verdict {
         let proof = try prove(.promote, of: node)
-        if saga.kind == .join, context.voters.count == 1, let third = thirdVoter {
+        if change.kind == .join, context.voters.count == 1, let third = thirdVoter {
             throw Obstacle(.waitingForPartner(in: group, third), [proof])
         }
-        let isAsked = saga.kind != .join || !saga.requests.isEmpty || seat.owner != .saga(node)
+        let isAsked = change.kind != .join || !change.requests.isEmpty || seat.owner != .change(node)
         if !isAsked && decider.mode(.promotion, of: node) != .act {
             let request = Request.Action.add(
-                node: node, role: saga.role, groups: saga.groups, wipe: nil)
+                node: node, role: change.role, groups: change.groups, wipe: nil)
             return decider.propose(.promotion, node, request, proofs: [proof])
         }
         return try onLeader(.promoteMember, policy.changeLimit, proof)

@@ -66,7 +66,7 @@ extension StepMachine {
         else { return false }
         // An older report may be from before the server was stopped, by an earlier attempt of this
         // change or by another one.
-        let isFirst = seat.instead != nil && step.since == saga.began
+        let isFirst = seat.instead != nil && step.since == change.began
         let since = isFirst ? known.started : max(known.started, step.since)
         return own.heard.appended > (outstanding?.issued ?? since)
     }
@@ -103,13 +103,13 @@ extension StepMachine {
             let count = UInt32(cluster.stayingVoters(context.voters, of: group))
             return count > desired ? [.group(.desiredChanged(group, count))] : []
         case .remove, .demote:
-            let isByPerson = saga.reason == .request || saga.reason == .leave
-            let isVoter = seat.isExit && (step.voter && saga.kind.isRemoval || name == .demote)
+            let isByPerson = change.reason == .request || change.reason == .leave
+            let isVoter = seat.isExit && (step.voter && change.kind.isRemoval || name == .demote)
             let count = UInt32(cluster.lastingVoters(context.voters, of: group))
             guard isByPerson, isVoter, desired > max(1, count) else { return [] }
             // If the removal was only possible because of a successor, that voter is still wanted.
             let isMissing =
-                Int(desired) <= cluster.floor(of: group) && !saga.overrides.contains(.belowFloor)
+                Int(desired) <= cluster.floor(of: group) && !change.overrides.contains(.belowFloor)
             return isMissing ? [] : [.group(.desiredChanged(group, desired - 1))]
         case .clear, .seed, .start, .catchUp, .transfer, .stop, .takeBack, .done: return []
         }

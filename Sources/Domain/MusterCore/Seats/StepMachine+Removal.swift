@@ -28,7 +28,7 @@ extension StepMachine {
 
     /// A wish for a leader expires quickly.
     private var transferLimit: Timestamp? {
-        seat.want == .leader ? saga.began + Policy.transferRequestMax : nil
+        seat.want == .leader ? change.began + Policy.transferRequestMax : nil
     }
 
     var lapse: Refusal? {
@@ -50,16 +50,16 @@ extension StepMachine {
     func remove() throws(Obstacle) -> Verdict {
         if let refusal = signOfLife ?? unreadySuccessor { throw Obstacle(refusal) }
         let voterChange: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
-        return try change(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)
+        return try alter(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)
     }
 
     /// Why a removal for silence has to wait: removals are frozen, or a leader has contact with the
     /// node. Contact does not matter after the removal has changed a group.
     private var signOfLife: Refusal? {
-        guard saga.reason == .silence, saga.requests.isEmpty, !saga.isInPlace else { return nil }
-        if let guarded = cluster.guarded, !saga.overrides.contains(.frozen) { return guarded }
+        guard change.reason == .silence, change.requests.isEmpty, !change.isInPlace else { return nil }
+        if let guarded = cluster.guarded, !change.overrides.contains(.frozen) { return guarded }
         guard let leader = context.leader, let age = context.view(of: node)?.contactAge,
-            age <= policy.lease, !decider.hasBegun(saga)
+            age <= policy.lease, !decider.hasBegun(change)
         else { return nil }
         let silence = decider.silence(of: node)
         return .stillInContact(in: group, node, leader.node, silence, age)
@@ -69,14 +69,14 @@ extension StepMachine {
     /// able to start. If that is a member already, it must have caught up.
     private var unreadySuccessor: Refusal? {
         guard let name = seat.instead else { return nil }
-        guard let known = cluster.nodes[name], known.identity.store == saga.joiner.store,
+        guard let known = cluster.nodes[name], known.identity.store == change.joiner.store,
             known.conflict == nil, context.isHeard(name)
         else { return .nodeDown(in: group, name) }
         if name == node { return nil }
         if let unable = context.cannotStart(name, insteadOf: node) { return unable }
         // A voter that works does not leave before its successor can be promoted.
         if !context.isDead(node), let bar = decider.holding(of: name) ?? decider.damping(of: name),
-            !(bar.override.map(saga.overrides.contains) ?? false)
+            !(bar.override.map(change.overrides.contains) ?? false)
         {
             return bar
         }

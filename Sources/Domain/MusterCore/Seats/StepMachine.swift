@@ -5,13 +5,13 @@ struct StepMachine {
     let decider: Decider
     let seat: Seat
     /// The change that asks for the seat.
-    let saga: Saga
+    let change: Change
     let context: GroupContext
 
     init(_ decider: Decider, _ seat: Seat) {
         self.decider = decider
         self.seat = seat
-        saga = decider.cluster.record(of: seat)
+        change = decider.cluster.record(of: seat)
         context = GroupContext(decider, seat.group ?? GroupID(unchecked: ""), mover: seat.node)
     }
 
@@ -98,9 +98,9 @@ struct StepMachine {
     /// Commands in progress run to their end, and what ended changes have left is cleaned up.
     private var standstill: Refusal? {
         if step.name == .stop { return nil }
-        if cluster.isHeld(node, at: now) && saga.overrides.contains(.held) { return nil }
+        if cluster.isHeld(node, at: now) && change.overrides.contains(.held) { return nil }
         let refusal = decider.standstill(of: node)
-        return refusal?.code == .paused && (!saga.isAutomatic || seat.owner == nil) ? nil : refusal
+        return refusal?.code == .paused && (!change.isAutomatic || seat.owner == nil) ? nil : refusal
     }
 
     /// Continues with the planned step; nil if the current step leads to it.
@@ -123,7 +123,7 @@ struct StepMachine {
     /// server has ended, or it had seen another node's server and says nothing now.
     private var isServerStopped: Bool {
         let startsFirst = !decider.capabilities(of: context.group, for: node).startsAfterAdd
-        guard step.name == .learner ? startsFirst : step.name == .promote && saga.kind != .promote,
+        guard step.name == .learner ? startsFirst : step.name == .promote && change.kind != .promote,
             context.isHeard(node)
         else { return false }
         let isSaid = context.seen.own(node).map {
@@ -150,7 +150,7 @@ struct StepMachine {
                 return .notMember(in: group, name)
             }
         }
-        if !saga.isInPlace, cluster.tombstones[known.identity.store] == nil,
+        if !change.isInPlace, cluster.tombstones[known.identity.store] == nil,
             let short = known.regressed
         {
             return short

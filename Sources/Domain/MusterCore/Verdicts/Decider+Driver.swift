@@ -16,7 +16,7 @@ extension Decider {
         case .blindness(let why): _ = listen(.liveness, .settled(unless: blindnessEvents(why)))
         case .removal(let node):
             _ = listen(.removal(node), slowedDown(verdict(onPendingRemovalOf: node)))
-        case .saga(let node): judgeChange(of: node) { listen($0, slowedDown($1)) }
+        case .change(let node): judgeChange(of: node) { listen($0, slowedDown($1)) }
         case .seats(let group): judgeSeats(of: group, listen)
         case .placement: judgePlacement(listen)
         case .old(let old): judge(old: old, listen)
@@ -83,16 +83,16 @@ extension Decider {
     /// The verdict, or a pause if it begins a change that has begun too often without success.
     private func slowedDown(_ verdict: Verdict) -> Verdict {
         guard case .act(let events) = verdict else { return verdict }
-        for case .saga(.started(let saga, _)) in events.all {
-            let series = nodes.look(saga.node) { $0.repetition } ?? nil
-            if let wait = pause(before: saga, .init(saga), after: series) { return .wait(wait) }
+        for case .change(.started(let change, _)) in events.all {
+            let series = nodes.look(change.node) { $0.repetition } ?? nil
+            if let wait = pause(before: change, .init(change), after: series) { return .wait(wait) }
         }
         return verdict
     }
 
     /// The pause before the next beginning of a series; nil if there is none. A newcomer that has
     /// started since the last one may do better, so it is tried at once.
-    func pause(before change: Saga, _ aim: Repetition.Aim, after series: Repetition?) -> Wait? {
+    func pause(before change: Change, _ aim: Repetition.Aim, after series: Repetition?) -> Wait? {
         guard let series, series.aim == aim, let policy,
             nodes[change.joiner.node]?.started ?? .zero <= series.last
         else { return nil }

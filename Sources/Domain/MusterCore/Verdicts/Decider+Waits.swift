@@ -52,8 +52,8 @@ extension Decider {
 
     /// A wait for the change in which the node takes part; nil if there is none.
     func waitForChange(of node: NodeID) -> Verdict? {
-        guard let owner = cluster.holder(of: node), let saga = sagas[owner] else { return nil }
-        let busy = Refusal.busy(node, with: saga, at: now)
+        guard let owner = cluster.holder(of: node), let change = changes[owner] else { return nil }
+        let busy = Refusal.busy(node, with: change, at: now)
         return .wait(Wait(.refusal(busy), until: .others([.change(owner)])))
     }
 

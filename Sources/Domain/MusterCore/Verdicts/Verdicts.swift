@@ -38,7 +38,7 @@ package struct Verdicts: Sendable {
     package func obstacle(toRemovalOf node: NodeID) -> Refusal? {
         if let obstacle = self[.removal(node)].wait?.obstacle { return obstacle }
         guard state.nodes.look(node, { $0.leaving }) == true, state.isMember(node),
-            state.sagas[node] == nil
+            state.changes[node] == nil
         else { return nil }
         return self[.change(node)].wait?.obstacle
     }
@@ -124,7 +124,7 @@ package struct Verdicts: Sendable {
         var (series, aim): (Repetition?, Repetition.Aim?)
         switch matter {
         case .change(let node):
-            (series, aim) = (state.nodes[node]?.repetition, state.sagas[node].map { .init($0) })
+            (series, aim) = (state.nodes[node]?.repetition, state.changes[node].map { .init($0) })
         case .move(let group):
             (series, aim) = (
                 state.groups[group]?.repetition, state.groups[group]?.move.map { .init($0) }

@@ -18,7 +18,7 @@ extension Event {
     /// Whether only a version without seats writes it.
     fileprivate var hasOldSteps: Bool {
         switch self {
-        case .saga(.started(let saga, _)): !saga.oldSteps.isEmpty
+        case .change(.started(let change, _)): !change.oldSteps.isEmpty
         case .move(.started(_, let move, _)): !move.change.oldSteps.isEmpty
         case .step(.started(_, nil, _)): true
         default: false
@@ -42,13 +42,13 @@ extension Event {
             return [.step(.blocked(Self.anybody, group, refusal, proof: proof))]
         case .step(.failed(_, let group, let name, let refusal)):
             return [.step(.failed(Self.anybody, group, name, refusal))]
-        case .saga(.started(var saga, let proofs)):
+        case .change(.started(var change, let proofs)):
             let stop: [Event] =
-                saga.oldSteps.whole?.name == .stop
+                change.oldSteps.whole?.name == .stop
                 ? [.step(.started(Self.anybody, nil, .stop))] : []
-            saga.oldSteps = OldSteps()
-            if saga.kind == .transfer { saga.groups = .all }
-            return [.saga(.started(saga, proofs: proofs))] + stop
+            change.oldSteps = OldSteps()
+            if change.kind == .transfer { change.groups = .all }
+            return [.change(.started(change, proofs: proofs))] + stop
         case .move(.started(let group, var move, let proofs)):
             move.change.oldSteps = OldSteps()
             return [.move(.started(group, move, proofs: proofs))]

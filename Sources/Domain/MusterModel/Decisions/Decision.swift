@@ -10,7 +10,7 @@ package struct Decision: Hashable, Sendable {
     package var evidence: Evidence?
     /// The principal of the request; nil without one.
     package var principal: Principal?
-    /// The correlation of the input or of the saga; empty if there is none.
+    /// The correlation of the input or of the change; empty if there is none.
     package var correlation: String
     package var manager: ManagerIdentity
     package var events: [Event]

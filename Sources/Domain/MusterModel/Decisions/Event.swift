@@ -10,7 +10,7 @@ package enum Event: Hashable, Sendable {
     case request(RequestEvent)
     case proposal(ProposalEvent)
     case removal(RemovalEvent)
-    case saga(SagaEvent)
+    case change(ChangeEvent)
     case seats(SeatEvent)
     case step(StepEvent)
     case command(CommandEvent)
@@ -35,7 +35,7 @@ extension Event {
         case .request: (nil, nil)
         case .proposal(let event): (event.node, nil)
         case .removal(let event): (event.node, nil)
-        case .saga(let event): (event.node, nil)
+        case .change(let event): (event.node, nil)
         case .seats(let event): (event.node, nil)
         case .step(let event): event.subject
         case .command(let event): event.subject

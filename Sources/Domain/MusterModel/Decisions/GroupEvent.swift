@@ -3,7 +3,7 @@ package enum GroupEvent: Hashable, Sendable {
     indirect case leaderObserved(GroupID, leader: NodeID, term: Term)
     indirect case configurationObserved(
         GroupID, version: ConfigurationVersion, members: [Member], pending: Bool)
-    /// A configuration that no saga explains. It is adopted.
+    /// A configuration that no change explains. It is adopted.
     indirect case driftDetected(GroupID, appeared: [NodeID], vanished: [NodeID], changed: [NodeID])
     /// The same version was reported with other members. The group is not changed until a higher
     /// version is observed.

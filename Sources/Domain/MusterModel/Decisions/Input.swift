@@ -48,7 +48,7 @@ package enum Subject: Hashable, Sendable {
     /// The pending removal of a silent node.
     case removal(NodeID)
     /// The change of a node, and what is wanted of its servers and its disk.
-    case saga(NodeID)
+    case change(NodeID)
     /// Why the manager may be blind; nil: it is not.
     case blindness(Blindness?)
     /// On which nodes the replicas of all groups should be.

@@ -1,6 +1,6 @@
 /// An event about a request.
 package enum RequestEvent: Hashable, Sendable {
-    /// Accepted. A saga of the node, if any, will answer it.
+    /// Accepted. A change of the node, if any, will answer it.
     case accepted(RequestID, NodeID?)
     indirect case rejected(RequestID, Refusal, proofs: [Proof])
     indirect case completed(RequestID, Refusal?)

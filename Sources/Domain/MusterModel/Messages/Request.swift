@@ -18,7 +18,7 @@ package struct Request: Hashable, Sendable {
         /// Add a node. `wipe` names the store whose data may be deleted.
         case add(node: NodeID, role: Role, groups: GroupSelection, wipe: StoreID?)
         case remove(node: NodeID)
-        /// Cancel the node's saga, or its pending removal.
+        /// Cancel the node's change, or its pending removal.
         case cancel(node: NodeID)
         /// Make a learner a voter of all its groups.
         case promote(node: NodeID)
@@ -42,7 +42,7 @@ package struct Request: Hashable, Sendable {
         /// Pause all automation.
         case pause(lasting: Duration)
         case resume
-        /// Continue the node's stalled saga at once.
+        /// Continue the node's stalled change at once.
         case retry(node: NodeID)
         /// Approve the proposal in this decision.
         case approve(SequenceNumber)

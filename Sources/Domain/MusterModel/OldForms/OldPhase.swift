@@ -11,7 +11,7 @@ package enum OldPhase: Hashable, Sendable {
     }
 }
 
-extension Saga {
+extension Change {
     /// Why a release without seats has begun to take the change back; nil if none has.
     package var oldFailure: Refusal? { if case .old(let old) = phase { old.refusal } else { nil } }
 

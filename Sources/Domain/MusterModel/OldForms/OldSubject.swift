@@ -15,5 +15,5 @@ package enum OldSubject: Hashable, Sendable {
     }
 
     /// The change that was evaluated.
-    package var owner: Seat.Owner { node.map { .saga($0) } ?? .move(group) }
+    package var owner: Seat.Owner { node.map { .change($0) } ?? .move(group) }
 }

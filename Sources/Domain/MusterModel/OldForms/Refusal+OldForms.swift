@@ -23,7 +23,7 @@ extension Refusal {
     }
 }
 
-extension Saga {
+extension Change {
     /// The kind of change that a refusal `busy` names.
     package var busyKind: String { isCancelledRemoval ? Refusal.cancelled : kind.rawValue }
 }

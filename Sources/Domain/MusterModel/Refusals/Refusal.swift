@@ -55,7 +55,7 @@ package struct Refusal: Hashable, Sendable {
         case expired, changed, duplicate, unknownNode, unknownGroup, notMember, alreadyMember
         case invalidPolicy, nothingToCancel, tooLate, unsupported
         case notHeld, notStalled, outOfRange, noProposal, notGone
-        // Sagas
+        // Changes
         case attemptsUsedUp, logCompactedDuringSync, catchUpTimeout, copyStalled, commandRejected
         case superseded, nodeReplaced, noReplacement, othersUnhealthy, lapsed, otherLeader
     }

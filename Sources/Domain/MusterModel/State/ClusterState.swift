@@ -28,7 +28,7 @@ package struct ClusterState: Equatable, Sendable {
     package var announced = SortedMap<NodeID, AnnouncedGroups>()
     package var groups = SortedMap<GroupID, GroupState>()
     /// At most one for each node.
-    package var sagas = SortedMap<NodeID, Saga>()
+    package var changes = SortedMap<NodeID, Change>()
     /// Where the groups and the nodes should be other than they are.
     package var seats = Seats()
     package var tombstones = SortedMap<StoreID, Tombstone>()

@@ -2,7 +2,7 @@
 /// to another node, or the leadership does. A group has at most one at a time.
 package struct Move: Hashable, Sendable {
     /// The record of the change.
-    package var change: Saga
+    package var change: Change
     package var why: Why
 
     /// Why a group is changed.
@@ -26,7 +26,7 @@ package struct Move: Hashable, Sendable {
         package var isBalance: Bool { [.surplus, .zones, .load, .leaders].contains(self) }
     }
 
-    package init(change: Saga, why: Why) {
+    package init(change: Change, why: Why) {
         self.change = change
         self.why = why
     }

@@ -26,7 +26,7 @@ package struct Repetition: Hashable, Sendable {
             self.node = node
         }
 
-        package init(_ change: Saga) { self.init(kind: change.kind, node: change.node) }
+        package init(_ change: Change) { self.init(kind: change.kind, node: change.node) }
 
         package init(_ move: Move) {
             let isForBalance = move.why.isBalance && move.why != .surplus

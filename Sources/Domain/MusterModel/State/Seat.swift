@@ -38,12 +38,12 @@ package struct Seat: Hashable, Sendable {
 
     /// Where the record of a change is.
     package enum Owner: Hashable, Sendable {
-        case saga(NodeID)
+        case change(NodeID)
         case move(GroupID)
     }
 
     package init(
-        _ who: Saga.Newcomer, in group: GroupID?, _ want: Want, instead: NodeID? = nil,
+        _ who: Change.Newcomer, in group: GroupID?, _ want: Want, instead: NodeID? = nil,
         owner: Owner?, step: Step
     ) {
         self.group = group
@@ -56,7 +56,7 @@ package struct Seat: Hashable, Sendable {
     }
 
     /// The node with its disk.
-    package var who: Saga.Newcomer { Saga.Newcomer(node: node, store: store) }
+    package var who: Change.Newcomer { Change.Newcomer(node: node, store: store) }
 
     /// Whether it is reality.
     package var isDone: Bool { step.name == .done }

@@ -125,7 +125,7 @@ extension Decision.ManagerCause: WireUnion {
 extension Subject: WireUnion {
     package static let tag: StaticString? = "subject"
     package static let cases = JSONWords<Self>(cases: [
-        .liveness, .removal(.zero), .saga(.zero), .old(.step(.zero, .zero)), .blindness(nil),
+        .liveness, .removal(.zero), .change(.zero), .old(.step(.zero, .zero)), .blindness(nil),
         .placement, .old(.move(.zero)), .seats(.zero),
     ])
 
@@ -135,9 +135,9 @@ extension Subject: WireUnion {
         case .removal(var node):
             try field.kind("removal", &node, "A pending removal.")
             field.set(&self, to: .removal(node))
-        case .saga(var node):
+        case .change(var node):
             try field.kind("saga", &node, "A saga.")
-            field.set(&self, to: .saga(node))
+            field.set(&self, to: .change(node))
         case .blindness(var blindness):
             field.kind("sight", "The blindness of the manager.")
             try field("blind", &blindness, "Why it may be blind; absent if it is not.")

@@ -16,7 +16,7 @@ extension Event: WireUnion {
     private static let current: [Event] =
         ClusterEvent.all.map { .cluster($0) } + RequestEvent.all.map { .request($0) }
         + NodeEvent.all.map { .node($0) } + GroupEvent.all.map { .group($0) }
-        + RemovalEvent.all.map { .removal($0) } + SagaEvent.all.map { .saga($0) }
+        + RemovalEvent.all.map { .removal($0) } + ChangeEvent.all.map { .change($0) }
         + StepEvent.all.map { .step($0) } + CommandEvent.all.map { .command($0) }
         + ProposalEvent.all.map { .proposal($0) } + MoveEvent.all.map { .move($0) }
         + SeatEvent.all.map { .seats($0) }
@@ -29,7 +29,7 @@ extension Event: WireUnion {
         case .request(var event): try field.part(&self, &event) { .request($0) }
         case .proposal(var event): try field.part(&self, &event) { .proposal($0) }
         case .removal(var event): try field.part(&self, &event) { .removal($0) }
-        case .saga(var event): try field.part(&self, &event) { .saga($0) }
+        case .change(var event): try field.part(&self, &event) { .change($0) }
         case .seats(var event): try field.part(&self, &event) { .seats($0) }
         case .step(var event): try field.part(&self, &event) { .step($0) }
         case .command(var event): try field.part(&self, &event) { .command($0) }

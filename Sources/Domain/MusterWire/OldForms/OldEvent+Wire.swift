@@ -16,7 +16,7 @@ extension OldEvent: EventPart {
 
     private func follows(_ event: Event) -> Bool {
         switch (event, self) {
-        case (.saga(.started), .sagaRollingBack), (.saga(.stalled), .sagaResumed),
+        case (.change(.started), .sagaRollingBack), (.change(.stalled), .sagaResumed),
             (.move(.started), .moveRollingBack), (.seats(.wanted), .seatsDerived):
             true
         default: false

@@ -15,7 +15,7 @@ extension ClusterState: WireObject {
         try field("engine", &engine, "The engine's identity of the cluster; absent if unknown.")
         try field("nodes", &nodes, default: .zero, "The nodes, in order.")
         try field("groups", &groups, default: .zero, "The groups, in order.")
-        try field("sagas", &sagas, default: .zero, "The sagas, in node order.")
+        try field("sagas", &changes, default: .zero, "The sagas, in node order.")
         try field("tombstones", &tombstones, default: .zero, "The removed stores, in order.")
         try field("requests", &requests, default: [], "The last requests, oldest first.")
         try field("freeze", &freeze, "Set while the blindness guard suspends removals.")

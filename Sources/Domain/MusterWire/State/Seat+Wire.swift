@@ -20,13 +20,13 @@ extension Seat.Want: WireWord { package static let words = JSONWords<Self>() }
 
 extension Seat.Owner: WireUnion {
     package static let tag: StaticString? = "change"
-    package static let cases = JSONWords<Self>(cases: [.saga(.zero), .move(.zero)])
+    package static let cases = JSONWords<Self>(cases: [.change(.zero), .move(.zero)])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
-        case .saga(var node):
+        case .change(var node):
             try field.kind("saga", &node, "The change of a node.")
-            field.set(&self, to: .saga(node))
+            field.set(&self, to: .change(node))
         case .move(var group):
             try field.kind("move", &group, "The move of a group's replica.")
             field.set(&self, to: .move(group))

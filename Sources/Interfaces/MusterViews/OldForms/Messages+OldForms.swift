@@ -23,15 +23,15 @@ extension Messages {
     }
 
     /// The sentence if the event records a cancelled removal; nil otherwise.
-    static func oldSentence(_ event: SagaEvent) -> String? {
-        guard case .started(let saga, _) = event, saga.isCancelledRemoval else { return nil }
-        return "the removal of \(saga.node.text) was cancelled after it had begun: the node leaves "
+    static func oldSentence(_ event: ChangeEvent) -> String? {
+        guard case .started(let change, _) = event, change.isCancelledRemoval else { return nil }
+        return "the removal of \(change.node.text) was cancelled after it had begun: the node leaves "
             + "no more groups"
     }
 
     /// The rule if the event records a cancelled removal; nil otherwise.
-    static func oldRule(_ event: SagaEvent) -> String? {
-        guard case .started(let saga, _) = event, saga.isCancelledRemoval else { return nil }
+    static func oldRule(_ event: ChangeEvent) -> String? {
+        guard case .started(let change, _) = event, change.isCancelledRemoval else { return nil }
         return "the node leaves no more groups, and joins those again that it has left"
     }
 

@@ -125,8 +125,8 @@ extension Role: ResultConvertible {}
 extension MemberRole: ResultConvertible {}
 extension ServerState: ResultConvertible {}
 extension Rule: ResultConvertible {}
-extension Saga.Kind: ResultConvertible {}
-extension Saga.Reason: ResultConvertible {}
+extension Change.Kind: ResultConvertible {}
+extension Change.Reason: ResultConvertible {}
 extension Step.Name: ResultConvertible {}
 extension Refusal.Code: ResultConvertible {}
 extension Proof.Change: ResultConvertible {}
@@ -147,6 +147,6 @@ extension NamedCase {
     package var resultValue: ResultValue? { .text("\(kind)") }
 }
 
-extension Saga.Phase: NamedCase {}
+extension Change.Phase: NamedCase {}
 extension Step.Phase: NamedCase {}
 extension SyncStatus: NamedCase {}

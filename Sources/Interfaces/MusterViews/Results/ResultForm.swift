@@ -138,7 +138,9 @@ package struct ResultDescription: Sendable {
 
     /// The name of a type in the reference: `NodeView` is a Node, `Refusal.Code` a RefusalCode.
     package static func name(of type: Any.Type) -> String {
-        let parts = String(reflecting: type).split(separator: ".").dropFirst()
+        var parts = Array(String(reflecting: type).split(separator: ".").dropFirst())
+// Published documents call a change a change.
+if parts.first == "Change" || parts.first == "ChangeView" { parts[0] = "Saga" }
         let name = parts.filter { !$0.hasPrefix("(") }.joined()
         return name.hasSuffix("View") ? String(name.dropLast(4)) : name
     }

@@ -15,7 +15,7 @@ extension Messages {
         case .request(let event): sentence(event)
         case .proposal(let event): sentence(event)
         case .removal(let event): sentence(event, policy)
-        case .saga(let event): oldSentence(event) ?? sentence(event)
+        case .change(let event): oldSentence(event) ?? sentence(event)
         case .seats(let event): sentence(event)
         case .step(let event): sentence(event)
         case .command(let event): sentence(event)
@@ -169,12 +169,12 @@ extension Messages {
         }
     }
 
-    private static func sentence(_ event: SagaEvent) -> String {
+    private static func sentence(_ event: ChangeEvent) -> String {
         switch event {
-        case .started(let saga, let proofs):
-            "the \(noun(saga.kind)) of \(saga.node.text)"
-                + (saga.newcomer.map { " by \($0.node.text)" } ?? "")
-                + " starts (\(saga.reason.rawValue))" + warnings(proofs)
+        case .started(let change, let proofs):
+            "the \(noun(change.kind)) of \(change.node.text)"
+                + (change.newcomer.map { " by \($0.node.text)" } ?? "")
+                + " starts (\(change.reason.rawValue))" + warnings(proofs)
         case .stalled(let node, let refusal, let retryAt):
             "\(node.text): the change is stalled until \(moment(retryAt)): \(sentence(refusal))"
         case .superseded(let node, let kind):
@@ -266,7 +266,7 @@ extension Event {
     package var proofs: [Proof] {
         switch self {
         case .request(.rejected(_, _, let proofs)), .removal(.blocked(_, _, let proofs)),
-            .saga(.started(_, let proofs)), .command(.issued(_, let proofs)),
+            .change(.started(_, let proofs)), .command(.issued(_, let proofs)),
             .proposal(.withheld(_, _, _, _, let proofs)), .proposal(.proposed(_, _, _, let proofs)),
             .move(.started(_, _, let proofs)):
             proofs

@@ -16,7 +16,7 @@ extension Messages {
             case .group(let event): rule(event)
             case .proposal(let event): rule(event, values)
             case .removal(let event): rule(event, values)
-            case .saga(let event): oldRule(event) ?? rule(event, values)
+            case .change(let event): oldRule(event) ?? rule(event, values)
             case .step(let event): rule(event, values)
             case .command(let event): rule(event, values)
             case .seats(let event): rule(event)
@@ -164,9 +164,9 @@ extension Messages {
         }
     }
 
-    private static func rule(_ event: SagaEvent, _ values: Values) -> String? {
+    private static func rule(_ event: ChangeEvent, _ values: Values) -> String? {
         switch event {
-        case .started(let saga, _): begin(saga, values)
+        case .started(let change, _): begin(change, values)
         case .stalled:
             "a stalled change keeps its completed steps; it is tried again when the node restarts, "
                 + "or after this time" + values.of(\.stallRetry)
@@ -203,8 +203,8 @@ extension Messages {
         }
     }
 
-    private static func begin(_ saga: Saga, _ values: Values) -> String {
-        switch (saga.kind, saga.reason) {
+    private static func begin(_ change: Change, _ values: Values) -> String {
+        switch (change.kind, change.reason) {
         case (.join, .request): "a person requested it, and the identity of the node is valid"
         case (.join, _):
             "a node that reports that it is up joins automatically if the join policy allows it"
@@ -234,7 +234,7 @@ extension Event {
             .removal(.blocked(_, let refusal, _)), .step(.blocked(_, _, let refusal, _)),
             .step(.failed(_, _, _, let refusal)), .node(.joinRefused(_, _, let refusal)),
             .node(.refused(_, _, let refusal)), .proposal(.withheld(_, _, _, let refusal, _)),
-            .proposal(.ended(_, _, let refusal?)), .saga(.ended(_, let refusal?)):
+            .proposal(.ended(_, _, let refusal?)), .change(.ended(_, let refusal?)):
             refusal
         default: nil
         }

@@ -63,7 +63,7 @@ package enum Messages {
     }
 
     /// A kind of change after "the".
-    package static func noun(_ kind: Saga.Kind) -> String {
+    package static func noun(_ kind: Change.Kind) -> String {
         switch kind {
         case .join: "join"
         case .remove: "removal"

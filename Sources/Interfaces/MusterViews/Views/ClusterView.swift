@@ -149,7 +149,7 @@ package struct ClusterHealth: ResultObject {
                 },
                 .init("degraded", "the groups with too few voters", .wide) { $0.degraded },
                 .init("stalled", "the nodes with a stalled change", .wide) {
-                    $0.state.sagas.filter { $0.value.isStalled }.map(\.key)
+                    $0.state.changes.filter { $0.value.isStalled }.map(\.key)
                 },
                 .init("automation", "the mode of automation: observe, propose or act", .wide) {
                     automation($0.state.policy)

@@ -6,7 +6,7 @@ package struct FailingStep {
     /// The node that is changed.
     package let node: NodeID
     package let step: GroupStep
-    private let saga: Saga
+    private let change: Change
 
     /// The attempts after which a step is reported. The first failures are usual: an engine refuses
     /// changes for some seconds after an election.
@@ -14,10 +14,10 @@ package struct FailingStep {
 
     /// The failing steps of all changes that are not stalled.
     package static func all(in state: ClusterState) -> [FailingStep] {
-        (state.changes + state.leftovers).filter { !$0.isStalled }.flatMap { saga in
-            GroupStep.all(of: saga).filter {
+        (state.nodeChanges + state.leftovers).filter { !$0.isStalled }.flatMap { change in
+            GroupStep.all(of: change).filter {
                 $0.step.attempt >= attemptsMin && $0.step.name != .done
-            }.map { FailingStep(node: saga.node, step: $0, saga: saga.record) }
+            }.map { FailingStep(node: change.node, step: $0, change: change.record) }
         }
     }
 
@@ -34,7 +34,7 @@ package struct FailingStep {
         let advice = state.ways(to: cancel, evidence: evidence, at: now)
         return Problem(
             cluster: state.id,
-            sentence: "the \(Messages.noun(saga.kind)) of \(node.text) does not get on: "
+            sentence: "the \(Messages.noun(change.kind)) of \(node.text) does not get on: "
                 + "\(Messages.progress(step.step.name))\(place) has failed "
                 + "\(counted(step.step.attempt - 1, "time"))\(cause); remove the cause"
                 + Messages.help(advice, in: cluster))

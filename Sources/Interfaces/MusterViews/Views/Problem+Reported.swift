@@ -46,7 +46,7 @@ extension Problem {
     {
         let isRemoved = state.membership(of: node) == .removed
         if problem.followsRemoval, !isRemoved {
-            return state.nodes[node]?.removal != nil || state.sagas[node]?.kind.isRemoval == true
+            return state.nodes[node]?.removal != nil || state.changes[node]?.kind.isRemoval == true
         }
         return !isRemoved || problem.code == .other && state.nodes[node]?.liveness == .up
     }

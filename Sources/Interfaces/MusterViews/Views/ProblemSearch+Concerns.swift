@@ -25,9 +25,9 @@ extension ProblemSearch {
         switch concern.matter {
         case .removal(let node): return verdicts.obstacle(toRemovalOf: node) != nil
         case .change(let node):
-            return state.sagas[node]?.isStalled == true || state.nodes[node]?.conflict != nil
+            return state.changes[node]?.isStalled == true || state.nodes[node]?.conflict != nil
                 || verdicts.obstacle(toRemovalOf: node) != nil
-                || state.sagas[node] == nil && state.wrongData(of: node) != nil
+                || state.changes[node] == nil && state.wrongData(of: node) != nil
         case .liveness, .proposals, .seat, .dispute, .move, .replicas, .placement, .drain:
             return false
         }
@@ -43,7 +43,7 @@ extension ProblemSearch {
         case .removal(let node): return "the removal of \(node.text)"
         case .drain(let node): return "the drain of \(node.text)"
         case .change(let node), .proposals(let node):
-            var kind = state.sagas[node]?.kind
+            var kind = state.changes[node]?.kind
             if case .repeats(let series) = concern.kind { kind = series.aim.kind }
             return kind.map { "the \(Messages.noun($0)) of \(node.text)" } ?? "node \(node.text)"
         case .seat(let node, let group):

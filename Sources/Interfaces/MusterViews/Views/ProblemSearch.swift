@@ -68,7 +68,7 @@ struct ProblemSearch {
         for id in state.nodes.keys { free.nodes.update(id) { $0.hold = nil } }
         let health = ClusterSnapshot(free, evidence, now: snapshot.now)
         for (id, group) in state.groups { check(id, group, health) }
-        for saga in state.changes + state.leftovers { check(saga.node, saga) }
+        for change in state.nodeChanges + state.leftovers { check(change.node, change) }
         checkConcerns()
         checkPauses()
         checkOpenTasks()
@@ -134,21 +134,21 @@ struct ProblemSearch {
                 + (advice.isEmpty ? "" : ", and then `\(back)`"))
     }
 
-    private mutating func check(_ id: NodeID, _ saga: SagaView) {
-        let change = "the \(Messages.noun(saga.kind)) of \(id.text)"
-        switch saga.phase {
+    private mutating func check(_ id: NodeID, _ change: ChangeView) {
+        let name = "the \(Messages.noun(change.kind)) of \(id.text)"
+        switch change.phase {
         case .stalled(let refusal, _):
             add(
-                "\(change) is stalled: \(Messages.sentence(refusal))\(attempts(of: id)); "
+                "\(name) is stalled: \(Messages.sentence(refusal))\(attempts(of: id)); "
                     + "`\(CommandText.why(id, in: state, of: cluster))` shows the details"
                     + Messages.help(advice(on: .change(id)), in: cluster))
-        case .old(let old): add("\(change) \(old.problem)")
+        case .old(let old): add("\(name) \(old.problem)")
         case .active: break
         }
-        for (group, step) in saga.steps {
+        for (group, step) in change.steps {
             guard case .inDoubt(let outstanding) = step.phase else { continue }
             add(
-                "\(change) in \(group.text): the outcome of command \(outstanding.id) is unknown; "
+                "\(name) in \(group.text): the outcome of command \(outstanding.id) is unknown; "
                     + "\(group.text) is not changed until it is known")
         }
     }
@@ -309,7 +309,7 @@ struct ProblemSearch {
         switch subject {
         case .liveness, .blindness: what = "the liveness of the nodes"
         case .removal(let node): what = "the removal of \(node.text)"
-        case .saga(let node): what = "the change of \(node.text)"
+        case .change(let node): what = "the change of \(node.text)"
         // It concerns a single group, so it is always small.
         case .seats, .old: return
         case .placement: what = "the nodes of all replicas"

@@ -41,7 +41,7 @@ package struct RemovalView: ResultObject {
 
     private let cluster: ClusterID
     private let node: NodeID
-    private let cause: Saga.Reason
+    private let cause: Change.Reason
     package let phase: Phase
     private let store: StoreID
     private var since: Timestamp?
@@ -58,12 +58,12 @@ extension RemovalView {
     /// Nil if the node is not being removed.
     package init?(_ snapshot: ClusterSnapshot, _ node: NodeID) {
         let (state, now) = (snapshot.state, snapshot.now)
-        if let saga = state.progress(of: .saga(node)), saga.kind.isRemoval {
+        if let change = state.progress(of: .change(node)), change.kind.isRemoval {
             self.init(
-                cluster: state.id, node: node, cause: saga.reason,
-                phase: saga.isStalled ? .stalled : .running, store: saga.store, since: saga.began,
-                blocked: saga.steps.compactMap { $0.value.blocked }.first)
-            if case .stalled(let refusal, let time) = saga.phase {
+                cluster: state.id, node: node, cause: change.reason,
+                phase: change.isStalled ? .stalled : .running, store: change.store, since: change.began,
+                blocked: change.steps.compactMap { $0.value.blocked }.first)
+            if case .stalled(let refusal, let time) = change.phase {
                 (blocked, retry) = (refusal, time)
             }
             return
@@ -128,7 +128,7 @@ extension RemovalView {
 
     /// All removals, in node order.
     package static func all(_ snapshot: ClusterSnapshot) -> [RemovalView] {
-        Set(snapshot.state.nodes.keys + snapshot.state.sagas.keys).sorted()
+        Set(snapshot.state.nodes.keys + snapshot.state.changes.keys).sorted()
             .compactMap { RemovalView(snapshot, $0) }
     }
 

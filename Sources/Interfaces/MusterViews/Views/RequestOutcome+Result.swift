@@ -171,12 +171,12 @@ extension Messages {
 
     /// `n3 is being removed (since 14:02:05 UTC, requested by ann); this request waits for the end
     /// of the same change`.
-    package static func joined(_ saga: Saga, by request: RequestID, at moment: Timestamp) -> String
+    package static func joined(_ change: Change, by request: RequestID, at moment: Timestamp) -> String
     {
-        var begun = saga
+        var begun = change
         // The first request did not start the change, so a rule did.
-        if saga.requests.first == request { begun.principal = nil }
-        return Refusal.busy(saga.node, with: begun, at: moment).sentence
+        if change.requests.first == request { begun.principal = nil }
+        return Refusal.busy(change.node, with: begun, at: moment).sentence
             + "; this request waits for the end of the same change"
     }
 }

@@ -86,8 +86,8 @@ package struct RequestOutcome: ResultObject {
             case .request(.accepted(request.id, let node)):
                 word = .accepted
                 // The request may join a change that was already in progress.
-                var change = node.flatMap { after.sagas[$0] }
-                for case .saga(.started(let again, _)) in events where again.began < moment {
+                var change = node.flatMap { after.changes[$0] }
+                for case .change(.started(let again, _)) in events where again.began < moment {
                     change = change ?? again
                 }
                 joined = change.map { Messages.joined($0, by: request.id, at: moment) }
@@ -149,7 +149,7 @@ package struct RequestOutcome: ResultObject {
         case .step(.started), .step(.done), .step(.blocked), .command(.issued), .command(.reported):
             true
         // Warnings are shown once.
-        case .saga(.started(_, let proofs)): proofs.allSatisfy { $0.warning == nil }
+        case .change(.started(_, let proofs)): proofs.allSatisfy { $0.warning == nil }
         default: event.setsSeats
         }
     }

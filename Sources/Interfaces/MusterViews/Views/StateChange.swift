@@ -6,7 +6,9 @@ internal import MusterWire
 package struct StateChange: ResultObject {
     /// What differs.
     package enum Kind: String, CaseIterable, ResultConvertible {
-        case cluster, policy, node, group, saga, proposal, tombstone
+        case cluster, policy, node, group
+case change = "saga"
+case proposal, tombstone
     }
 
     private let property: StateProperties.Key
@@ -78,7 +80,7 @@ private struct StateProperties {
         }
         for (id, group) in state.groups { add(id.text, group, isBrief: isBrief) }
         if isBrief { return }
-        for saga in state.changes { add(saga) }
+        for change in state.nodeChanges { add(change) }
         for proposal in state.proposals {
             let withheld = proposal.withheld.map { ", not done: \(Messages.sentence($0))" } ?? ""
             add(
@@ -147,13 +149,13 @@ private struct StateProperties {
         add(.group, name, "closed", group.closing.map { "until after \($0)" })
     }
 
-    private mutating func add(_ saga: SagaView) {
-        let name = saga.node.text
-        add(.saga, name, "kind", "\(saga.kind.rawValue) (\(saga.reason.rawValue))")
-        add(.saga, name, "newcomer", saga.newcomer?.node.text)
-        add(.saga, name, "stalled", saga.isStalled ? "yes" : nil)
-        for each in GroupStep.all(of: saga) {
-            add(.saga, name, "step" + (each.group.map { " in \($0.text)" } ?? ""), text(each.step))
+    private mutating func add(_ change: ChangeView) {
+        let name = change.node.text
+        add(.change, name, "kind", "\(change.kind.rawValue) (\(change.reason.rawValue))")
+        add(.change, name, "newcomer", change.newcomer?.node.text)
+        add(.change, name, "stalled", change.isStalled ? "yes" : nil)
+        for each in GroupStep.all(of: change) {
+            add(.change, name, "step" + (each.group.map { " in \($0.text)" } ?? ""), text(each.step))
         }
     }
 

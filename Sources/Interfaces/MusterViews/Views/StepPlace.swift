@@ -17,7 +17,7 @@ extension Decision {
     package var stepPlace: StepPlace? {
         guard case .timer(let subject) = cause else { return nil }
         return switch subject {
-        case .saga(let node): StepPlace(node, nil)
+        case .change(let node): StepPlace(node, nil)
         case .seats(let group): events.first?.subject.node.map { StepPlace($0, group) }
         case .old(let old): old.node.map { StepPlace($0, old.group) }
         case .liveness, .removal, .blindness, .placement: nil

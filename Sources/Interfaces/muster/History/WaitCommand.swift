@@ -178,7 +178,7 @@ struct WaitCondition {
             check = { Self.check(group, word, $0) }
         case "change":
             let node: NodeID = try call.name(path[1], "node")
-            check = { Self.checkSaga(of: node, $0.state) }
+            check = { Self.checkChange(of: node, $0.state) }
         case "request":
             let request: RequestID = try call.name(path[1], "request")
             check = { Self.check(request, word, $0.state) }
@@ -209,7 +209,7 @@ struct WaitCondition {
             return (false, ["unknown"])
         }
         let status = state.nodes[node]?.liveness ?? .unknown
-        let hasJoined = membership == .member && state.sagas[node]?.kind != .join
+        let hasJoined = membership == .member && state.changes[node]?.kind != .join
         if word == "empty" {
             let count = state.groups(of: node).count + state.unreportedGroups(of: node).count
             return (count == 0, [counted(count, "replica")])
@@ -230,8 +230,8 @@ struct WaitCondition {
         return (voters > 0 && healthy == voters, ["\(healthy) of \(voters) voters healthy"])
     }
 
-    private static func checkSaga(of node: NodeID, _ state: ClusterState) -> Outcome {
-        if let saga = state.sagas[node] { return (false, ["\(saga.kind.rawValue) in progress"]) }
+    private static func checkChange(of node: NodeID, _ state: ClusterState) -> Outcome {
+        if let change = state.changes[node] { return (false, ["\(change.kind.rawValue) in progress"]) }
         let isKnown = state.nodes[node] != nil
         return (isKnown, [isKnown ? "none in progress" : "unknown"])
     }
@@ -258,8 +258,8 @@ struct WaitCondition {
             let removals = state.nodes.values.count { $0.removal != nil }
             let moves = state.moves.count + snapshot.verdicts.movesDue
             return (
-                state.sagas.isEmpty && state.seats.all.isEmpty && removals == 0 && moves == 0,
-                [counted(state.sagas.count, "change"), counted(removals, "removal")]
+                state.changes.isEmpty && state.seats.all.isEmpty && removals == 0 && moves == 0,
+                [counted(state.changes.count, "change"), counted(removals, "removal")]
                     + (moves == 0 ? [] : [counted(moves, "move")])
             )
         }

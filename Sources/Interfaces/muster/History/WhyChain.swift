@@ -200,7 +200,7 @@ private struct WhySearch {
             earlier.sequence < entry.sequence
                 && earlier.decision.events.contains { event in
                     switch event {
-                    case .saga(.started(let saga, _)): saga.node == node || saga.joiner.node == node
+                    case .change(.started(let change, _)): change.node == node || change.joiner.node == node
                     case .move(.started(let group, _, _)):
                         entry.decision.cause == .timer(.seats(group))
                     case .removal(.scheduled(node, _, _)): true

@@ -265,7 +265,7 @@ struct WhyRemoved {
     /// Nil for a node that is a member, is joining, or was never removed.
     var sentence: String? {
         // Remaining steps of a removal, such as stopping the server, do not change the answer.
-        let isComing = state.sagas[node].map { !$0.kind.isRemoval } ?? false
+        let isComing = state.changes[node].map { !$0.kind.isRemoval } ?? false
         if state.isMember(node) || isComing { return nil }
         let stores = state.tombstones.filter { $0.value.node == node }
         guard let last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
@@ -294,7 +294,7 @@ struct WhyRemoved {
             return (by ?? "by Muster") + ", because it was silent"
                 + (heard.map { ", last heard at \(Messages.moment($0))" } ?? "")
         case .replaced:
-            let newcomer = changes.last { $0.saga.kind == .replace }?.saga.newcomer
+            let newcomer = changes.last { $0.change.kind == .replace }?.change.newcomer
             return (by ?? "by Muster") + ", because it was replaced"
                 + (newcomer.map { " by \($0.node.text)" } ?? "")
         case .external: return "in the engine itself, not by Muster"
@@ -305,13 +305,13 @@ struct WhyRemoved {
         entries.reversed().lazy.flatMap { $0.decision.events.reversed() }.compactMap(value).first
     }
 
-    private var changes: [(entry: HistoryEntry, saga: Saga)] {
+    private var changes: [(entry: HistoryEntry, change: Change)] {
         entries.flatMap { entry in
             entry.decision.events.compactMap { event in
-                guard case .saga(.started(let saga, _)) = event, saga.node == node,
-                    saga.kind.isRemoval || saga.kind == .replace
+                guard case .change(.started(let change, _)) = event, change.node == node,
+                    change.kind.isRemoval || change.kind == .replace
                 else { return nil }
-                return (entry, saga)
+                return (entry, change)
             }
         }
     }
@@ -319,7 +319,7 @@ struct WhyRemoved {
     /// The request that the removal answered; nil if nobody requested it.
     private func request(before moment: Timestamp) -> Request? {
         guard let change = changes.last(where: { $0.entry.decision.at <= moment }),
-            change.saga.principal != nil,
+            change.change.principal != nil,
             case .input(let position, _, let event) = change.entry.decision.cause,
             // Unreadable only if a later version wrote it.
             let incoming = try? InputReader().read(position.partition.topic, causeEvent: event),

@@ -133,7 +133,7 @@ struct WhyOutcomes {
     init(_ entries: [HistoryEntry]) {
         var issued: [CommandID: Timestamp] = [:]
         var running: [StepPlace: CommandID] = [:]
-        var sagas: [NodeID: Saga] = [:]
+        var changes: [NodeID: Change] = [:]
         for entry in entries {
             for id in entry.commands {
                 issued[id] = entry.decision.at
@@ -141,7 +141,7 @@ struct WhyOutcomes {
             }
             for event in entry.decision.events {
                 takeOutcome(event, entry, issued, running)
-                takeSaga(event, entry, &sagas)
+                takeChange(event, entry, &changes)
             }
         }
     }
@@ -176,23 +176,23 @@ struct WhyOutcomes {
         outcomes[id, default: []].append((entry.sequence, text))
     }
 
-    private mutating func takeSaga(
-        _ event: Event, _ entry: HistoryEntry, _ sagas: inout [NodeID: Saga]
+    private mutating func takeChange(
+        _ event: Event, _ entry: HistoryEntry, _ changes: inout [NodeID: Change]
     ) {
         switch event {
         case .request(.accepted(let id, let node)):
             var started = node
             // A change that is repeated in the decision has a new request.
-            for case .saga(.started(let saga, _)) in entry.decision.events
-            where started == nil && saga.requests.count > 1 {
-                started = saga.node
+            for case .change(.started(let change, _)) in entry.decision.events
+            where started == nil && change.requests.count > 1 {
+                started = change.node
             }
-            if let saga = started.flatMap({ sagas[$0] }) {
-                joined[id] = Messages.joined(saga, by: id, at: entry.decision.at)
+            if let change = started.flatMap({ changes[$0] }) {
+                joined[id] = Messages.joined(change, by: id, at: entry.decision.at)
             }
-        case .saga(.started(let saga, _)): sagas[saga.node] = saga
-        case .saga(.ended(let node, _)), .node(.removed(let node, _, _)), .node(.joined(let node)):
-            sagas[node] = nil
+        case .change(.started(let change, _)): changes[change.node] = change
+        case .change(.ended(let node, _)), .node(.removed(let node, _, _)), .node(.joined(let node)):
+            changes[node] = nil
         default: break
         }
     }

@@ -87,7 +87,7 @@ enum ListCommands {
         ],
         options: [CommonOptions.cluster, Watching.option], exitCodes: [.notFound],
         result: .list(
-            "changes", of: SagaView.self, "the changes, by node", name: "node",
+            "changes", of: ChangeView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
         try await Watching.list(call) { $0.changes }
@@ -154,11 +154,11 @@ enum ListCommands {
     ) { call in
         try await Query.run(call) { query in
             let state = try query.cluster()
-            let all = state.allChanges.flatMap { saga in
-                GroupStep.all(of: saga).compactMap { each in
+            let all = state.allChanges.flatMap { change in
+                GroupStep.all(of: change).compactMap { each in
                     each.step.outstanding.map {
                         OutstandingCommand(
-                            cluster: state.id, saga: saga.kind, step: each.step, outstanding: $0)
+                            cluster: state.id, change: change.kind, step: each.step, outstanding: $0)
                     }
                 }
             }
@@ -193,7 +193,7 @@ private struct OutstandingCommand: ResultObject {
     enum Progress: String, CaseIterable, ResultConvertible { case issued, reported, inDoubt }
 
     let cluster: ClusterID
-    let saga: Saga.Kind
+    let change: Change.Kind
     let step: Step
     let outstanding: Outstanding
 
@@ -220,6 +220,6 @@ private struct OutstandingCommand: ResultObject {
         .init("notAfter", "the agent must start it before this time", .wide, title: "start before")
         { $0.outstanding.command.notAfter },
         .init("attempt", "the number of the attempt, from 1") { $0.outstanding.command.attempt },
-        .init("saga", "the kind of change that it belongs to", .wide, title: "change") { $0.saga },
+        .init("saga", "the kind of change that it belongs to", .wide, title: "change") { $0.change },
     ])
 }

@@ -220,7 +220,7 @@ struct RequestRun {
             guard case .command(.failed(_, let node, let group, _, _)) = event,
                 let before = entry.before
             else { return false }
-            let change = before.change(before.seats[node, group]?.owner ?? .saga(node))
+            let change = before.record(of: before.seats[node, group]?.owner ?? .change(node))
             return change?.requests.contains(request.id) ?? false
         }
         return isOurs ? CauseView(entry.decision, InputReader()).sentence : nil
@@ -246,7 +246,7 @@ struct RequestRun {
     }
 
     /// The change that the request waits for, if it is in progress.
-    private func change(_ follower: JournalFollower, _ outcome: RequestOutcome) -> SagaView? {
+    private func change(_ follower: JournalFollower, _ outcome: RequestOutcome) -> ChangeView? {
         follower.state(of: outcome.cluster)?.change(for: request.id, of: node)
     }
 

@@ -57,7 +57,7 @@ struct FolderOwner {
 extension ClusterState {
     /// Whether a node with that store takes part in the cluster, or did.
     fileprivate func hasUsed(_ identity: NodeIdentity) -> Bool {
-        if tombstones[identity.store] != nil || sagas[identity.node] != nil { return true }
+        if tombstones[identity.store] != nil || changes[identity.node] != nil { return true }
         return groups.hasValue { group in
             // Some views do not name the stores.
             let members = group.configuration?.members ?? []

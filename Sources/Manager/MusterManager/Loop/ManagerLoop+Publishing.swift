@@ -110,7 +110,7 @@ extension ManagerLoop {
                 let record = CommandRecord(
                     cluster: state.id, id: id, command: command,
                     correlation: state.change(
-                        state.seats[command.node, command.group]?.owner ?? .saga(command.node))?
+                        state.seats[command.node, command.group]?.owner ?? .change(command.node))?
                         .correlation ?? "")
                 publish(.command(NewRecord(record.outgoing(), partition)))
             }

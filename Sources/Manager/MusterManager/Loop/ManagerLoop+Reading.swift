@@ -114,7 +114,7 @@ extension ManagerLoop {
     private func mayMatter(_ identity: NodeIdentity, _ place: Int) -> Bool {
         let clusters = reader.clusters.span
         if !pipelines.span[place].inFlight.isEmpty || clusters[place].state.freeze != nil
-            || !clusters[place].state.sagas.isEmpty
+            || !clusters[place].state.changes.isEmpty
         {
             return true
         }

@@ -76,7 +76,7 @@ extension Subject {
         switch self {
         case .liveness: "the liveness of the nodes"
         case .removal(let node): "the removal of \(node)"
-        case .saga(let node): "the change of \(node)"
+        case .change(let node): "the change of \(node)"
         case .placement: "the nodes of all replicas"
         case .seats(let group): "the wanted members of \(group)"
         case .old(let old): "the wanted members of \(old.group)"

@@ -83,7 +83,7 @@ package struct DevStory: Story {
         say("two more nodes start; they get the data before they become members", as: .note)
         fleet.start(Self.names[1])
         fleet.start(Self.names[2])
-        try await wait("three voters in both groups") { votes($0, 3) && $0.sagas.isEmpty }
+        try await wait("three voters in both groups") { votes($0, 3) && $0.changes.isEmpty }
     }
 
     private func grow() async throws {
@@ -94,7 +94,7 @@ package struct DevStory: Story {
         }
         fleet.start(Self.names[3])
         try await wait("n4 votes in both groups") { votes($0, 4) }
-        try await wait("n4 has joined") { $0.sagas.isEmpty }
+        try await wait("n4 has joined") { $0.changes.isEmpty }
     }
 
     private func lose() async throws {
@@ -112,7 +112,7 @@ package struct DevStory: Story {
         try await wait("the removal is blocked") { state in
             // If n3 has stopped too late, the removal has begun, and needs n3 to end.
             guard let removal = state.nodes[dead]?.removal else { return true }
-            return removal.blocked != nil || state.sagas[dead] != nil
+            return removal.blocked != nil || state.changes[dead] != nil
         }
         fleet.start(restarted)
         try await wait("n4 is removed") {

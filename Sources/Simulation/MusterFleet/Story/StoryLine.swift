@@ -74,8 +74,8 @@ package struct StoryLine: Sendable {
         // One move stands for all that take a replica from the same node.
         case .move(.started(_, let move, _)):
             "move from \(move.oldNode?.text ?? "") \(move.newNode == nil)"
-        case .saga(.started): "\(subject) change"
-        case .saga(.stalled), .removal(.blocked): "\(subject) blocked"
+        case .change(.started): "\(subject) change"
+        case .change(.stalled), .removal(.blocked): "\(subject) blocked"
         case .node(.joined), .node(.removed): "\(subject) end"
         case .removal(.scheduled): "\(subject) deadline"
         case .removal(.cancelled): "\(subject) cancelled"
@@ -126,7 +126,7 @@ package struct StoryLine: Sendable {
             return (node.text, "its removal is blocked: \(refusal.sentence)")
         case .request(.rejected(_, let refusal, _)):
             return ("request", "refused: \(refusal.sentence)")
-        default: return sagaWords(event, state)
+        default: return changeWords(event, state)
         }
     }
 
@@ -139,10 +139,10 @@ package struct StoryLine: Sendable {
         }
     }
 
-    private static func sagaWords(_ event: Event, _ state: ClusterState) -> (String, String)? {
+    private static func changeWords(_ event: Event, _ state: ClusterState) -> (String, String)? {
         switch event {
-        case .saga(.started(let saga, _)):
-            return (saga.node.text, beginning(of: saga.showing(state.seats.of(.saga(saga.node)))))
+        case .change(.started(let change, _)):
+            return (change.node.text, beginning(of: change.showing(state.seats.of(.change(change.node)))))
         case .command(.issued(let command, _)):
             let group = command.group.map { " in \($0)" } ?? ""
             return (
@@ -162,15 +162,15 @@ package struct StoryLine: Sendable {
         case .node(.joined(let node)): return (node.text, "has joined")
         case .node(.removed(let node, _, let reason)):
             return (node.text, "is removed (\(reason.rawValue))")
-        case .saga(.stalled(let node, let refusal, _)):
+        case .change(.stalled(let node, let refusal, _)):
             return (node.text, "its change is stalled: \(refusal.sentence)")
         default: return nil
         }
     }
 
-    private static func beginning(of saga: SagaView) -> String {
+    private static func beginning(of change: ChangeView) -> String {
         let (what, before) =
-            switch saga.kind {
+            switch change.kind {
             case .join: ("starts to join", "")
             case .remove, .leave: ("its removal starts", "from ")
             case .replace: ("its replacement starts", "in ")
@@ -179,8 +179,8 @@ package struct StoryLine: Sendable {
             case .transfer: ("is becoming the leader", "of ")
             }
         // The node is in no group.
-        if saga.steps.isEmpty { return what }
-        return "\(what) \(before)\(saga.steps.keys.map(\.text).joined(separator: " "))"
+        if change.steps.isEmpty { return what }
+        return "\(what) \(before)\(change.steps.keys.map(\.text).joined(separator: " "))"
     }
 
     /// Formats a duration in seconds: `2.9 s`.

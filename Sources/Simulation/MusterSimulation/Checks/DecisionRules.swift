@@ -27,9 +27,9 @@ struct DecisionRules {
         case .command(.issued(let command, let proofs)):
             check(command, proofs)
             checkFloor(command)
-        case .saga(.started(let saga, _))
-        where saga.kind == .remove && saga.reason == .silence:
-            checkSilence(saga.node)
+        case .change(.started(let change, _))
+        where change.kind == .remove && change.reason == .silence:
+            checkSilence(change.node)
         case .node(.started(let up, replaced: nil)): checkStart(up)
         case .group(.desiredChanged(let group, let count))
         where count < before.groups[group]?.desired ?? 0 && !isLowered:
@@ -131,7 +131,7 @@ struct DecisionRules {
             switch event {
             case .group(.driftDetected), .group(.recreated), .request(.completed): return true
             case .step(.done(let node, _, _, _)):
-                let reason = before.sagas[node]?.reason
+                let reason = before.changes[node]?.reason
                 return reason == .request || reason == .leave
             default: return false
             }
@@ -146,8 +146,8 @@ struct DecisionRules {
         else { return }
         let voters = members.filter { $0.role == .voter }
         guard voters.contains(where: { $0.node == command.node }) else { return }
-        let saga = before.change(before.seats[command.node, group]?.owner)
-        let isWilled = saga?.overrides.contains(.belowFloor) == true || saga?.kind == .replace
+        let change = before.record(of: before.seats[command.node, group]?.owner)
+        let isWilled = change?.overrides.contains(.belowFloor) == true || change?.kind == .replace
         let wanted = Int(known.desired)
         let least = max(min(Int(policy.votersMin), wanted), wanted / 2 + 1)
         // A node that is about to become a voter replaces one that leaves.

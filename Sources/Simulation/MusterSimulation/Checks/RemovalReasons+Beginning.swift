@@ -8,56 +8,56 @@ internal import MusterWire
 extension RemovalReasons {
     /// Follows a change back to the decision that began it, and from there to its reason. A change
     /// that continues another one has the reason of the other one.
-    func missingBeginning(_ saga: Saga, _ end: Int) -> String? {
-        guard let place = journal.decisions[..<end].lastIndex(where: { $0.begun(saga) != nil }),
-            let begun = journal.decisions[place].begun(saga)
-        else { return "the \(saga.kind) of \(saga.node) was never begun" }
-        if begun.kind != saga.kind || begun.reason != saga.reason || begun.store != saga.store {
-            return "the \(saga.kind) of \(saga.node) was begun as another change"
+    func missingBeginning(_ change: Change, _ end: Int) -> String? {
+        guard let place = journal.decisions[..<end].lastIndex(where: { $0.begun(change) != nil }),
+            let begun = journal.decisions[place].begun(change)
+        else { return "the \(change.kind) of \(change.node) was never begun" }
+        if begun.kind != change.kind || begun.reason != change.reason || begun.store != change.store {
+            return "the \(change.kind) of \(change.node) was begun as another change"
         }
         guard let text = missingReason(begun, place) else { return nil }
-        guard let earlier = journal.states[place].sagas[saga.node], earlier.reason == begun.reason,
+        guard let earlier = journal.states[place].changes[change.node], earlier.reason == begun.reason,
             earlier.kind == begun.kind
         else { return text }
         return missingBeginning(earlier, place)
     }
 
-    private func missingReason(_ saga: Saga, _ place: Int) -> String? {
+    private func missingReason(_ change: Change, _ place: Int) -> String? {
         let before = journal.states[place]
-        switch saga.reason {
+        switch change.reason {
         case .request:
             let asked = request(of: journal.decisions[place])
-            let isAsked = asked.map { saga.requests.contains($0.id) } ?? false
-            return isAsked ? nil : "nobody asked for the \(saga.kind) of \(saga.node)"
-        case .leave: return missingWish(saga.node, place)
-        case .silence: return missingSilence(saga, place)
+            let isAsked = asked.map { change.requests.contains($0.id) } ?? false
+            return isAsked ? nil : "nobody asked for the \(change.kind) of \(change.node)"
+        case .leave: return missingWish(change.node, place)
+        case .silence: return missingSilence(change, place)
         case .policy, .replaced:
-            if saga.kind == .join {
-                return isAnnounced(saga.node, saga.store, place) ? nil : "it never announced itself"
+            if change.kind == .join {
+                return isAnnounced(change.node, change.store, place) ? nil : "it never announced itself"
             }
             // A removed store is told to stop. A node on another disk is another member.
-            if before.tombstones[saga.store] != nil { return nil }
-            if saga.isOnOldStore { return missingLoss(saga, place) }
-            let other = saga.newcomer?.store ?? before.nodes[saga.node]?.identity.store
-            guard let other, other != saga.store, isAnnounced(saga.joiner.node, other, place) else {
-                return "nothing is known that is wrong with \(saga.node)"
+            if before.tombstones[change.store] != nil { return nil }
+            if change.isOnOldStore { return missingLoss(change, place) }
+            let other = change.newcomer?.store ?? before.nodes[change.node]?.identity.store
+            guard let other, other != change.store, isAnnounced(change.joiner.node, other, place) else {
+                return "nothing is known that is wrong with \(change.node)"
             }
             return nil
         }
     }
 
     /// The store had acknowledged more entries than a later process found on it.
-    private func missingLoss(_ saga: Saga, _ place: Int) -> String? {
+    private func missingLoss(_ change: Change, _ place: Int) -> String? {
         var noted: [GroupID: LogIndex] = [:]
         for decision in journal.decisions[..<place] {
             for event in decision.events {
                 switch event {
-                case .node(.matchNoted(saga.node, saga.store, let matches)):
+                case .node(.matchNoted(change.node, change.store, let matches)):
                     for match in matches {
                         noted[match.group] = max(match.index, noted[match.group] ?? match.index)
                     }
                 case .node(.started(let up, _))
-                where up.identity.node == saga.node && up.identity.store == saga.store:
+                where up.identity.node == change.node && up.identity.store == change.store:
                     let isShort = up.groups.contains { group in
                         group.last.map { $0 < noted[group.group] ?? $0 } ?? false
                     }
@@ -66,7 +66,7 @@ extension RemovalReasons {
                 }
             }
         }
-        return "\(saga.node) has all that it had acknowledged"
+        return "\(change.node) has all that it had acknowledged"
     }
 
     /// The node itself asked to leave.
@@ -82,8 +82,8 @@ extension RemovalReasons {
     }
 
     /// The node became silent, its full deadline was set, and the deadline passed.
-    private func missingSilence(_ saga: Saga, _ place: Int) -> String? {
-        let node = saga.node
+    private func missingSilence(_ change: Change, _ place: Int) -> String? {
+        let node = change.node
         guard let removal = journal.states[place].nodes[node]?.removal else {
             return "no removal of \(node) was due"
         }
@@ -144,9 +144,9 @@ extension RemovalReasons {
 
 extension Decision {
     /// The change of that node which the decision begins; nil if it begins none.
-    fileprivate func begun(_ saga: Saga) -> Saga? {
-        events.lazy.compactMap { event -> Saga? in
-            guard case .saga(.started(let begun, _)) = event, begun.node == saga.node else {
+    fileprivate func begun(_ change: Change) -> Change? {
+        events.lazy.compactMap { event -> Change? in
+            guard case .change(.started(let begun, _)) = event, begun.node == change.node else {
                 return nil
             }
             return begun

@@ -43,13 +43,13 @@ struct RemovalReasons {
                 command.action == .removeMember,
                 let seat = before.seats[command.node, command.group]
             else { return nil }
-            let saga = before.record(of: seat)
+            let change = before.record(of: seat)
             // A change may remove a member that it added itself, and a person may request this.
-            if seat.want == .givenUp || saga.overrides.contains(.frozen) { return nil }
+            if seat.want == .givenUp || change.overrides.contains(.frozen) { return nil }
             // A person may always remove a member that does not vote. So may the node itself, by
             // leaving or by announcing another disk.
             let isVoter = proofs.contains { $0.change != .removeLearner }
-            if !isVoter, saga.reason != .silence { return nil }
+            if !isVoter, change.reason != .silence { return nil }
             return Breach(
                 .silenceIsProved, "\(command.node) is removed while the manager may be blind")
         }
@@ -61,13 +61,13 @@ struct RemovalReasons {
         guard let group = command.group, let seat = before.seats[command.node, group] else {
             return "it is no step of a seat"
         }
-        let saga = before.record(of: seat)
-        if let text = missingPolicy ?? missingProof(command, proofs, saga) { return text }
+        let change = before.record(of: seat)
+        if let text = missingPolicy ?? missingProof(command, proofs, change) { return text }
         if let text = missingView(group, command) { return text }
         if seat.want == .givenUp { return missingReturn(seat, proofs) }
         switch seat.owner {
         case .move: return missingMove(group)
-        case .saga: return missingBeginning(saga, journal.count)
+        case .change: return missingBeginning(change, journal.count)
         case nil: return "no change wants it"
         }
     }
@@ -84,7 +84,7 @@ struct RemovalReasons {
         return "nobody configured a policy"
     }
 
-    private func missingProof(_ command: Command, _ proofs: [Proof], _ saga: Saga) -> String? {
+    private func missingProof(_ command: Command, _ proofs: [Proof], _ change: Change) -> String? {
         guard let proof = proofs.first(where: { $0.group == command.group }) else {
             return "it has no proof"
         }
@@ -92,7 +92,7 @@ struct RemovalReasons {
         if proof.version != command.require?.version || proof.term != command.require?.term {
             return "it requires another configuration than was proved"
         }
-        let unasked = proof.overridden.filter { !saga.overrides.contains($0) }
+        let unasked = proof.overridden.filter { !change.overrides.contains($0) }
         return unasked.isEmpty ? nil : "nobody asked to set \(unasked) aside"
     }
 
@@ -159,20 +159,20 @@ struct RemovalReasons {
     // MARK: A node is gone
 
     private func missing(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) -> String? {
-        guard let progress = before.progress(of: .saga(node)), progress.store == store else {
+        guard let progress = before.progress(of: .change(node)), progress.store == store else {
             return "no change of it was under way"
         }
-        let saga = progress.record
+        let change = progress.record
         let rest = before.groups.first { $0.value.member(node)?.store == store }
         if let rest { return "it is a member of \(rest.key)" }
         for group in progress.steps.keys {
             if let text = missingDeparture(node, store, group) { return text }
         }
-        if reason == .leave, saga.reason != .leave {
+        if reason == .leave, change.reason != .leave {
             return missingWish(node, journal.count)
         }
-        if before.tombstones[store] == nil, let text = missingWord(reason, saga) { return text }
-        return missingBeginning(saga, journal.count)
+        if before.tombstones[store] == nil, let text = missingWord(reason, change) { return text }
+        return missingBeginning(change, journal.count)
     }
 
     /// The store of the node was a member of the group before. It was removed by a command of
@@ -198,15 +198,15 @@ struct RemovalReasons {
         return isDrift ? nil : "nobody took it out of \(group)"
     }
 
-    private func missingWord(_ reason: Tombstone.Reason, _ saga: Saga) -> String? {
+    private func missingWord(_ reason: Tombstone.Reason, _ change: Change) -> String? {
         let said: Tombstone.Reason
-        switch saga.reason {
-        case .request, .policy: said = saga.kind == .replace ? .replaced : .request
+        switch change.reason {
+        case .request, .policy: said = change.kind == .replace ? .replaced : .request
         case .silence: said = .silence
         case .leave: said = .leave
         case .replaced: said = .replaced
         }
-        let isReplaced = saga.kind == .replace && reason == .replaced
+        let isReplaced = change.kind == .replace && reason == .replaced
         return reason == said || isReplaced ? nil : "it is gone by \(reason), not \(said)"
     }
 }

@@ -28,22 +28,22 @@ extension Event {
             rule.rawValue
         case .removal(.rescheduled(_, _, let why)): why.rawValue
         case .removal(.cancelled(_, let why)): why.rawValue
-        default: sagaWords
+        default: changeWords
         }
     }
 
-    private var sagaWords: String {
+    private var changeWords: String {
         switch self {
-        case .saga(.started(let saga, _)):
-            "\(saga.kind.rawValue) \(saga.reason.rawValue)" + (saga.isInPlace ? " in place" : "")
+        case .change(.started(let change, _)):
+            "\(change.kind.rawValue) \(change.reason.rawValue)" + (change.isInPlace ? " in place" : "")
         case .step(.started(_, _, let name)), .step(.done(_, _, let name, _)),
             .step(.failed(_, _, let name, _)):
             name.rawValue
         case .command(.issued(let command, _)): command.action.name
         case .command(.failed(_, _, _, let failure, _)): failure.code.rawValue
         case .command(.doubtResolved(_, _, _, let effect)): effect ? "effect" : "no effect"
-        case .saga(.superseded(_, let by)): "by \(by.rawValue)"
-        case .saga(.ended(_, let refusal)): refusal == nil ? "done" : "given up"
+        case .change(.superseded(_, let by)): "by \(by.rawValue)"
+        case .change(.ended(_, let refusal)): refusal == nil ? "done" : "given up"
         case .node(.removed(_, _, let reason)): reason.rawValue
         case .move(.started(_, let move, _)): move.why.rawValue
         case .move(.ended(_, let refusal)): refusal == nil ? "done" : "given up"
@@ -57,10 +57,10 @@ extension Event {
             .request(.rejected(_, let refusal, _)), .proposal(.withheld(_, _, _, let refusal, _)),
             .removal(.blocked(_, let refusal, _)), .node(.joinRefused(_, _, let refusal)),
             .step(.blocked(_, _, let refusal, _)), .step(.failed(_, _, _, let refusal)),
-            .saga(.stalled(_, let refusal, _)):
+            .change(.stalled(_, let refusal, _)):
             refusal
         case .request(.completed(_, let refusal)), .proposal(.ended(_, _, let refusal)),
-            .saga(.ended(_, let refusal)), .move(.ended(_, let refusal)):
+            .change(.ended(_, let refusal)), .move(.ended(_, let refusal)):
             refusal
         default: nil
         }

@@ -20,7 +20,7 @@ package enum EventNotation {
             case .request(let event): words(event)
             case .proposal(let event): words(event)
             case .removal(let event): words(event)
-            case .saga(let event): words(event)
+            case .change(let event): words(event)
             case .seats(let event): words(event)
             case .step(let event): words(event)
             case .command(let event): words(event)
@@ -120,11 +120,11 @@ package enum EventNotation {
         }
     }
 
-    private static func words(_ event: SagaEvent) -> String? {
+    private static func words(_ event: ChangeEvent) -> String? {
         switch event {
         case .stalled(let node, let refusal, _): "\(node) \(text(refusal))"
-        case .started(let saga, let proofs):
-            "\(saga.kind.rawValue) \(saga.node) \(saga.reason.rawValue)" + text(proofs)
+        case .started(let change, let proofs):
+            "\(change.kind.rawValue) \(change.node) \(change.reason.rawValue)" + text(proofs)
         case .superseded(let node, let by): "\(node) by \(by.rawValue)"
         case .ended(let node, let refusal):
             "\(node)" + (refusal.map { " " + text($0) } ?? "")

@@ -17,15 +17,15 @@ package enum WorldSituation: String, CaseIterable, Sendable {
 extension World {
     var situations: [WorldSituation] {
         var found: Set<WorldSituation> = []
-        for saga in reference.state.changes {
-            switch saga.kind {
+        for change in reference.state.nodeChanges {
+            switch change.kind {
             case .join: found.insert(.joining)
             case .remove, .leave, .demote: found.insert(.removing)
             case .replace: found.insert(.replacing)
             case .promote: found.insert(.promoting)
             case .transfer: found.insert(.transferring)
             }
-            for step in saga.steps.values {
+            for step in change.steps.values {
                 if case .inDoubt = step.phase { found.insert(.inDoubt) }
                 switch step.name {
                 case .seed: found.insert(.copying)

@@ -226,8 +226,8 @@ extension World {
             return
                 "\(group) moves (\(move.why)): \(move.change.showing(state.seats.of(.move(group))).told)"
         }
-        for saga in state.allChanges where !saga.waitsForOthers && !waitsForNodes(saga) {
-            return saga.told
+        for change in state.allChanges where !change.waitsForOthers && !waitsForNodes(change) {
+            return change.told
         }
         if let text = misplaced ?? leftOfHistories { return text }
         for (node, known) in state.nodes where place(of: node) != nil {
@@ -257,10 +257,10 @@ extension World {
     /// if somebody changes the role of a joining node by hand: the join goes on in the other groups.
     mutating func noteGivenUp(_ event: Event, before: ClusterState) {
         if case .group(.driftDetected(_, _, _, let changed)) = event {
-            madeByHand.formUnion(changed.filter { before.sagas[$0]?.kind == .join })
+            madeByHand.formUnion(changed.filter { before.changes[$0]?.kind == .join })
         }
-        guard case .saga(.ended(let node, _?)) = event else { return }
-        switch before.sagas[node]?.kind {
+        guard case .change(.ended(let node, _?)) = event else { return }
+        switch before.changes[node]?.kind {
         case .demote, .promote: madeByHand.insert(node)
         case .join, .remove, .leave, .transfer, .replace, nil: return
         }

@@ -6,10 +6,10 @@ internal import MusterModel
 
 extension World {
     /// Whether a removal waits for a new node, because too few others can keep the replicas.
-    func waitsForNodes(_ saga: SagaView) -> Bool {
-        guard state.isPlaced, saga.kind == .remove, saga.steps.isEmpty else { return false }
+    func waitsForNodes(_ change: ChangeView) -> Bool {
+        guard state.isPlaced, change.kind == .remove, change.steps.isEmpty else { return false }
         let able = state.placement(at: logNow).hosts.count { $0.value.keeps }
-        return state.groups(of: saga.node).contains { able < state.replicas(of: $0) }
+        return state.groups(of: change.node).contains { able < state.replicas(of: $0) }
     }
 
     /// A group that does not have its replicas on nodes that keep them; nil if there is none.
@@ -29,7 +29,7 @@ extension World {
     }
 }
 
-extension SagaView {
+extension ChangeView {
     /// Whether a leaving node must wait because of the minimum size or because it is the last
     /// voter.
     var waitsForOthers: Bool {

@@ -1,6 +1,6 @@
 /// The record of a change in progress: who wants what, and which requests wait. Its seats carry it
 /// out.
-package struct Saga: Hashable, Sendable {
+package struct Change: Hashable, Sendable {
     package var kind: Kind
     package var node: NodeID
     package var store: StoreID
@@ -21,7 +21,7 @@ package struct Saga: Hashable, Sendable {
     package var wipes = false
     /// The successor that a replacement has named.
     @Boxed package var newcomer: Newcomer?
-    /// Only for reading old data. `SagaView` has the current steps.
+    /// Only for reading old data. `ChangeView` has the current steps.
     package var oldSteps = OldSteps()
 
     /// The kind of change.
@@ -122,11 +122,11 @@ package struct Step: Hashable, Sendable {
     }
 }
 
-extension Saga {
-    /// The node that the saga is about. In a replacement it is the old member.
+extension Change {
+    /// The node that the change is about. In a replacement it is the old member.
     package var own: Newcomer { Newcomer(node: node, store: store) }
 
-    /// The node that joins; the saga's own node if there is no other.
+    /// The node that joins; the change's own node if there is no other.
     package var joiner: Newcomer { newcomer ?? own }
 }
 

@@ -36,16 +36,16 @@ package enum RemovalEvent: Hashable, Sendable {
 }
 
 /// An event about a change of a node's membership.
-package enum SagaEvent: Hashable, Sendable {
+package enum ChangeEvent: Hashable, Sendable {
     /// A removal has a proof for each group.
-    indirect case started(Saga, proofs: [Proof])
+    indirect case started(Change, proofs: [Proof])
     indirect case stalled(NodeID, Refusal, retryAt: Timestamp)
-    case superseded(NodeID, by: Saga.Kind)
+    case superseded(NodeID, by: Change.Kind)
     indirect case ended(NodeID, Refusal?)
 
     var node: NodeID {
         switch self {
-        case .started(let saga, _): saga.node
+        case .started(let change, _): change.node
         case .stalled(let node, _, _), .superseded(let node, _), .ended(let node, _): node
         }
     }

@@ -66,7 +66,7 @@ extension RemovalEvent: EventPart {
     }
 }
 
-extension SagaEvent: EventPart {
+extension ChangeEvent: EventPart {
     static let all: [Self] = [
         .started(.zero, proofs: []), .stalled(.zero, .zero, retryAt: .zero),
         .superseded(.zero, by: .join), .ended(.zero, nil),
@@ -74,11 +74,11 @@ extension SagaEvent: EventPart {
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
-        case .started(var saga, var proofs):
+        case .started(var change, var proofs):
             field.kind("sagaStarted", "A change of membership starts.")
-            try field("saga", &saga, "The saga with its first steps.")
+            try field("saga", &change, "The saga with its first steps.")
             try field("proofs", &proofs, default: [], "The proofs for the groups.")
-            field.set(&self, to: .started(saga, proofs: proofs))
+            field.set(&self, to: .started(change, proofs: proofs))
         case .stalled(var node, var refusal, var retryAt):
             try field.kind("sagaStalled", &node, "It waits for a request, a new start or retryAt.")
             try field("refusal", &refusal, "The reason.")

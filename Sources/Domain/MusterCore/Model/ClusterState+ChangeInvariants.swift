@@ -3,19 +3,19 @@ internal import MusterModel
 // Invariants of changes, seats and commands. A group has at most one change in progress.
 
 extension ClusterState {
-    func check(_ saga: Saga, _ found: inout Violations) {
-        found.expect(saga.began <= at, "the saga of \(saga.node) begins later than now")
+    func check(_ change: Change, _ found: inout Violations) {
+        found.expect(change.began <= at, "the saga of \(change.node) begins later than now")
         found.expect(
-            (saga.newcomer != nil) == (saga.kind == .replace),
-            "the \(saga.kind) of \(saga.node) and its newcomer do not fit")
+            (change.newcomer != nil) == (change.kind == .replace),
+            "the \(change.kind) of \(change.node) and its newcomer do not fit")
     }
 
     /// A newcomer takes part in another change only while the replacement is stalled. Moves are
     /// separate: each belongs to one group.
-    func checkNewcomer(_ saga: Saga, _ found: inout Violations) {
-        guard let newcomer = saga.newcomer?.node, !saga.isStalled else { return }
-        let isElsewhere = sagas.contains { other, their in
-            other != saga.node
+    func checkNewcomer(_ change: Change, _ found: inout Violations) {
+        guard let newcomer = change.newcomer?.node, !change.isStalled else { return }
+        let isElsewhere = changes.contains { other, their in
+            other != change.node
                 && (other == newcomer || their.newcomer?.node == newcomer && !their.isStalled)
         }
         found.expect(!isElsewhere, "\(newcomer) takes part in two changes")
@@ -29,7 +29,7 @@ extension ClusterState {
         found.expect(
             seat.isDone || (group == nil) == (step.name == .clear || step.name == .stop),
             "\(place) has the step \(step.name)")
-        let isAsked = change(seat.owner)?.joins(seat.node) ?? (seat.owner == nil)
+        let isAsked = record(of: seat.owner)?.joins(seat.node) ?? (seat.owner == nil)
         found.expect(isAsked, "no change asks for the seat of \(place)")
         found.expect(step.attempt >= 1, "attempt 0 of \(step.name) of \(place)")
         found.expect(step.since <= at, "\(step.name) of \(place) begins later than now")

@@ -2,7 +2,7 @@ internal import MusterCommandLine
 package import MusterCore
 package import MusterModel
 
-extension SagaView: ResultObject {
+extension ChangeView: ResultObject {
     /// Why it does not continue, and when it is tried again.
     private var trouble: (refusal: Refusal?, retry: Timestamp?) {
         switch record.phase {
@@ -12,7 +12,7 @@ extension SagaView: ResultObject {
         }
     }
 
-    package static let form = ResultForm<SagaView>([
+    package static let form = ResultForm<ChangeView>([
         .init("node", "the node that is changed") { $0.record.node },
         .init("kind", "the kind of change", title: "change") { $0.record.kind },
         .init("newcomer", "the new node of a replacement", title: "new node") {
@@ -40,9 +40,9 @@ package struct GroupStep: ResultObject {
     var wait: String?
 
     /// The step of the node as a whole comes first.
-    package static func all(of saga: SagaView) -> [GroupStep] {
-        (saga.whole.map { [GroupStep(group: nil, step: $0, wait: saga.wholeWait)] } ?? [])
-            + saga.steps.map { GroupStep(group: $0.key, step: $0.value, wait: saga.waits[$0.key]) }
+    package static func all(of change: ChangeView) -> [GroupStep] {
+        (change.whole.map { [GroupStep(group: nil, step: $0, wait: change.wholeWait)] } ?? [])
+            + change.steps.map { GroupStep(group: $0.key, step: $0.value, wait: change.waits[$0.key]) }
     }
 
     private var obstacle: Refusal? {
@@ -70,7 +70,7 @@ package struct GroupStep: ResultObject {
 
 extension ClusterSnapshot {
     /// Everything in progress, with what each step waits for.
-    package var changes: [SagaView] {
+    package var changes: [ChangeView] {
         let (verdicts, words) = (verdicts, WaitWords(state, at: now, named: nil))
         return state.allChanges.map { change in
             var change = change

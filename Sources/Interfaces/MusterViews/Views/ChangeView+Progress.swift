@@ -3,7 +3,7 @@ package import MusterCore
 package import MusterModel
 internal import MusterRuntime
 
-extension SagaView {
+extension ChangeView {
     /// The progress, as lines that are updated while a command waits for it.
     package func lines(now: Timestamp) -> [LiveLines.Line] {
         let width = steps.keys.map { TerminalCells.width(of: $0.text) }.max() ?? 0
@@ -61,13 +61,13 @@ extension ClusterState {
     /// The change that a request waits for; nil if there is none.
     ///
     /// - Parameter node: the node of the request. Another request may have started its change.
-    package func change(for request: RequestID, of node: NodeID?) -> SagaView? {
+    package func change(for request: RequestID, of node: NodeID?) -> ChangeView? {
         allChanges.first { $0.requests.contains(request) }
             ?? node.flatMap { change(of: $0) }
     }
 
     /// The first moves that take a replica from the node, those that have begun before the others.
-    package func moves(from node: NodeID) -> [SagaView] {
+    package func moves(from node: NodeID) -> [ChangeView] {
         let own = movesByGroup.filter { $0.move.oldNode == node }.map(\.group)
         let order = own.filter { !seats.isCopyWaiting(in: $0) } + own.filter(seats.isCopyWaiting)
         return order.prefix(10).compactMap { progress(of: .move($0)) }
@@ -82,7 +82,7 @@ extension ClusterState {
     }
 
     /// The change of a node in progress: its own, or the one in which it replaces another node.
-    package func change(of node: NodeID) -> SagaView? {
-        progress(of: owner(of: node).map { .saga($0) })
+    package func change(of node: NodeID) -> ChangeView? {
+        progress(of: owner(of: node).map { .change($0) })
     }
 }

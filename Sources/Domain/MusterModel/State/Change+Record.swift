@@ -1,6 +1,6 @@
 // What the record of a change says.
 
-extension Saga {
+extension Change {
     /// Whether the node replaces itself.
     package var isInPlace: Bool { newcomer?.node == node }
 
@@ -17,17 +17,17 @@ extension Saga {
     package var removesNode: Bool { kind.isRemoval && groups == .all }
 
     /// The record for another attempt. A stalled change has answered its requests.
-    package var resumed: Saga {
+    package var resumed: Change {
         var again = self
         (again.phase, again.requests) = (.active, isStalled ? [] : requests)
         return again
     }
 
-    /// Whether the saga waits for a retry.
+    /// Whether the change waits for a retry.
     package var isStalled: Bool { if case .stalled = phase { true } else { false } }
 }
 
-extension Saga.Kind {
+extension Change.Kind {
     /// Whether it removes or demotes a voter.
     package var takesOut: Bool {
         switch self {

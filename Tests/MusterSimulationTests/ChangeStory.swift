@@ -5,72 +5,72 @@ import MusterSimulation
 import MusterWire
 import Testing
 
-/// One saga on a healthy fleet, from the moment before it starts. There is one story for each
+/// One change on a healthy fleet, from the moment before it starts. There is one story for each
 /// variant, and the tests try every disturbance on it.
-struct SagaStory: Sendable, CustomTestStringConvertible {
+struct ChangeStory: Sendable, CustomTestStringConvertible {
     let name: String
     /// The change of membership.
-    let kind: Saga.Kind
+    let kind: Change.Kind
     let engine: Capabilities
-    /// The number of voters before the saga starts.
+    /// The number of voters before the change starts.
     let voters: Int
-    /// Whether n4 is a learner before the saga starts.
+    /// Whether n4 is a learner before the change starts.
     var hasReplica = false
-    /// The actions before the saga, after the nodes have become voters. The fleet completes these
+    /// The actions before the change, after the nodes have become voters. The fleet completes these
     /// actions first.
     var prelude: @Sendable (FleetRun) -> Void = { _ in }
-    /// Starts the saga.
+    /// Starts the change.
     let begin: @Sendable (FleetRun) -> Void
 
     var testDescription: String { name }
 
-    static let all: [SagaStory] = [
-        SagaStory(name: "join by copy", kind: .join, engine: engines[0], voters: 3, begin: join),
-        SagaStory(
+    static let all: [ChangeStory] = [
+        ChangeStory(name: "join by copy", kind: .join, engine: engines[0], voters: 3, begin: join),
+        ChangeStory(
             name: "join by Raft's snapshot", kind: .join, engine: engines[1], voters: 3, begin: join
         ),
-        SagaStory(
+        ChangeStory(
             name: "join that starts after add", kind: .join, engine: engines[2], voters: 3,
             begin: join),
-        SagaStory(name: "remove by request", kind: .remove, engine: engines[1], voters: 4) {
+        ChangeStory(name: "remove by request", kind: .remove, engine: engines[1], voters: 4) {
             $0.ask(.remove(node: FleetRun.names[3]))
         },
-        SagaStory(name: "remove a leader", kind: .remove, engine: engines[1], voters: 4) { run in
+        ChangeStory(name: "remove a leader", kind: .remove, engine: engines[1], voters: 4) { run in
             let leader = run.fleet.groups[FleetRun.groups[0]]?.leader
             run.ask(.remove(node: leader ?? FleetRun.names[0]))
         },
-        SagaStory(name: "remove for silence", kind: .remove, engine: engines[2], voters: 4) {
+        ChangeStory(name: "remove for silence", kind: .remove, engine: engines[2], voters: 4) {
             $0.fleet.stop(FleetRun.names[3], announced: false)
         },
-        SagaStory(name: "leave", kind: .leave, engine: engines[1], voters: 4) { run in
+        ChangeStory(name: "leave", kind: .leave, engine: engines[1], voters: 4) { run in
             guard let known = run.fleet.nodes[FleetRun.names[3]] else { return }
             run.hear(.fact(.nodeLeaving(known.identity, reason: "retired")))
         },
-        SagaStory(name: "promote", kind: .promote, engine: engines[1], voters: 3, hasReplica: true)
+        ChangeStory(name: "promote", kind: .promote, engine: engines[1], voters: 3, hasReplica: true)
         {
             $0.ask(.promote(node: FleetRun.names[3]))
         },
-        SagaStory(
+        ChangeStory(
             name: "demote", kind: .demote, engine: Capabilities(learnersMax: 2, demote: true),
             voters: 4
         ) {
             $0.ask(.demote(node: FleetRun.names[3]))
         },
-        SagaStory(name: "transfer", kind: .transfer, engine: engines[1], voters: 3) {
+        ChangeStory(name: "transfer", kind: .transfer, engine: engines[1], voters: 3) {
             $0.ask(.transfer(group: FleetRun.groups[0], to: FleetRun.names[1]))
         },
-        SagaStory(name: "replace", kind: .replace, engine: engines[1], voters: 3, hasReplica: true)
+        ChangeStory(name: "replace", kind: .replace, engine: engines[1], voters: 3, hasReplica: true)
         {
             $0.ask(.replace(node: FleetRun.names[2], with: FleetRun.names[3]))
         },
-        SagaStory(
+        ChangeStory(
             name: "replace where adding needs all voters", kind: .replace,
             engine: Capabilities(learnersMax: 2, addNeedsAllVoters: true), voters: 3,
             hasReplica: true
         ) {
             $0.ask(.replace(node: FleetRun.names[2], with: FleetRun.names[3]))
         },
-        SagaStory(
+        ChangeStory(
             name: "replace for silence", kind: .replace, engine: engines[1], voters: 3,
             hasReplica: true,
             prelude: { run in
@@ -82,12 +82,12 @@ struct SagaStory: Sendable, CustomTestStringConvertible {
         ) {
             $0.fleet.stop(FleetRun.names[2], announced: false)
         },
-        SagaStory(name: "replace in place", kind: .replace, engine: engines[0], voters: 4) { run in
+        ChangeStory(name: "replace in place", kind: .replace, engine: engines[0], voters: 4) { run in
             run.fleet.stop(FleetRun.names[3], announced: true)
             run.fleet.wipe(FleetRun.names[3])
             run.fleet.start(FleetRun.names[3])
         },
-        SagaStory(
+        ChangeStory(
             name: "join on a disk to be cleared", kind: .join, engine: engines[0], voters: 4,
             prelude: { $0.ask(.remove(node: FleetRun.names[3])) }
         ) { run in
@@ -95,7 +95,7 @@ struct SagaStory: Sendable, CustomTestStringConvertible {
             let store = run.fleet.nodes[node]?.identity.store
             run.ask(.add(node: node, role: .voter, groups: .all, wipe: store))
         },
-        SagaStory(name: "join as a replica", kind: .join, engine: engines[0], voters: 3) { run in
+        ChangeStory(name: "join as a replica", kind: .join, engine: engines[0], voters: 3) { run in
             run.fleet.add(FleetRun.names[3], role: .replica)
             run.fleet.start(FleetRun.names[3])
         },
@@ -105,7 +105,7 @@ struct SagaStory: Sendable, CustomTestStringConvertible {
 
     private static let join: @Sendable (FleetRun) -> Void = { $0.fleet.start(FleetRun.names[3]) }
 
-    /// The fleet before the saga; nil if changes stay in progress.
+    /// The fleet before the change; nil if changes stay in progress.
     func prepared() -> FleetRun? {
         let run = FleetRun(engine)
         guard run.form(voters) else { return nil }
@@ -114,7 +114,7 @@ struct SagaStory: Sendable, CustomTestStringConvertible {
             run.fleet.add(name, role: .replica)
             run.fleet.start(name)
             let isThere = run.run(.seconds(30)) {
-                $0.state.sagas.isEmpty && $0.state.groups(of: name) == FleetRun.groups
+                $0.state.changes.isEmpty && $0.state.groups(of: name) == FleetRun.groups
             }
             guard isThere else { return nil }
         }

@@ -1,9 +1,9 @@
 package import MusterModel
 
-extension Saga: WireKeyed, WireMapValue {
+extension Change: WireKeyed, WireMapValue {
     package static let shape = SchemaShape("saga", "A change of membership in progress.")
-    package static var zero: Saga {
-        Saga(
+    package static var zero: Change {
+        Change(
             kind: .join, node: .zero, store: .zero, reason: .request, principal: nil, requests: [],
             role: .voter, groups: .all, overrides: [], began: .zero, correlation: "")
     }
@@ -32,7 +32,7 @@ extension Saga: WireKeyed, WireMapValue {
     }
 }
 
-extension Saga.Newcomer: WireObject {
+extension Change.Newcomer: WireObject {
     package static let shape = SchemaShape("newcomer", "The new member of a replacement.")
     package static var zero: Self { Self(node: .zero, store: .zero) }
 
@@ -42,7 +42,7 @@ extension Saga.Newcomer: WireObject {
     }
 }
 
-extension Saga.Phase: WireUnion {
+extension Change.Phase: WireUnion {
     package static let tag: StaticString? = "phase"
     package static let cases = JSONWords<Self>(cases: [
         .active, .old(.zero), .stalled(.zero, retryAt: .zero),

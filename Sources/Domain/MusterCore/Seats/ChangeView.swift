@@ -2,8 +2,8 @@ package import MusterModel
 
 /// A change with its current steps. It is computed from the seats, and never stored.
 @dynamicMemberLookup
-package struct SagaView: Sendable {
-    package let record: Saga
+package struct ChangeView: Sendable {
+    package let record: Change
     /// The step for the whole node; nil if there is none.
     package fileprivate(set) var whole: Step?
     /// The step in each group.
@@ -15,20 +15,20 @@ package struct SagaView: Sendable {
     package var wholeWait: String?
 
     /// A property of the record.
-    package subscript<Value>(dynamicMember path: KeyPath<Saga, Value>) -> Value {
+    package subscript<Value>(dynamicMember path: KeyPath<Change, Value>) -> Value {
         record[keyPath: path]
     }
 }
 
-extension Saga {
+extension Change {
     /// The change with the steps of its seats. Of two seats in a group, the one that works now counts.
-    package func showing(_ seats: [Seat]) -> SagaView {
+    package func showing(_ seats: [Seat]) -> ChangeView {
         func rank(_ step: Step) -> Int {
             if step.name == .done { return 0 }
             if step.phase != .ready { return 4 }
             return step.name.isEntry || step.name == .takeBack ? 2 : step.blocked == nil ? 1 : 3
         }
-        var result = SagaView(record: self, whole: oldSteps.whole, steps: oldSteps.byGroup)
+        var result = ChangeView(record: self, whole: oldSteps.whole, steps: oldSteps.byGroup)
         for seat in seats {
             guard let group = seat.group else {
                 result.whole = seat.step
