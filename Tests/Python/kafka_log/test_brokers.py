@@ -423,14 +423,16 @@ class BrokerTests(SharingCase):
             world.wait_for_journal()
             _, beating = self.fleet(world)
             writer = world.sender()
-            with beating, Ticker(0.1, lambda: self.restarts(world, world.clusters, writer)):
-                end = time.monotonic() + 10
-                while time.monotonic() < end or len(writer.acknowledged) <= 10:
-                    self.assertLess(time.monotonic(), end + LIMIT, "hardly anything arrives meanwhile")
-                    self.stutter()
-            audit = self.check(world)
-            self.assert_no_living_node_was_touched(world)
-            self.assertEqual(self.told(world, "sagaStarted"), [])
+            # The nodes stay alive until the checks are over.
+            with beating:
+                with Ticker(0.1, lambda: self.restarts(world, world.clusters, writer)):
+                    end = time.monotonic() + 10
+                    while time.monotonic() < end or len(writer.acknowledged) <= 10:
+                        self.assertLess(time.monotonic(), end + LIMIT, "hardly anything arrives meanwhile")
+                        self.stutter()
+                audit = self.check(world)
+                self.assert_no_living_node_was_touched(world)
+                self.assertEqual(self.told(world, "sagaStarted"), [])
             self.assert_alive(world)
             print(f"stuttering brokers: {len(writer.acknowledged)} inputs, {audit.accepted} decisions, {audit.void} void records")
 

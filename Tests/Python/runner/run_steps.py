@@ -23,13 +23,11 @@ from typing import Any, Iterator, NoReturn, Optional
 
 import failures
 import steps
-from step import LEFT_OUT, ROOT, Level, Step
+from step import LEFT_OUT, PARTLY_ON_KAFKA, ROOT, Level, Step
 
 LOGS = ROOT / ".build/logs"
 PASSED = ROOT / ".build/passed.json"
 MARK = "MUSTER_TEST_RUN"
-# Linux may share the processor among sessions first, and each step has its own. So the session needs the low priority too.
-AT_LOWEST_PRIORITY = ["nice", "-n", "19", "sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec "$@"', "sh"]
 # The number of failures of a step that are explained.
 TOLD_MAX = 10
 HOW_TO_GET = {"kafka": "for Kafka, unpack a binary release from https://kafka.apache.org/downloads, install Java 17, and set KAFKA_HOME "
@@ -220,8 +218,6 @@ class Run:
     def attempt(self, step: Step) -> Optional[str]:
         """Returns what is wrong; None if the step has passed."""
         words = command(step, self.options.only, self.values)
-        if step.is_background:
-            words = [*AT_LOWEST_PRIORITY, *words]
         more = {name: value.format_map(self.values) for name, value in step.environment.items()}
         wrong = self.execute(step.name, words, step.limit * (4 if self.options.level is Level.SEARCH else 1), step.grace, more)
         output = (LOGS / f"{step.name}.txt").read_text(errors="replace")
@@ -300,6 +296,9 @@ class Run:
     def finish(self) -> NoReturn:
         count = collections.Counter(self.outcomes.values())
         skipped = [name for name, outcome in self.outcomes.items() if outcome == "skipped"]
+        if not self.broker.home and (partly := [name for name in PARTLY_ON_KAFKA if name in self.outcomes]):
+            skipped += [f"a part of {name}" for name in partly]
+            self.reasons[HOW_TO_GET["kafka"]] = None
         if skipped:
             print("; ".join([f"skipped: {', '.join(skipped)}", *self.reasons]))
         used = os.times()

@@ -15,6 +15,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 PYTHON = "{python} Tests/Python/"
 # The exit code of a step that this machine cannot run. The last line of its output says why.
 LEFT_OUT = 77
+# The steps that leave out some of their tests if there is no Kafka.
+PARTLY_ON_KAFKA = ("MusterLogTests", "readme", "managers-killed")
 
 
 class Level(enum.IntEnum):
@@ -43,8 +45,6 @@ class Step:
     has_long_form: bool = False
     # How many of the runner's lanes it takes. Servers use processor time while they wait, so too many at once finish nothing.
     lanes: int = 1
-    # A long build runs at the lowest priority, in the time that the servers leave.
-    is_background: bool = False
     # The steps that must have passed before.
     after: tuple[str, ...] = ("build-tests",)
     # "kafka": a broker with its address in MUSTER_TEST_KAFKA. Otherwise the name of a variable that must be set.
@@ -66,7 +66,7 @@ class Step:
     @property
     def uses_kafka(self) -> bool:
         """Whether it gets a broker if there is one."""
-        return "kafka" in self.needs or self.name in ("MusterLogTests", "readme")
+        return "kafka" in self.needs or self.name in PARTLY_ON_KAFKA
 
     def depends_on(self, variable: str) -> bool:
         implied = {"KAFKA_HOME": self.uses_kafka, "MUSTER_SPECS": "{specs}" in self.command}

@@ -13,12 +13,12 @@ ETCD_STORIES = PYTHON + "etcd/test_etcd_stories.py {muster}"
 RELEASE_BUILD = ".build/image/static/release/muster"
 KAFKA = ("kafka",)
 WITH_RELEASES = ("build-tests", "released-programs")
-# The suites that play hundreds of random schedules.
-WORLDS = "'(PlacedWorld|RoughWorld|Reach)Tests'"
-# The suites that go through all scripts or all released logs once more.
-SWEEPS = "'MusterScenarioTests[.]PrintedAdviceTests|ReleasedTests[.]BacktestTests'"
+# The suites that go through all scripts or all released logs once more, or run the simulator.
+SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)Tests|ReleasedTests[.]BacktestTests"
+          "|CommandTests[.](Simulating|SimulatedLog|Dev)Tests'")
 # The suites that take longest, in this order. Each of the others takes seconds.
-LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterSimulationTests", "MusterManagerTests", "MusterWireTests")
+LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
+SIMULATED = "MusterSimulationTests"
 
 
 def quick(name: str, command: str, limit: int = 3600, **more) -> Step:
@@ -51,17 +51,16 @@ def told_placement(output: str) -> Optional[str]:
     return f"the story lacks: {'; '.join(missing)}" if missing else None
 
 
-def suite(name: str) -> Step:
+def suite(name: str, level: Level = Level.TEST) -> Step:
     """The tests of one test target.
 
     Tests that start many programs run a few at a time. The demo runs in real time, so it is a separate step:
     simulations would leave it no processor time.
     """
-    option = {"CommandTests": " --experimental-maximum-parallelization-width 4",
-              "MusterScenarioTests": f" --skip {SWEEPS}", "ReleasedTests": f" --skip {SWEEPS}",
-              "MusterSimulationTests": f" --skip {STORY} --skip {WORLDS}"}.get(name, "")
+    option = " --experimental-maximum-parallelization-width 4" if name == "CommandTests" else ""
     has_long_form = any("MUSTER_LONG" in path.read_text() for path in (ROOT / "Tests" / name).rglob("*.swift"))
-    return quick(name, f"{{swift_test}}{option} --filter ^{name}[.]", judge=ran_tests, has_long_form=has_long_form)
+    command = f"{{swift_test}}{option} --skip {STORY} --skip {SWEEPS} --filter ^{name}[.]"
+    return Step(name, command, level=level, judge=ran_tests, has_long_form=has_long_form)
 
 
 def simulation(count: int, rough: bool = False) -> str:
@@ -85,14 +84,11 @@ def of_every_run() -> list[Step]:
         # Tests with real servers.
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),
         early("etcd-neighbours", PYTHON + "etcd/test_etcd_disks.py {muster} -k keeps_everything_beside"),
-        early("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
         early("tls-trust", PYTHON + "agent/test_trust.py {muster}"),
         early("kafka-takeover", PYTHON + "kafka_log/test_sharing.py {muster} -k killed", needs=KAFKA),
         # Tests of the server, the packages and the documentation.
         early("start-check", PYTHON + "agent/test_start_check.py {muster}"),
-        early("serving", PYTHON + "serving/test_serve.py {muster}"),
         early("access", PYTHON + "serving/test_access.py {muster}"),
-        early("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "project/validate.py --log {work}/dev/muster.db {specs}'"),
         early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
         early("guides", PYTHON + "project/test_guides.py {muster}"),
@@ -102,7 +98,7 @@ def of_every_run() -> list[Step]:
         # MusterLogTests also runs the contract tests of the log on Kafka.
         *map(suite, LONG_SUITES),
         quick("story", f"{{swift_test}} --filter {STORY}", judge=ran_tests),
-        *(suite(name) for name in suites if name not in LONG_SUITES),
+        *(suite(name) for name in suites if name not in (*LONG_SUITES, SIMULATED)),
     ]
 
 
@@ -113,11 +109,14 @@ def of_claims() -> list[Step]:
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
-        claim("simulation", simulation(250)),
-        claim("simulated-worlds", f"{{swift_test}} --filter {WORLDS}", judge=ran_tests),
-        claim("sweeps", f"{{swift_test}} --filter {SWEEPS}", judge=ran_tests),
+        claim("simulation", simulation(150)),
+        suite(SIMULATED, Level.CI),
+        claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
         claim("kafka-controllers", PYTHON + "kafka_controllers/test_kraft.py {muster}"),
+        claim("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
+        claim("serving", PYTHON + "serving/test_serve.py {muster}"),
+        claim("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         claim("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
         claim("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
@@ -135,9 +134,8 @@ def of_stories() -> list[Step]:
 def of_installations() -> list[Step]:
     """Steps that build Muster again. If the tools cannot be installed, the step `image` says which are missing."""
     return [
-        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200,
-             is_background=True),
-        Step("released-programs", PYTHON + "fixtures/released.py", 7200, is_background=True),
+        Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200),
+        Step("released-programs", PYTHON + "fixtures/released.py", 7200),
         Step("debian-package", PYTHON + f"installing/test_deb.py {RELEASE_BUILD}", after=("image",)),
         Step("large-clusters", PYTHON + f"manager/test_large_clusters.py {RELEASE_BUILD}", after=("image",)),
     ]

@@ -244,12 +244,12 @@ class RunnerTests(unittest.TestCase):
 
     def test_a_step_that_cannot_run_here_is_skipped_with_its_reason_and_so_are_those_that_need_it(self):
         self.plant('''quick("one", "sh -c 'echo there is no tool; exit 77'", after=())''', 'quick("two", "false", after=("one",))',
-                   'quick("three", "false", after=(), needs=KAFKA)')
+                   'quick("three", "false", after=(), needs=KAFKA)', 'quick("readme", "true", after=())')
         output = self.run_steps(code=0, KAFKA_HOME="")
         (line,) = re.findall("(?m)^skipped: .*", output)
-        for part in ("one", "two", "three", "there is no tool", "set KAFKA_HOME"):
+        for part in ("one", "two", "three", "a part of readme", "there is no tool", "set KAFKA_HOME"):
             self.assertIn(part, line)
-        self.assertIn("0 passed, 0 failed, 3 skipped", output)
+        self.assertIn("1 passed, 0 failed, 3 skipped", output)
 
     def test_a_step_that_takes_all_lanes_runs_alone(self):
         def noted(name, lanes):
@@ -258,11 +258,6 @@ class RunnerTests(unittest.TestCase):
         self.plant(noted("one", 1), noted("wide", 4), noted("last", 1))
         self.run_steps(code=0)
         self.assertEqual((self.root / "order").read_text().split(), ["one", "one", "wide", "wide", "last", "last"])
-
-    def test_a_step_in_the_background_has_the_lowest_priority(self):
-        self.plant("""quick("long", "sh -c 'nice >priority'", after=(), is_background=True)""")
-        self.run_steps(code=0)
-        self.assertEqual((self.root / "priority").read_text(), "19\n")
 
     def test_a_step_leaves_out_the_tests_of_another(self):
         self.plant('quick("planted", PYTHON + "planted.py {muster}", after=(), without="test_sum")')

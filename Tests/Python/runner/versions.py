@@ -80,7 +80,8 @@ before a lost one leaves."""),
         Release("4.3.1", "`KAFKA_HOME`", "kafka-real-controllers"),
     ], """\
 They need a dynamic quorum (`kraft.version=1`), which Kafka has since 3.9. The step `demo-kafka` also checks that a
-static quorum of 3.9.2 is refused. If a controller does not know a request of the agent, `muster status` names it."""),
+static quorum of 3.9.2 is refused; a dynamic one of 3.9 is not tried.
+If a controller does not know a request of the agent, `muster status` names it."""),
     System("RabbitMQ", [
         rabbitmq("3.10.5", "conda-forge"),
         Release("3.10.8", "Debian 12", "rabbitmq", "rabbitmq-server"),
@@ -113,7 +114,7 @@ BEGINNING = """\
 # Supported versions
 
 A release is supported if a test runs on it. Each table has the oldest and the newest release of each line that the tests
-can get. Other releases are not tried. `scripts/test STEP` repeats a test.
+can get, from etcd 3.4 and RabbitMQ 3.10 on. Other releases are not tried. `scripts/test STEP` repeats a test.
 
 The package is built on Debian 12. The step `debian-package` installs, uses, upgrades and removes it on Debian 12, 13 and
 sid. Ubuntu is not tried."""
