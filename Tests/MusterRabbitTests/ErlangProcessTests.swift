@@ -20,4 +20,17 @@ struct ErlangProcessTests {
         let answer = await process.ask(limit: .seconds(600)) { _ in .atom("question") }
         #expect(answer == .failure(.failed("erl has ended: no boot file")))
     }
+
+    @Test(.timeLimit(.minutes(30)))
+    func `warnings do not disturb an answer`() async throws {
+        // The answer to the first request: {Number, {value, ok}}, with its length.
+        let frame = #"\000\000\000\022\203\150\002\141\001\150\002\167\005value\167\002ok"#
+        let script =
+            "head -c 1 <&3 >/dev/null; echo 'Warning: deprecated'; echo '=WARNING REPORT=' >&2; "
+            + "printf '\(frame)' >&4; cat <&3 >/dev/null"
+        let process = try ErlangProcess(
+            ["/bin/sh", "-c", script], environment: ["PATH=/usr/bin:/bin"])
+        let answer = await process.ask(limit: .seconds(600)) { _ in .atom("question") }
+        #expect(answer == .success(.atom("ok")))
+    }
 }

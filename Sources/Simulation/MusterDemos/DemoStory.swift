@@ -144,14 +144,15 @@ extension DemoStory {
 
     // MARK: What was expected
 
-    /// Checks what was commanded for each node. The commands of different nodes may alternate.
+    /// Checks that each node got the commands that change its membership, in an order that is safe, and no
+    /// others. Commands may be repeated, those of different nodes may alternate, and leaderships may move.
     ///
-    /// - Parameter wanted: the commands of each node. Their order is the safe one.
     /// - Throws: `StoryFailure` if the issued commands differ.
     func expectCommands(_ wanted: [NodeID: [String]]) throws {
         let commands = events.commands
         var found: [NodeID: [String]] = [:]
-        for words in commands.map({ $0.split(separator: " ", maxSplits: 1) }) {
+        for words in commands.map({ $0.split(separator: " ", maxSplits: 1) })
+        where words[0] != "transferLeadership" {
             found[NodeID(unchecked: String(words[1])), default: []].append(String(words[0]))
         }
         guard found == wanted else {

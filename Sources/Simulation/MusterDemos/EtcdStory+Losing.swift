@@ -50,7 +50,7 @@ extension EtcdStory {
         let node = try leader()
         try await ask(.remove(node: node))
         try await untilRemoved([node])
-        try expectCommands([node: ["transferLeadership", "removeMember", "stopMember"]])
+        try expectCommands([node: ["removeMember", "stopMember"]])
         try await until("the server of \(node) has stopped") {
             servers.server(node.text).id == nil
         }

@@ -33,9 +33,11 @@ class DemoTests(DemoCase):
         wait_for("nothing is left", lambda: not self.left())
         told = json.loads(done.stdout)
         commands = {part["part"]: [command.split() for command in part["commands"]] for part in told["parts"]}
-        actions = {name: [action for action, _ in each] for name, each in commands.items()}
-        self.assertEqual(actions, {"form": [], "join": JOINING, "lose": ["removeMember", *JOINING], "leader": ["removeMember", "stopMember"],
-                                   "replace": ["removeMember", *JOINING]})
+        # For each part, what each node got. The commands of different nodes may alternate.
+        actions = {name: sorted([action for action, of in each if of == node] for node in {node for _, node in each})
+                   for name, each in commands.items()}
+        self.assertEqual(actions, {"form": [], "join": [JOINING], "lose": sorted([["removeMember"], JOINING]),
+                                   "leader": [["removeMember", "stopMember"]], "replace": [["removeMember", *JOINING]]})
         # The controller with the new disk has the same name.
         self.assertEqual(len({node for _, node in commands["replace"]}), 1)
         self.assertGreater(told["written"], 500)

@@ -13,7 +13,7 @@ extension RabbitExecutor {
             return .failed(.unsupported, retryable: false, "RabbitMQ copies its queues itself")
         }
         guard work.command.store == folder.mark.identity.store else {
-            return .failed(.rejected, retryable: false, "this disk is another store")
+            return .failed(.rejected, retryable: false, "the command is for another disk")
         }
         var work = work
         work.command.group = nil
