@@ -155,7 +155,7 @@ struct HealthTests {
             #expect(other.status == 0, "\(other.out) \(other.err)")
             let standalone = try await scene.muster(
                 "wait", "--for", "cluster/other=configured", "--timeout", "100ms")
-            #expect(standalone.status == 8 && standalone.out.contains("standalone"))
+            #expect(standalone.status == 8 && standalone.out.contains("no policy"))
             let typo = try await scene.muster(
                 "wait", "--for", "cluster/ordres=thawed", "--timeout", "100ms")
             #expect(

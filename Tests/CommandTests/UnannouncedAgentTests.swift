@@ -56,6 +56,10 @@ struct UnannouncedAgentTests {
                 let status = try await scene.muster("status")
                 #expect(
                     status.status == 3 && status.out.contains("n1 in cluster kv"), "\(status.out)")
+                let named = try await scene.muster("status", "--cluster", "kv")
+                #expect(named.status == 3 && named.out.contains(Self.advice), "\(named.err)")
+                let other = try await scene.muster("status", "--cluster", "vk")
+                #expect(other.status != 3 && other.err.contains("vk"), "\(other.out)")
             }
             try scene.sqlite("UPDATE records SET time = time - 600000 WHERE topic = 'events'")
             #expect(try await !scene.muster("status").out.contains(Self.advice))

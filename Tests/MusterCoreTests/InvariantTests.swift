@@ -67,7 +67,7 @@ struct InvariantTests {
             Damage { $0.freeze = ClusterState.Freeze(since: $0.at, silent: []) }
         ),
         (
-            "request r9 is accepted, and no saga is to answer it",
+            "request r9 is accepted, and no change is to answer it",
             Damage {
                 let id = RequestID(unchecked: "r9")
                 $0.requests.append(RequestRecord(id: id, outcome: .accepted))
@@ -89,7 +89,7 @@ struct InvariantTests {
             }
         ),
         (
-            "a saga runs without a policy",
+            "a change runs without a policy",
             Damage {
                 remove(voter, from: &$0)
                 $0.policy = nil

@@ -48,14 +48,12 @@ struct PrintedText {
     static func lasting(in world: ScriptWorld) -> [PrintedText] {
         let state = world.state
         let found = ClusterProblems(of: state, world.evidence, now: world.now, isAlone: false)
-        let steps = FailingStep.all(in: state).map {
-            $0.problem(in: state, world.evidence, now: world.now, cluster: state.id, because: nil)
-        }
+
         let advice = state.openAdvice(evidence: world.evidence, at: world.now)
         let headlines = state.allNodes.map {
             Messages.headline(of: $0, state, advice, in: state.id)
         }
-        return ((found.problems + steps).map(\.sentence) + headlines).map {
+        return (found.problems.map(\.sentence) + headlines).map {
             var text = PrintedText($0, in: world)
             text.isLasting = true
             return text

@@ -99,8 +99,8 @@ struct ScriptRunner {
         case "carry": world.carriesOut = words == ["on"]
         case "fail": fail(words)
         case "mend":
-            world.failures[words[0]] = nil
-            world.failing.remove(words[0])
+            world.failures[words.joined(separator: " ")] = nil
+            world.failing.remove(words.joined(separator: " "))
         case "wait": world.wait(try Self.duration(words[0]))
         case "behind": world.fallBehind(by: try Self.duration(words[0]))
         case "away": world.mischief.isAway = true

@@ -154,4 +154,114 @@ import Testing
         #expect(state.groups[GroupID(unchecked: "late")]?.voters.map(\.text) == ["n1", "n2", "n3"])
         #expect(state.membership(of: NodeID(unchecked: "n4")) == .removed)
     }
+
+    @Test mutating func `a learner that gets entries and never comes closer is given up`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy join=open catchUpTimeout=2m\nwait 5s\nup n4\nwait 4s\n"
+                + "lag n4 500\nwait 100s")
+        #expect(problems == [])
+        try run("wait 90s")
+        let problem = try #require(problems.first)
+        #expect(
+            problem.contains("catchUpTimeout") && problem.contains("check the server of n4"),
+            "\(problem)")
+    }
+
+    @Test mutating func `a learner that comes closer is waited for`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy join=open catchUpTimeout=2m\nwait 5s\nup n4\nwait 4s"
+        )
+        for lag in stride(from: 500, through: 100, by: -50) { try run("lag n4 \(lag)\nwait 1m") }
+        #expect(problems == [] && state.changes.values.map(\.isStalled) == [false])
+    }
+
+    @Test mutating func `a command that keeps failing is one problem for all groups`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1 g2\npolicy join=open\nwait 5s\nfail addMember notLeader always\n"
+                + "up n4\nwait 40s")
+        #expect(problems.count == 1, "\(problems)")
+        for part in ["has failed", "g2", "`muster cancel n4`"] {
+            #expect(problems.first?.contains(part) == true, "\(problems)")
+        }
+        try run("mend addMember\nwait 3m")
+        #expect(problems == [] && state.changes.isEmpty)
+    }
+
+    @Test mutating func `a dispute is overdue although other decisions are made`() throws {
+        runner.world.capabilities.configurationVersion = .readPoint
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy catchUpTimeout=2m\nwait 5s\ndispute g1 n3\nwait 90s"
+        )
+        #expect(problems == [])
+        try run("request pause\nrequest resume\nwait 40s")
+        #expect(
+            problems.first?.hasSuffix("restart the server of its leader") == true, "\(problems)")
+    }
+
+    @Test mutating func `a disk that another group needs is not to be emptied`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy replacement=observe\nwait 5s\nsilence n3\nwait 15s\n"
+                + "disk n3\nwait 1s\nfound g2 n3\nwait 5s")
+        runner.world.nodes.update(NodeID(unchecked: "n3")) { $0.blank = false }
+        try run("restart n3\nwait 40s")
+        var problem = try #require(problems.first { $0.hasPrefix("member n3 does not count") })
+        #expect(
+            !problem.contains("move its data away") && problem.contains("--group g2"), "\(problem)")
+        try run("hand add n1 g2\nhand add n2 g2\nwait 20s")
+        problem = try #require(problems.first { $0.hasPrefix("member n3 does not count") })
+        #expect(problem.contains("move its data away"), "\(problem)")
+    }
+
+    @Test mutating func `a stalled removal of a silent node ends when the node returns`() throws {
+        try run(
+            "cluster n1 n2 n3 n4 n5 groups g1\npolicy removalDelay=1m\nwait 5s\n"
+                + "fail removeMember rejected always\nsilence n5\nwait 2m")
+        #expect(state.changes.values.map(\.isStalled) == [true])
+        try run("return n5\nwait 20s")
+        #expect(state.changes.isEmpty && problems == [], "\(problems)")
+    }
+
+    @Test mutating func `a node that restarts is tried again without its pause`() throws {
+        try run(
+            "cluster n1 n2 n3 groups g1\npolicy join=open\nwait 5s\nfail addMember rejected always\nup n4\nwait 110m"
+        )
+        try run("mend addMember\nrestart n4\nwait 2m")
+        #expect(problems == [] && state.groups.values.map(\.voters.count) == [4])
+    }
+
+    @Test func `after a burst of writes, a lag that shrinks is progress`() {
+        var trend = LagTrend()
+        let lags: [UInt64] = [20, 30, 20, 19, 3000, 5000, 4900, 4950, 4800]
+        #expect(lags.filter { trend.isProgress($0) } == [20, 19, 4900, 4800])
+    }
+
+    @Test
+    mutating func `a removal that has begun goes on after its retry, although the node is back`()
+        throws
+    {
+        try run(
+            "cluster n1 n2 n3 n4 n5 groups g1 g2\npolicy removalDelay=1m\nwait 5s\n"
+                + "fail removeMember rejected g2 always\nsilence n5\nwait 2m")
+        #expect(state.groups(of: NodeID(unchecked: "n5")).map(\.text) == ["g2"])
+        try run("return n5\nwait 20s\nmend removeMember g2\nwait 11m")
+        #expect(state.groups(of: NodeID(unchecked: "n5")).isEmpty)
+    }
+
+    @Test mutating func `a drain waits for groups whose members are not reported`() throws {
+        try run(Self.placed(groups: 1) + "found late n1 n2 n3\nrequest drain n4")
+        #expect(lastOutcome == .accepted)
+        try run("wait 5s")
+        #expect(lastOutcome == .completed)
+    }
+
+    @Test mutating func `moves whose target is taken away have not failed`() throws {
+        try run(Self.placed(groups: 1) + "carry off\nrequest drain n3\nwait 1s")
+        for _ in 1...5 {
+            #expect(state.moves.count == 1)
+            try run("request hold n4\nwait 1s")
+            #expect(state.moves.isEmpty)
+            try run("request release n4\nwait 1s")
+        }
+        #expect(state.groups.values.map(\.repetition?.count) == [1] && problems == [])
+    }
 }

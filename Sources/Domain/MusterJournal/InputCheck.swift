@@ -213,7 +213,7 @@ struct InputCheck {
             text = "decision \(answer.sequence) answers an input of cluster \(pending.cluster)"
         } else if isSame {
             text =
-                "decision \(answer.sequence) says that its input was appended at "
+                "decision \(answer.sequence) says that its input was written at "
                 + "\(answer.appended), the log says at \(pending.appended)"
         } else if case .bytes(let bytes) = pending.event {
             text += ": " + Self.difference(answer.event, bytes)

@@ -15,18 +15,11 @@ extension ClusterProblems {
     ) async throws {
         self.init(of: state, evidence, now: now, isAlone: isAlone)
         for index in problems.indices {
-            guard let group = problems[index].failingGroup,
-                let reason = try await FailedCommands.lastReason(in: group, state, log)
+            guard let failing = problems[index].failing,
+                let reason = try await FailedCommands.lastReason(of: failing, state, log)
             else { continue }
             problems[index].add(lastReason: reason)
         }
         problems += try await RivalPlace.problems(of: state, log)
-        for step in FailingStep.all(in: state) {
-            let reason = try await FailedCommands.lastReason(of: step, state, log)
-            problems.append(
-                step.problem(
-                    in: state, evidence, now: now, cluster: isAlone ? nil : state.id,
-                    because: reason))
-        }
     }
 }

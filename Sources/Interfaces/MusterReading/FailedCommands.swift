@@ -7,22 +7,19 @@ import MusterWire
 
 /// Finds what agents said about failed commands.
 enum FailedCommands {
-    /// What an agent said of the last failed command for the node; nil if it said nothing.
+    /// What an agent said of the last failed command; nil if it said nothing.
     static func lastReason(
-        of failing: FailingStep, _ state: ClusterState, _ log: any EventLog
+        of failing: Problem.Failing, _ state: ClusterState, _ log: any EventLog
     ) async throws -> String? {
-        try await lastReason(
-            state.nodes[failing.node]?.trail, since: failing.step.step.since, state, log)
-    }
-
-    /// The same for the moves of a group that fail again and again.
-    static func lastReason(
-        in group: GroupID, _ state: ClusterState, _ log: any EventLog
-    ) async throws -> String? {
-        guard let known = state.groups[group], let series = known.repetition else { return nil }
-        let policy = state.policy ?? Policy()
-        let since = max(series.since, series.last - series.pause(policy) - policy.stallRetry)
-        return try await lastReason(known.trail, since: since, state, log)
+        switch failing {
+        case .step(let node, let since):
+            return try await lastReason(state.nodes[node]?.trail, since: since, state, log)
+        case .moves(let group):
+            guard let known = state.groups[group], let series = known.repetition else { return nil }
+            let policy = state.policy ?? Policy()
+            let since = max(series.since, series.last - series.pause(policy) - policy.stallRetry)
+            return try await lastReason(known.trail, since: since, state, log)
+        }
     }
 
     private static func lastReason(

@@ -151,9 +151,24 @@ extension Decider {
         case .storeChanged where refusal.text.isEmpty:
             return [
                 Advice(.replace(node: node, with: node), to: "replace the lost disk of \(name)")
-            ]
+            ] + (nodes[node]?.blank == false ? moreVoters(in: cluster.groupsRelying(on: node)) : [])
         default: return []
         }
+    }
+
+    /// A request that makes another member of the cluster a voter of the first of these groups.
+    private func moreVoters(in relying: [GroupID]) -> [Advice] {
+        guard let group = relying.first else { return [] }
+        let others = nodes.filter {
+            $0.value.role == .voter && cluster.isMember($0.key)
+                && !cluster.isVoter($0.key, in: group)
+        }
+        let joins = others.lazy.map { other, _ in
+            Advice(
+                .add(node: other, role: .voter, groups: .list([group]), wipe: nil),
+                to: "make \(other.text) a voter of \(group.text)")
+        }
+        return joins.first(where: accepts).map { [$0] } ?? []
     }
 }
 

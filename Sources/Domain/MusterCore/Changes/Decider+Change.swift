@@ -1,7 +1,7 @@
 internal import MusterModel
 
-// The life of a change. It only asks for seats and answers requests: it ends when its seats are
-// reality, when one has failed, or when it is not needed. It decides the order of nothing.
+// What the change of a node has beyond the life cycle of all intents: its node may get another disk,
+// and its servers are stopped at the end.
 
 extension Decider {
     /// Judges the proposals about a node, its change, and what is wanted of its servers and its disk.
@@ -12,13 +12,13 @@ extension Decider {
         }
         let change = changes[node]
         // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
-        if let change, change.kind.isSuperseded, change.oldFailure == nil,
+        if let change, change.kind.isSuperseded,
             nodes.look(node, { $0.leaving && $0.liveness == .up }) == true,
             !listen(.removal(node), removeByItself(node, .leave, after: change))
         {
             return
         }
-        let verdict = change.map { advance($0, seats.of(.change(node))) } ?? begin(node)
+        let verdict = change.map { self.verdict(on: .ofNode($0)) } ?? begin(node)
         guard listen(.change(node), verdict), let chore = seats[node, nil], cluster.isWorking(chore)
         else {
             return
@@ -26,55 +26,8 @@ extension Decider {
         _ = listen(Matter(chore), StepMachine(self, chore).verdict)
     }
 
-    private func advance(_ change: Change, _ own: [Seat]) -> Verdict {
-        if let events = endOfOldChange(change) { return .act(events) }
-        if case .stalled(let refusal, let retryAt) = change.phase {
-            return verdict(onStalled: change, own, refusal, retryAt)
-        }
-        if let refusal = whyNeedless(change, own) { return .act(end(change, refusal)) }
-        if let verdict = onAnotherDisk(change, own) ?? afterFailure(change, own) { return verdict }
-        // A group may appear at any time, and somebody may add a node that leaves to one.
-        let followsGroups =
-            change.kind == .join ? nodes[change.node]?.liveness == .up : change.kind.takesOut
-        if followsGroups, own.first?.want != .stopped,
-            let late = Events(want(seats(for: change, isRunning: true), for: change))
-        {
-            return .act(late)
-        }
-        return wait(forAnyOf: own.filter { $0.group != nil && cluster.isOpen($0) })
-            ?? finish(change, chore: own.first { $0.group == nil })
-    }
-
-    /// Why the change has lost its reason; nil if it continues. A successor stays a learner.
-    private func whyNeedless(_ change: Change, _ own: [Seat]) -> Refusal? {
-        let (node, known) = (change.node, nodes[change.node])
-        let isBack = change.reason == .silence && known?.liveness == .up
-        switch change.kind {
-        case .join:
-            // The node became a member by hand, so its disk is not cleared.
-            if own.first?.step.name == .clear, cluster.isMember(node) { return .superseded(node) }
-            // It was removed from all groups by hand. Then only a request adds it again.
-            guard let tombstone = tombstones[change.store], tombstone.reason == .external,
-                tombstone.at >= change.began, !cluster.isMember(node)
-            else { return nil }
-            return .tombstoned(node, tombstone.reason.rawValue)
-        case .remove, .leave:
-            return isBack && change.requests.isEmpty && !hasBegun(change) ? .inContactAgain(node) : nil
-        case .replace:
-            if hasTakenOut(change) { return nil }
-            if !change.isInPlace { return isBack ? .inContactAgain(node) : nil }
-            // Its silence leads to a removal or to another replacement.
-            if change.isAutomatic && known?.liveness == .down { return .nodeDown(node) }
-            return cluster.isMember(node) ? nil : .superseded(node)
-        // The group has the member on its lost disk, which is replaced.
-        case .demote where known?.identity.store == change.store:
-            return known.flatMap { cluster.boundElsewhere($0.identity) }
-        case .promote, .demote, .transfer: return nil
-        }
-    }
-
     /// What follows if the node that comes in runs with another disk; nil if it does not.
-    private func onAnotherDisk(_ change: Change, _ own: [Seat]) -> Verdict? {
+    func onAnotherDisk(_ change: Change, _ own: [Seat]) -> Verdict? {
         guard !change.kind.isRemoval, isOnAnotherDisk(change), let known = nodes[change.joiner.node]
         else { return nil }
         // Clearing a disk gives it another store. That step ends first.
@@ -93,7 +46,7 @@ extension Decider {
     }
 
     /// What follows if a step has failed for good; nil if none has.
-    private func afterFailure(_ change: Change, _ own: [Seat]) -> Verdict? {
+    func afterFailedStep(of change: Change, _ own: [Seat]) -> Verdict? {
         for seat in own {
             guard let refusal = seat.step.failure else { continue }
             // A removed store gets the stop command again later.
@@ -118,7 +71,7 @@ extension Decider {
     // MARK: The end
 
     /// The rest of a change whose groups are as it wants them.
-    private func finish(_ change: Change, chore: Seat?) -> Verdict {
+    func finish(_ change: Change, chore: Seat?) -> Verdict {
         let node = change.node
         switch change.kind {
         case .promote, .demote, .transfer: return .act(end(change))
@@ -147,7 +100,8 @@ extension Decider {
         {
             return chore.map(wait(for:)) ?? .act(stop(change))
         }
-        guard !isRecorded(change) || !joined.isEmpty, let over = Events(removed(change) + joined) else {
+        guard !isRecorded(change) || !joined.isEmpty, let over = Events(removed(change) + joined)
+        else {
             return .act(end(change))
         }
         return .act(over.then(answers(change, nil)))
@@ -167,7 +121,8 @@ extension Decider {
             return .act(stall(change, .nodeDown(change.node)))
         }
         if let chore, !chore.isDone { return wait(for: chore) }
-        return chore == nil && canStop(change.own) ? .act(stop(change)) : waitForAgent(of: change.node)
+        return chore == nil && canStop(change.own)
+            ? .act(stop(change)) : waitForAgent(of: change.node)
     }
 
     private func stop(_ change: Change) -> Events {
@@ -177,7 +132,8 @@ extension Decider {
     /// Whether a group has the member that the change takes out. For a removed store and in a
     /// replacement, members with another disk do not count.
     func isBack(_ change: Change) -> Bool {
-        let isOfDisk = change.kind == .replace || tombstones[change.store] != nil || cluster.isPlaced
+        let isOfDisk =
+            change.kind == .replace || tombstones[change.store] != nil || cluster.isPlaced
         return groups.hasValue { group in
             guard let member = group.member(change.node) else { return false }
             return change.isInPlace
@@ -202,21 +158,13 @@ extension Decider {
         return [.node(.removed(change.node, store: change.store, reason: reason))]
     }
 
-    /// Ends a change and answers the requests that wait for it.
-    func end(_ change: Change, _ refusal: Refusal? = nil) -> Events {
-        Events(.change(.ended(change.node, refusal))).then(answers(change, refusal))
-    }
-
-    /// The answers to all requests that wait for a change. A stalled one has answered them.
-    func answers(_ change: Change, _ refusal: Refusal?) -> [Event] {
-        change.isStalled ? [] : change.requests.map { .request(.completed($0, refusal)) }
-    }
-
     // MARK: Progress
 
     /// Whether the node has left a group, or a command for that is in progress.
     func hasTakenOut(_ change: Change) -> Bool {
-        seats.all.contains { $0.node == change.node && $0.owner == .change(change.node) && $0.hasLeft }
+        seats.all.contains {
+            $0.node == change.node && $0.owner == .change(change.node) && $0.hasLeft
+        }
     }
 
     /// Whether anything was commanded or done to take the node out.

@@ -22,7 +22,8 @@ extension Decider {
         {
             left.append(chore(.stopped, change.joiner, of: nil))
         }
-        return (isRetried ? stall(change, refusal) : end(change, refusal)).after(want(left, for: change))
+        return (isRetried ? stall(change, refusal) : end(change, refusal)).after(
+            want(left, for: change))
     }
 
     func stall(_ change: Change, _ refusal: Refusal) -> Events {
@@ -81,33 +82,22 @@ extension Decider {
 
     // MARK: Stalled
 
-    /// A stalled change cleans up, ends if it is not needed, and is planned again when it is due.
-    func verdict(onStalled change: Change, _ own: [Seat], _ refusal: Refusal, _ retryAt: Timestamp)
-        -> Verdict
-    {
-        if let cleanup = wait(forAnyOf: own.filter(cluster.isOpen)) { return cleanup }
-        if change.kind == .replace && hasTakenOut(change) {
-            if let events = emptiedPlaces(change, own, refusal, retryAt) { return .act(events) }
-        } else if needsSomethingElse(change) {
-            return .act(end(change))
+    /// A stalled change is planned again when its pause is over.
+    func verdict(onStalled change: Change, _ own: [Seat]) -> Verdict? {
+        guard case .stalled(let refusal, let retryAt) = change.phase else { return nil }
+        if change.kind == .replace && hasTakenOut(change),
+            let events = emptiedPlaces(change, own, refusal, retryAt)
+        {
+            return .act(events)
         }
-        let stalledAt = retryAt - (policy ?? Policy()).stallRetry
-        let hasRestarted = nodes[change.joiner.node]?.started ?? .zero > stalledAt
-        if now < retryAt && !hasRestarted {
-            return .wait(Wait(.stalled(refusal), until: .time(retryAt)))
-        }
+        if let pause = pause(afterFailureOf: .change(change.node)) { return .wait(pause) }
         // During a hold or a pause, automation does not retry.
         if change.isAutomatic, let still = standstill(of: change.node) {
             return .wait(wait(for: still, since: now))
         }
-        return byItself(about: change.node, since: retryAt) { () throws(Obstacle) in try retry(change) }
-    }
-
-    /// Whether the node of a stalled change that has taken nobody out is gone, or needs another change.
-    private func needsSomethingElse(_ change: Change) -> Bool {
-        let (known, isMember) = (nodes[change.node], cluster.isMember(change.node))
-        guard change.kind == .replace else { return !isMember && known == nil }
-        return !isMember || known?.liveness == .down || change.isInPlace && known?.leaving == true
+        return byItself(about: change.node, since: retryAt) { () throws(Obstacle) in
+            try retry(change)
+        }
     }
 
     /// What becomes of a stalled replacement whose old member has left: it ends, or continues with
@@ -116,7 +106,8 @@ extension Decider {
         _ change: Change, _ own: [Seat], _ refusal: Refusal, _ retryAt: Timestamp
     ) -> Events? {
         let hasLeft =
-            change.isInPlace && nodes[change.node]?.leaving == true && !cluster.isMember(change.node)
+            change.isInPlace && nodes[change.node]?.leaving == true
+            && !cluster.isMember(change.node)
         if hasLeft || isFilled(change, own) {
             return isBack(change)
                 ? end(change, .superseded(change.node)) : Events(removed(change)) ?? end(change)
@@ -136,7 +127,8 @@ extension Decider {
         if change.isOnOldStore || change.isInPlace && isOnAnotherDisk(change) { return false }
         return own.compactMap { $0.group.flatMap { groups[$0] } }.allSatisfy { group in
             !group.has(change.node, on: change.store)
-                && (group.voters.count >= group.desired || group.voters.contains(change.joiner.node))
+                && (group.voters.count >= group.desired
+                    || group.voters.contains(change.joiner.node))
         }
     }
 
@@ -164,7 +156,9 @@ extension Decider {
                 ?? .wait(wait(for: .noReplacement(change.node), since: now))
         case .remove, .leave:
             // The next order to stop the removed store follows at once.
-            if seats.of(.change(change.node)).allSatisfy({ $0.group == nil }) { return .act(end(change)) }
+            if seats.of(.change(change.node)).allSatisfy({ $0.group == nil }) {
+                return .act(end(change))
+            }
             return try planRemoval(of: change.node, change.reason, after: change)
         }
     }

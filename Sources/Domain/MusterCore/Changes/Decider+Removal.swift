@@ -37,7 +37,8 @@ extension Decider {
         }
         let refusal =
             proofs.compactMap(\.refusal).first
-            ?? (request == nil && reason != .leave ? nil : shortage(after: proofs, change.overrides))
+            ?? (request == nil && reason != .leave
+                ? nil : shortage(after: proofs, change.overrides))
         if refusal?.code == .floor || refusal == nil && needsSuccessor(proofs),
             let replaced = replaceInstead(node, reason)
         {
@@ -45,7 +46,12 @@ extension Decider {
         }
         if let refusal { throw Obstacle(refusal, proofs) }
         let before = (request.map { accepted($0).all } ?? []) + supersede(node, by: change.kind)
-        return .act(start(change, seats(for: change), proofs).after(before))
+        // A removal for silence that has begun goes on if the node returns, so its retry keeps what is done.
+        let done = seats.of(.change(node)).filter { seat in
+            earlier?.reason == .silence && seat.isDone && seat.want == .out
+                && seat.group.flatMap { groups[$0]?.has(node) } == false
+        }
+        return .act(start(change, done + seats(for: change), proofs).after(before))
     }
 
     /// The refusal if a group cannot lose this voter and those that leave already.
@@ -80,7 +86,8 @@ extension Decider {
 
     /// A change that starts now, by a request or by automation.
     func newChange(
-        _ kind: Change.Kind, _ node: NodeID, _ store: StoreID, _ role: Role, _ reason: Change.Reason,
+        _ kind: Change.Kind, _ node: NodeID, _ store: StoreID, _ role: Role,
+        _ reason: Change.Reason,
         _ request: Request? = nil, groups: GroupSelection = .all
     ) -> Change {
         Change(

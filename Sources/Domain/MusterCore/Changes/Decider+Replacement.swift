@@ -83,14 +83,16 @@ extension Decider {
         var (operation, subject) = (Proof.Change.replaceVoter, change.node)
         let canGrow = (policy ?? Policy()).votersMax > 1
         if canGrow, groups[group]?.voters == [change.node], !change.isInPlace,
-            let step = seats(for: change, in: group).last?.step.name, step.isEntry
+            let step = seats(for: change, in: group, owner: .change(change.node)).last?.step.name,
+            step.isEntry
         {
             subject = change.joiner.node
             let hasLearners = capabilities(of: group, for: subject).learnersMax > 0
             operation = step != .learner ? .start : hasLearners ? .addLearner : .addVoter
         }
         return prove(
-            operation, of: subject, in: group, mover: change.node, overrides: request?.overrides ?? [])
+            operation, of: subject, in: group, mover: change.node,
+            overrides: request?.overrides ?? [])
     }
 
     // MARK: Who can come in
@@ -144,7 +146,8 @@ extension Decider {
     private func groupsToFill(for node: NodeID) -> [GroupID] {
         groups.compactMap { group, state in
             if cluster.isVoter(node, in: group) { return group }
-            let hasLeft = changes[node]?.kind == .replace && seats[node, group]?.step.removed == true
+            let hasLeft =
+                changes[node]?.kind == .replace && seats[node, group]?.step.removed == true
             return hasLeft && state.voters.count < Int(state.desired) ? group : nil
         }
     }

@@ -41,6 +41,14 @@ extension ClusterState {
         }
     }
 
+    /// Whether a command is about a history of its group that has ended. It cannot change the present one.
+    func isLeftBehind(_ outstanding: Outstanding) -> Bool {
+        if let engineSince, outstanding.issued <= engineSince { return true }
+        return breaks.contains {
+            $0.group == outstanding.command.group && outstanding.issued <= $0.at
+        }
+    }
+
     private mutating func noteBreak(_ group: GroupID, ended: GroupIncarnation? = nil) {
         breaks.removeAll { $0.group == group && $0.ended == nil }
         if breaks.count == Self.breaksMax { breaks.removeFirst() }

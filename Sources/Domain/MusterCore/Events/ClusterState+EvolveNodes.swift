@@ -106,7 +106,7 @@ extension ClusterState {
             if isPlaced { admit(members) }
             if old != members { membershipVersion = membershipVersion.next }
         case .configurationDisputed(let group, let version, _):
-            groups.update(group) { $0.disputed = version }
+            groups.update(group) { [at] in ($0.disputed, $0.disputedSince) = (version, at) }
         case .driftDetected where isPlaced: break
         case .driftDetected(let group, let appeared, let vanished, let changed):
             for node in appeared + changed { takeOverRole(of: node, in: group) }

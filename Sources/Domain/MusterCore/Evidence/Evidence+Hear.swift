@@ -218,7 +218,7 @@ extension MemberEvidence {
         if !isKnown {
             // Earlier evidence under this name belongs to another member.
             caughtUpSince = nil
-            progressed = nil
+            (progressed, trend) = (nil, LagTrend())
         }
         let inContact = member.contactAge.map { $0 <= lease } ?? false
         if inContact {
@@ -233,9 +233,12 @@ extension MemberEvidence {
         } else {
             caughtUpSince = nil
         }
-        let matchBefore = before?.match
-        if let match, matchBefore.map({ match > $0 }) ?? true, member.match != nil || inContact {
-            progressed = heard.appended
-        }
+        let isReached = member.contactAge == nil ? member.match != nil : inContact
+        if caughtUpSince != nil || !isReached { trend = LagTrend() }
+        guard let match, before?.match.map({ match > $0 }) ?? true, member.match != nil || inContact
+        else { return }
+        // Rule 6.6: new entries are no progress if the group writes faster than the member gets them.
+        if let commit, match < commit, !trend.isProgress(commit.value - match.value) { return }
+        progressed = heard.appended
     }
 }

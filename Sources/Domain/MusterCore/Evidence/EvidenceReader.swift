@@ -121,6 +121,7 @@ struct GroupEvidenceReader {
         reader.note(place) { $0.members[node] = true }
         var member = known { $0.members }?[node]
         member?.own = nil
+
         return member
     }
 
@@ -151,7 +152,7 @@ private struct GroupReading {
         }
         for node in members.keys {
             guard var member = known.members[node] else { continue }
-            member.own = nil
+            (member.own, member.trend) = (nil, LagTrend())
             part.members[node] = member
         }
         for node in speakers.keys {

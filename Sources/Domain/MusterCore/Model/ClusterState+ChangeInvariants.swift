@@ -4,7 +4,7 @@ internal import MusterModel
 
 extension ClusterState {
     func check(_ change: Change, _ found: inout Violations) {
-        found.expect(change.began <= at, "the saga of \(change.node) begins later than now")
+        found.expect(change.began <= at, "the change of \(change.node) begins later than now")
         found.expect(
             (change.newcomer != nil) == (change.kind == .replace),
             "the \(change.kind) of \(change.node) and its newcomer do not fit")
@@ -78,7 +78,7 @@ extension ClusterState {
                 continue
             }
             // A change of data that the cluster has left behind does not close the group.
-            if let engineSince, change.issued <= engineSince { continue }
+            if isLeftBehind(change) { continue }
             found.expect(
                 groups[group]?.closedAt == require.version,
                 "\(group) is open in the change \(change.id)")

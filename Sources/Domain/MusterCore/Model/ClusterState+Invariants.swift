@@ -14,7 +14,7 @@ extension ClusterState {
         for (node, state) in nodes { check(node, state, &found) }
         for (group, state) in groups { check(group, state, &found) }
         for (node, change) in changes {
-            found.expect(change.node == node, "the saga of \(node) names \(change.node)")
+            found.expect(change.node == node, "the change of \(node) names \(change.node)")
             check(change, &found)
             checkNewcomer(change, &found)
         }
@@ -26,7 +26,7 @@ extension ClusterState {
     private func checkCluster(_ found: inout Violations) {
         found.expectOrder(nodes.keys, "nodes")
         found.expectOrder(groups.keys, "groups")
-        found.expectOrder(changes.keys, "sagas")
+        found.expectOrder(changes.keys, "changes")
         found.expectOrder(tombstones.keys, "tombstones")
         found.expectOrder(next.keys, "input partitions")
         check(trail, of: "the cluster", &found)
@@ -40,7 +40,7 @@ extension ClusterState {
         for (store, tombstone) in tombstones {
             found.expect(tombstone.at <= at, "\(store) went out at a moment that has not come")
         }
-        found.expect(policy != nil || changes.isEmpty, "a saga runs without a policy")
+        found.expect(policy != nil || changes.isEmpty, "a change runs without a policy")
         if let text = policy?.invalidity?.text { found.add("the policy cannot be kept: \(text)") }
     }
 
@@ -51,7 +51,7 @@ extension ClusterState {
         found.expectOrder(requests.map(\.id).sorted(), "requests")
         var awaited = drains.map(\.request)
         for (node, change) in changes {
-            found.expectOrder(change.requests.sorted(), "requests of the saga of \(node)")
+            found.expectOrder(change.requests.sorted(), "requests of the change of \(node)")
             if !change.isStalled { awaited += change.requests }
         }
         groups.eachValue { if let move = $0.move { awaited += move.change.requests } }
@@ -60,8 +60,8 @@ extension ClusterState {
             found.expect(
                 (record.outcome == .accepted) == isAwaited,
                 isAwaited
-                    ? "request \(record.id) is answered, and a saga is to answer it"
-                    : "request \(record.id) is accepted, and no saga is to answer it")
+                    ? "request \(record.id) is answered, and a change is to answer it"
+                    : "request \(record.id) is accepted, and no change is to answer it")
         }
     }
 
@@ -108,7 +108,7 @@ extension ClusterState {
         guard let removal = state.removal else { return }
         found.expect(
             removal.store == state.identity.store,
-            "the pending removal of \(node) is of another store")
+            "the pending removal of \(node) is of another disk")
         found.expect(removal.since <= at, "the deadline of \(node) begins later than now")
         found.expect(removal.since <= removal.due, "the deadline of \(node) ends before it begins")
         found.expect(state.liveness == .down, "\(node) is \(state.liveness) and is to be removed")

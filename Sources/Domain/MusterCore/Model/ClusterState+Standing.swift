@@ -26,6 +26,38 @@ extension ClusterState {
         return isReplacing ? nil : boundElsewhere(known.identity)
     }
 
+    /// The groups that would lose their majority if the present disk of the node were emptied.
+    package func groupsRelying(on node: NodeID) -> [GroupID] {
+        guard let known = nodes[node], foreignness(known) == nil else { return [] }
+        let doubtful = doubtfulNodes
+        var apart = SortedMap<GroupID, Bool>()
+        for stray in known.strays { apart[stray.group] = true }
+        return groups.compactMap { name, group in
+            guard apart[name] == nil, group.has(node, on: known.identity.store),
+                group.voters.contains(node)
+            else { return nil }
+            let others = group.voters.count { $0 != node && doubtful[$0] == nil }
+            return others < Proof.quorum(of: group.voters.count) ? name : nil
+        }
+    }
+
+    /// The nodes that no group can count on: they do not work, or a person may be told to empty them, too.
+    private var doubtfulNodes: SortedMap<NodeID, Bool> {
+        var found = SortedMap<NodeID, Bool>()
+        for (node, known) in nodes {
+            let isBroken =
+                known.liveness == .down || known.problems.contains(where: \.code.isAgainstServer)
+            let hasWrongData =
+                known.regressed != nil || !known.strays.isEmpty || foreignness(known) != nil
+            if isBroken || hasWrongData { found[node] = true }
+        }
+        for member in groups.values.flatMap({ $0.configuration?.members ?? [] })
+        where nodes.look(member.node, { !member.isOn($0.identity.store) }) == true {
+            found[member.node] = true
+        }
+        return found
+    }
+
     /// Rule 1.1: the refusal if the node has the data of another cluster; nil otherwise.
     func foreignness(_ known: NodeState) -> Refusal? {
         guard let engine, let own = known.engine, own != engine, !known.blank else { return nil }

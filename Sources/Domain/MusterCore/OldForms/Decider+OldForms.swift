@@ -6,8 +6,10 @@ extension Decider {
         judgeSeats(of: subject.group, only: subject.node.map { .change($0) }, listen)
     }
 
-    /// Ends a change that a release without seats was taking back; nil for all other changes.
-    func endOfOldChange(_ change: Change) -> Events? {
+    /// Ends an intent that a release without seats was taking back; nil for all others.
+    func endOfOldForm(_ intent: Intent, _ own: [Seat]) -> Events? {
+        let change = intent.change
+        if case .move = intent { return change.oldFailure.map { end(intent, own, $0) } }
         if let refusal = change.oldFailure { return giveUp(change, refusal) }
         return change.isCancelledRemoval ? restore(change, .superseded(change.node)) : nil
     }

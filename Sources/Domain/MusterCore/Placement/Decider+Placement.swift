@@ -162,16 +162,15 @@ extension Decider {
             change = removal
         case (nil, nil): return nil
         }
-        let (move, wanted) = (Move(change: change, why: choice.why), seats(for: change, in: group))
-        // It would end at once, and begin again.
-        let isOver = request == nil && whyOver(move, in: group, wanted) != nil
-        return isOver || wanted.allSatisfy(\.isDone) ? nil : move
+        let move = Move(change: change, why: choice.why)
+        let wanted = seats(for: .move(move, in: group))
+        let isMoot = request == nil && whyMoot(.move(move, in: group), wanted) != nil
+        return isMoot || wanted.allSatisfy(\.isDone) ? nil : move
     }
 
     func start(_ move: Move, in group: GroupID, _ proofs: [Proof] = []) -> Events {
-        let wanted = seats(for: move.change, in: group, owner: .move(group))
-        return Events(.move(.started(group, move, proofs: proofs)))
-            .then([.seats(.wanted(wanted, of: move.change.node))])
+        let intent = Intent.move(move, in: group)
+        return start(intent, seats(for: intent), proofs)
     }
 
     private func store(of node: NodeID) -> StoreID {

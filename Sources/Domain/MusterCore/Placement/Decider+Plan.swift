@@ -46,7 +46,8 @@ extension Decider {
                 if let wait = obstacle(to: choice, in: group, starter) {
                     plan.waits.append((group, wait))
                 } else if let move = move(choice, in: group) {
-                    if starter != .person, let pause = pause(before: move, in: group) {
+                    if starter != .person, let pause = pauseInSeries(before: .move(move, in: group))
+                    {
                         plan.waits.append((group, pause))
                         continue
                     }
@@ -78,15 +79,7 @@ extension Decider {
             guard case .request = still.until, choice.why == .lost else { return still }
             return Wait(still.reason, until: .person)
         }
-        let policy = policy ?? Policy()
-        guard starter != .person, let setback = groups[group]?.setback,
-            setback.pauses(at: now, policy)
-        else { return nil }
-        return Wait(.setback(setback), until: .time(setback.again(policy)))
+        return starter == .person ? nil : pause(afterFailureOf: .move(group))
     }
 
-    /// The pause after moves that have failed again and again.
-    private func pause(before move: Move, in group: GroupID) -> Wait? {
-        pause(before: move.change, .init(move), after: groups[group]?.repetition)
-    }
 }

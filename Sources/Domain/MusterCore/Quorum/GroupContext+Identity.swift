@@ -57,7 +57,7 @@ extension GroupContext {
         let isInside = cluster.isMember(known.identity, of: group)
         switch change {
         case .prepare:
-            let isNamed = cluster.change(decider.seats[node, nil]?.owner)?.principal != nil
+            let isNamed = cluster.record(of: decider.seats[node, nil]?.owner)?.principal != nil
             if isInside { return .alreadyMember(in: group, node) }
             let isOut = decider.tombstones[known.identity.store] != nil
             return isOut || known.blank || isNamed ? nil : Refusal.alreadyMember(node)

@@ -101,7 +101,7 @@ extension Decider {
         let refusal = Refusal.disputed(in: group, "\(disputed)")
         // A read point moves on with every write. An index needs another term or another change.
         return capabilities(of: group).configurationVersion == .readPoint
-            ? .wait(wait(for: refusal, since: cluster.at))
+            ? .wait(wait(for: refusal, since: known.disputedSince ?? cluster.at))
             : .wait(Wait(.refusal(refusal), until: .person))
     }
 

@@ -8,8 +8,9 @@ extension Decider {
     ///
     /// - Parameter owner: the change whose seats count; nil: all.
     func judgeSeats(of group: GroupID, only owner: Seat.Owner? = nil, _ listen: Listener) {
+        let move = groups.look(group) { $0.move } ?? nil
         guard listen(.dispute(group), verdict(onDisputeIn: group)),
-            listen(.move(group), verdict(onMoveIn: group))
+            listen(.move(group), move.map { verdict(on: .move($0, in: group)) } ?? .settled)
         else { return }
         var machines = seats.of(group)
             .filter { cluster.isWorking($0) && (owner == nil || $0.owner == owner) }

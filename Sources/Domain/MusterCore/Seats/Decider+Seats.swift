@@ -3,33 +3,44 @@ internal import MusterModel
 // Which seats a change wants. This is all that the kinds of change differ in for a group.
 
 extension Decider {
-    /// The seats that a change wants in all its groups, from the current state. Where replicas are
-    /// placed, moves bring nodes into groups and out of them.
+    /// The seats that an intent wants, from the current state.
     ///
-    /// - Parameter isRunning: whether only those count that the running change has not asked for yet.
-    func seats(for change: Change, isRunning: Bool = false) -> [Seat] {
+    /// - Parameter isRunning: whether only those count that it has not asked for yet.
+    func seats(for intent: Intent, isRunning: Bool = false) -> [Seat] {
+        scope(of: intent, isRunning: isRunning).flatMap {
+            seats(for: intent.change, in: $0, owner: intent.owner)
+        }
+    }
+
+    /// The same for the change of a node.
+    func seats(for change: Change) -> [Seat] { seats(for: .ofNode(change)) }
+
+    /// The groups in which an intent may ask for seats.
+    private func scope(of intent: Intent, isRunning: Bool) -> [GroupID] {
+        if case .move(_, let group) = intent { return [group] }
+        let change = intent.change
+        // Where replicas are placed, moves bring nodes into groups and out of them.
         if cluster.isPlaced && (change.kind == .join || change.kind.isRemoval) { return [] }
         // Only a new request adds a node to a group from which somebody has removed it.
         let isFree = change.kind != .join || !change.requests.isEmpty && !isRunning
         let outside = isFree ? [] : nodes.look(change.node) { $0.removedFrom } ?? []
         var names = groups.keys
         if case .list(let list) = change.groups { names = list.sorted() }
-        return names.flatMap { group -> [Seat] in
-            guard !isRunning || seats[change.node, group]?.owner != .change(change.node),
-                !outside.contains(group),
-                groups.look(group, { $0.move == nil }) == true
-            else { return [] }
-            return seats(for: change, in: group)
+        return names.filter { group in
+            let isAskedFor = isRunning && seats[change.node, group]?.owner == intent.owner
+            return !isAskedFor && !outside.contains(group)
+                && groups.look(group, { $0.move == nil }) == true
         }
     }
 
     /// The seats that a change wants in one group; empty if it has nothing to do there.
-    func seats(for change: Change, in group: GroupID, owner: Seat.Owner? = nil) -> [Seat] {
+    func seats(for change: Change, in group: GroupID, owner: Seat.Owner) -> [Seat] {
         let earlier = seats[change.node, group]
         // A replacement that is tried again fills the places that it has emptied.
         let isAgain =
-            change.kind == .replace && owner == nil && changes[change.node]?.began == change.began
-            && earlier?.owner == .change(change.node) && earlier?.hasLeft == true
+            change.kind == .replace && owner == .change(change.node)
+            && changes[change.node]?.began == change.began
+            && earlier?.owner == owner && earlier?.hasLeft == true
         let isMember = groups.look(group) { $0.has(change.node, on: change.store) } ?? false
         let isBusy = earlier?.step.outstanding != nil
         switch change.kind {
@@ -40,14 +51,15 @@ extension Decider {
         }
         let wanted = wishes(
             of: change, in: group, after: isAgain ? earlier?.step : nil,
-            owner: owner ?? .change(change.node))
+            owner: owner)
         return isAgain || !wanted.allSatisfy(\.isDone) ? wanted : []
     }
 
     /// The seats of a change in a group, each with its first step.
     ///
     /// - Parameter earlier: a step with which the old member of a replacement may have left.
-    func wishes(of change: Change, in group: GroupID, after earlier: Step?, owner: Seat.Owner) -> [Seat]
+    func wishes(of change: Change, in group: GroupID, after earlier: Step?, owner: Seat.Owner)
+        -> [Seat]
     {
         func seat(_ who: Change.Newcomer, _ want: Seat.Want, instead: NodeID? = nil) -> Seat {
             var step = Step(name: .done, since: now)
@@ -112,9 +124,9 @@ extension Decider {
         }
     }
 
-    /// Records a change and the seats that it wants. They replace those of the node's earlier change.
+    /// Records the change of a node and the seats that it wants.
     func start(_ change: Change, _ wanted: [Seat], _ proofs: [Proof] = []) -> Events {
-        Events(.change(.started(change, proofs: proofs))).then(want(wanted, for: change))
+        start(.ofNode(change), wanted, proofs)
     }
 
     func want(_ wanted: [Seat], for change: Change) -> [Event] {

@@ -200,7 +200,7 @@ extension StepMachine {
         throw Obstacle(behind)
     }
 
-    /// When the learner last got entries, or else when the step began.
+    /// When the learner last came closer to the leader, or else when the step began.
     var lastProgress: Timestamp {
         max(context.seen.member(node)?.progressed ?? step.since, step.since)
     }
@@ -210,7 +210,8 @@ extension StepMachine {
         if change.kind == .join, context.voters.count == 1, let third = thirdVoter {
             throw Obstacle(.waitingForPartner(in: group, third), [proof])
         }
-        let isAsked = change.kind != .join || !change.requests.isEmpty || seat.owner != .change(node)
+        let isAsked =
+            change.kind != .join || !change.requests.isEmpty || seat.owner != .change(node)
         if !isAsked && decider.mode(.promotion, of: node) != .act {
             let request = Request.Action.add(
                 node: node, role: change.role, groups: change.groups, wipe: nil)

@@ -50,7 +50,8 @@ extension StepMachine {
         {
             return false
         }
-        if seen.term > require.term { return true }
+        // The terms of another history say nothing.
+        if seen.term > require.term || cluster.isLeftBehind(outstanding) { return true }
         return outstanding.succeeded != nil || isReplaced(outstanding.command.executor)
     }
 

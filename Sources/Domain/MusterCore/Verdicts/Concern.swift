@@ -17,6 +17,8 @@ package struct Concern: Sendable {
         case stuck
         /// It begins again and again without success.
         case repeats(Repetition)
+        /// The command of its step has failed so often.
+        case fails(times: UInt32)
     }
 }
 
@@ -36,7 +38,10 @@ extension Concern {
         if case .repeats(let series) = kind { giver = series.aim.node }
         switch matter {
         case .seat(let node, _):
-            return Cause(matter: .seat(node, nil), giver: nil, code: wait?.refusal?.code)
+            // A step that fails has a command in progress at one moment, and pauses at the next.
+            let code: Refusal.Code? =
+                if case .fails = kind { .commandRejected } else { wait?.refusal?.code }
+            return Cause(matter: .seat(node, nil), giver: nil, code: code)
         case .dispute: return Cause(matter: .dispute(anyGroup), giver: nil, code: nil)
         // A move that fails again and again is in progress at one moment, and pauses at the next.
         case .move, .replicas: return Cause(matter: .replicas(anyGroup), giver: giver, code: nil)

@@ -15,8 +15,8 @@ extension Decider {
         case .liveness: _ = listen(.liveness, .settled(unless: livenessEvents()))
         case .blindness(let why): _ = listen(.liveness, .settled(unless: blindnessEvents(why)))
         case .removal(let node):
-            _ = listen(.removal(node), slowedDown(verdict(onPendingRemovalOf: node)))
-        case .change(let node): judgeChange(of: node) { listen($0, slowedDown($1)) }
+            _ = listen(.removal(node), checked(verdict(onPendingRemovalOf: node)))
+        case .change(let node): judgeChange(of: node) { listen($0, checked($1)) }
         case .seats(let group): judgeSeats(of: group, listen)
         case .placement: judgePlacement(listen)
         case .old(let old): judge(old: old, listen)
@@ -78,25 +78,20 @@ extension Decider {
         return recorded == nil || !isLate || now < overdue(since)
     }
 
-    // MARK: Repetitions
+    // MARK: Beginnings
 
-    /// The verdict, or a pause if it begins a change that has begun too often without success.
-    private func slowedDown(_ verdict: Verdict) -> Verdict {
+    /// The verdict, or a wait if it begins a change that may not begin now.
+    private func checked(_ verdict: Verdict) -> Verdict {
         guard case .act(let events) = verdict else { return verdict }
         for case .change(.started(let change, _)) in events.all {
-            let series = nodes.look(change.node) { $0.repetition } ?? nil
-            if let wait = pause(before: change, .init(change), after: series) { return .wait(wait) }
+            let wanted = events.all.flatMap { event -> [Seat] in
+                if case .seats(let asked) = event { asked.seats } else { [] }
+            }
+            if let wait = obstacle(toBeginning: .ofNode(change), with: wanted) {
+                return .wait(wait)
+            }
         }
         return verdict
     }
 
-    /// The pause before the next beginning of a series; nil if there is none. A newcomer that has
-    /// started since the last one may do better, so it is tried at once.
-    func pause(before change: Change, _ aim: Repetition.Aim, after series: Repetition?) -> Wait? {
-        guard let series, series.aim == aim, let policy,
-            nodes[change.joiner.node]?.started ?? .zero <= series.last
-        else { return nil }
-        let again = series.last + series.pause(policy)
-        return now < again ? Wait(.repeated(series), until: .time(again)) : nil
-    }
 }

@@ -77,7 +77,10 @@ package struct Verdicts: Sendable {
                 return Concern(matter: matter, wait: wait, kind: .overdue(since: overdueAt))
             case .others where stuck[matter] == true:
                 return Concern(matter: matter, wait: wait, kind: .stuck)
-            case .time, .evidence, .others, .request, nil: return nil
+            case .time, .evidence, .others, .request, nil:
+                return failures(of: matter).map {
+                    Concern(matter: matter, wait: wait, kind: .fails(times: $0))
+                }
             }
         }
     }
@@ -116,6 +119,17 @@ package struct Verdicts: Sendable {
 
     private func awaited(by matter: Matter) -> [Matter]? {
         if case .others(let others)? = self[matter].wait?.until { others } else { nil }
+    }
+
+    /// The first failures of a command are usual: an engine refuses changes for some seconds after an election.
+    private static let failuresUsual: UInt32 = 2
+
+    /// How often the command of a seat has failed, if that is often enough to be reported.
+    private func failures(of matter: Matter) -> UInt32? {
+        guard case .seat(let node, let group) = matter, let step = state.seats[node, group]?.step,
+            step.attempt - 1 > Self.failuresUsual
+        else { return nil }
+        return step.attempt - 1
     }
 
     /// The series of beginnings that the matter continues, if it is long enough to be reported.

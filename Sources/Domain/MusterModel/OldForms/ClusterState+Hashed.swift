@@ -5,7 +5,7 @@ extension ClusterState {
         var state = self
         state.breaks = []
         state.nodes.updateAll { $0.repetition = nil }
-        state.groups.updateAll { $0.repetition = nil }
+        state.groups.updateAll { ($0.repetition, $0.disputedSince) = (nil, nil) }
         for var seat in seats.all where seat.step.blockedSince != nil {
             seat.step.blockedSince = nil
             state.seats[seat.node, seat.group] = seat

@@ -4,6 +4,9 @@ extension Refusal {
     /// The refusal as a sentence without a full stop.
     package var sentence: String { reason.sentence(of: self) }
 
+    /// The same after its code, by which the manual and `muster help` know it.
+    package var sentenceWithCode: String { "\(code.rawValue): \(sentence)" }
+
     /// The rule behind the refusal; nil if the sentence needs no explanation.
     package var rule: MembershipRule? { reason.rule }
 

@@ -249,6 +249,8 @@ package struct GroupState: Hashable, Sendable {
     /// The version that was reported with two different lists of members; nil if there is none
     /// (rule 2.4).
     package var disputed: ConfigurationVersion?
+    /// The beginning of its last dispute; nil if it never had one.
+    package var disputedSince: Timestamp?
     /// Set after a change: the group is closed until a confirmed view has a higher version (rule
     /// 2.3).
     package var closedAt: ConfigurationVersion?

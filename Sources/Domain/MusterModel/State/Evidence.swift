@@ -141,8 +141,10 @@ package struct MemberEvidence: Hashable, Sendable {
     package var outOfContactSince: Timestamp?
     /// Since when each view shows the member as caught up; nil if the newest one does not.
     package var caughtUpSince: Timestamp?
-    /// When its match index last rose.
+    /// When it last got entries and came closer to the leader than before.
     package var progressed: Timestamp?
+    /// Its lag since it fell behind or got contact again. No rule reads it, so decisions do not contain it.
+    package var trend = LagTrend()
     /// The last report of the member's own agent; nil if there is none.
     package var own: OwnReport?
 

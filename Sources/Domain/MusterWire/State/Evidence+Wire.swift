@@ -107,7 +107,7 @@ extension MemberEvidence: WireObject, WireMapValue {
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("outOfContactSince", &outOfContactSince, "Since when the leader has no contact.")
         try field("caughtUpSince", &caughtUpSince, "Since when all views show it as caught up.")
-        try field("progressed", &progressed, "When its match index last rose.")
+        try field("progressed", &progressed, "When it last came closer to the leader.")
         try field("own", &own, "The last report of its own agent; absent if there is none.")
     }
 }

@@ -145,6 +145,7 @@ extension GroupState: WireObject, WireMapValue {
             "atMost", &isAtMost, since: 5, default: false, "Whether `replicas` is an upper limit.")
         try field(
             "repetition", &repetition, since: 5, "The beginnings of its moves since one succeeded.")
+        try field("disputedSince", &disputedSince, since: 5, "The beginning of its last dispute.")
     }
 }
 

@@ -19,13 +19,33 @@ extension Messages {
         guard refusal.code == .storeChanged, let node = refusal.nodes.first,
             let known = state.nodes[node], !known.blank
         else { return nil }
-        return "\(emptying(node)); Muster then replaces the old disk by the empty one"
+        return emptying(node, state, then: "; Muster then replaces the old disk by the empty one")
     }
 
-    /// How a person gives a node an empty disk, without touching other data.
-    static func emptying(_ node: NodeID) -> String {
-        "stop the server of \(node.text) and move its data away (only what the group replicates, "
-            + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)"
+    /// How a person gives a node an empty disk, without touching other data; or why that has to wait.
+    ///
+    /// - Parameter rest: the end of the sentence if the disk may be emptied.
+    static func emptying(_ node: NodeID, _ state: ClusterState, then rest: String) -> String {
+        let relying = state.groupsRelying(on: node)
+        if !relying.isEmpty {
+            return
+                "keep the data of \(node.text) for now, because \(brief(relying.map(\.text))) would lose "
+                + "the majority without it; add voters there first"
+        }
+        return
+            "stop the server of \(node.text) and move its data away (only what the group replicates, "
+            + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)" + rest
+    }
+
+    /// What to look at if members do not keep up.
+    static func checking(_ nodes: [NodeID]) -> String {
+        "check the server\(nodes.count == 1 ? "" : "s") of "
+            + nodes.map(\.text).joined(separator: " ")
+    }
+
+    /// What a contradiction about the members means for a group, and what ends it.
+    static func dispute(_ reason: String) -> String {
+        "cannot be changed: \(reason); restart the server of its leader"
     }
 
     /// What happens to the data that a removed node still has, if the request adds it again.

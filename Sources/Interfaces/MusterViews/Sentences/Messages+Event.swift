@@ -15,12 +15,12 @@ extension Messages {
         case .request(let event): sentence(event)
         case .proposal(let event): sentence(event)
         case .removal(let event): sentence(event, policy)
-        case .change(let event): oldSentence(event) ?? sentence(event)
+        case .change(let event): event.oldWords?.sentence ?? sentence(event)
         case .seats(let event): sentence(event)
         case .step(let event): sentence(event)
         case .command(let event): sentence(event)
         case .move(let event): sentence(event)
-        case .old(let event): sentence(event)
+        case .old(let event): event.sentence
         }
     }
 

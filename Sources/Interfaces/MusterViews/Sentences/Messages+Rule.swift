@@ -16,11 +16,11 @@ extension Messages {
             case .group(let event): rule(event)
             case .proposal(let event): rule(event, values)
             case .removal(let event): rule(event, values)
-            case .change(let event): oldRule(event) ?? rule(event, values)
+            case .change(let event): event.oldWords?.rule ?? rule(event, values)
             case .step(let event): rule(event, values)
             case .command(let event): rule(event, values)
             case .seats(let event): rule(event)
-            case .old(let event): rule(event)
+            case .old(let event): event.rule
             case .request, .move: nil
             }
         return own ?? event.refusal?.rule.map { words($0, values) }

@@ -9,7 +9,7 @@ package import MusterWire
 package enum Messages {
     /// Returns a refusal with its code: `floor: without n3, …`.
     package static func sentence(_ refusal: Refusal) -> String {
-        "\(refusal.code.rawValue): \(refusal.sentence)"
+        refusal.sentenceWithCode
     }
 
     /// A proof on one line: the healthy voters before and after the change, and the leader whose

@@ -28,11 +28,14 @@ package struct ClusterProblems {
                 add("\(name) \(Self.loss(health, named))", state, isLoss: true)
                 let away = health.voters.filter { !health.running.contains($0) }
                 problems[problems.count - 1].place = (id, "lost \(away)")
+                problems[problems.count - 1].handwork =
+                    away.map(Handwork.checkServer) + [.recover(id)]
             } else if health.condition == .unknown, state.policy != nil {
                 isUnknown = true
                 add(Self.unknown(id, health, state), state)
                 let silent = health.voters.filter { state.nodes[$0]?.liveness != .up }
                 problems[problems.count - 1].place = (id, "unknown \(silent)")
+                problems[problems.count - 1].handwork = silent.map(Handwork.startAgent)
             }
         }
         problems = Problem.merged(problems)

@@ -10,11 +10,14 @@ extension Problem {
     static func strays(
         in state: ClusterState, _ cluster: ClusterID?, _ advice: (NodeID) -> [Advice]
     ) -> [Problem] {
-        state.nodes.flatMap { node, known in
-            known.strays.map { stray in
-                let repair =
-                    "; if that group is a mistake, \(Messages.emptying(node)), and found no new "
-                    + "cluster there: Muster adds the empty node"
+        state.nodes.flatMap { node, known -> [Problem] in
+            if known.strays.isEmpty { return [] }
+            let repair =
+                "; if that group is a mistake, "
+                + Messages.emptying(
+                    node, state,
+                    then: ", and found no new cluster there: Muster adds the empty node")
+            return known.strays.map { stray in
                 let takeover =
                     state.mayContinue(with: stray, of: node)
                     ? "; after a forced recovery, Muster accepts it as soon as the earlier voters "

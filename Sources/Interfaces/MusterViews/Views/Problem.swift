@@ -10,6 +10,12 @@ package struct Problem {
         case notice
     }
 
+    /// Commands about whose last failure an agent may have said more.
+    package enum Failing {
+        case moves(GroupID)
+        case step(NodeID, since: Timestamp)
+    }
+
     /// Nil: the log.
     package var cluster: ClusterID?
     package private(set) var sentence: String
@@ -18,8 +24,10 @@ package struct Problem {
     package var isLoss = false
     /// Whether it is only a notice because somebody works on a held node.
     package var isPlanned = false
-    /// The group whose moves fail again and again; nil if the problem is another one.
-    package var failingGroup: GroupID?
+    /// What fails again and again; nil if the problem is another one.
+    package var failing: Failing?
+    /// What its sentence tells a person to do on machines.
+    package var handwork: [Handwork] = []
     /// Its group, and what it has in common with the same problem of other groups; nil: no group.
     var place: (group: GroupID, cause: String)?
 

@@ -9,14 +9,33 @@ extension ProblemSearch {
         let words = WaitWords(state, at: snapshot.now, named: cluster)
         for concerns in lists {
             let first = concerns[0]
+            let server = doubtfulServer(first)
             add(
                 "\(name(first)) \(trouble(first, words))"
+                    + (server.map { "; \(Messages.checking([$0]))" } ?? "")
                     + Messages.likewise(concerns.dropFirst().compactMap(\.matter.group))
                     + Messages.help(advice(on: .concern(first.matter)), in: cluster),
                 isForBalance(first) ? .notice : .trouble)
-            if case .repeats = first.kind {
-                found[found.count - 1].failingGroup = first.matter.group
+            found[found.count - 1].failing = failing(first)
+            if let server { ask(for: [.checkServer(server)]) }
+            if case .dispute = first.matter {
+                ask(for: concerns.compactMap(\.matter.group).map(Handwork.restartLeader))
             }
+        }
+    }
+
+    /// The node of a seat that waits for its own server; nil if it waits for something else.
+    private func doubtfulServer(_ concern: Concern) -> NodeID? {
+        guard case .seat(let node, _) = concern.matter else { return nil }
+        return concern.wait?.refusal?.code.isOfNewServer == true ? node : nil
+    }
+
+    private func failing(_ concern: Concern) -> Problem.Failing? {
+        switch (concern.kind, concern.matter) {
+        case (.repeats, let matter): matter.group.map(Problem.Failing.moves)
+        case (.fails, .seat(let node, let group)):
+            state.seats[node, group].map { .step(node, since: $0.step.since) }
+        case (.fails, _), (.needsPerson, _), (.overdue, _), (.stuck, _): nil
         }
     }
 
@@ -34,7 +53,13 @@ extension ProblemSearch {
     }
 
     private func isForBalance(_ concern: Concern) -> Bool {
-        if case .repeats(let series) = concern.kind { series.aim == .balance } else { false }
+        switch concern.kind {
+        case .repeats(let series): series.aim == .balance
+        case .fails:
+            concern.matter.group.flatMap { state.groups[$0]?.move }.map(Repetition.Aim.init)
+                == .balance
+        case .needsPerson, .overdue, .stuck: false
+        }
     }
 
     private func name(_ concern: Concern) -> String {
@@ -60,15 +85,22 @@ extension ProblemSearch {
     private func trouble(_ concern: Concern, _ words: WaitWords) -> String {
         let group = concern.matter.group
         let reason = concern.wait.map { words.sentence($0, in: group) } ?? ""
+        if case .dispute = concern.matter { return Messages.dispute(reason) }
         switch concern.kind {
-        case .needsPerson:
-            guard case .dispute = concern.matter else { return "cannot go on: \(reason)" }
-            return "cannot be changed: \(reason); restart the server of its leader"
+        case .needsPerson: return "cannot go on: \(reason)"
         case .overdue(let since): return "is overdue since \(Messages.moment(since)): \(reason)"
         case .stuck: return "waits for something that does not go on either: \(reason)"
+        case .fails(let times): return "has failed \(counted(times, "time")); remove the cause"
         case .repeats(let series):
             if case .repeated? = concern.wait?.reason { return "fails again and again: \(reason)" }
             return "fails again and again: \(words.failures(series, in: group))"
         }
+    }
+}
+
+extension Refusal.Code {
+    /// Whether a new member gets no further because of its server.
+    var isOfNewServer: Bool {
+        self == .catchUpTimeout || self == .notCaughtUp || self == .notHealthy
     }
 }

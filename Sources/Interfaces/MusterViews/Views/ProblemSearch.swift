@@ -41,6 +41,9 @@ struct ProblemSearch {
         found[found.count - 1].place = (group, cause ?? words)
     }
 
+    /// Says what the sentence of the last problem tells a person to do on machines.
+    mutating func ask(for handwork: [Handwork]) { found[found.count - 1].handwork = handwork }
+
     /// Makes the last problem a notice if it is about held nodes only: somebody works on them.
     private mutating func excuse(ifHeld nodes: [NodeID]) {
         if found[found.count - 1].isLoss { return }
@@ -86,7 +89,9 @@ struct ProblemSearch {
                 "member \(id.text) is \(node.liveness.rawValue) since "
                     + Messages.moment(node.livenessSince)
                     + (node.staysByRequest
-                        ? "; it remains a member, because its removal was cancelled" : ""))
+                        ? "; it remains a member, because its removal was cancelled" : "")
+                    + (state.isHeld(id, at: snapshot.now) ? "" : "; start or restart its agent"))
+            ask(for: [.startAgent(id)])
             excuse(ifHeld: [id])
         }
         checkEmptyDisk(id, node)
@@ -94,6 +99,7 @@ struct ProblemSearch {
             add(
                 "node \(id.text): \(Messages.sentence(conflict)); stop the wrong process, "
                     + "and restart the right one")
+            ask(for: [.startAgent(id)])
         }
         let wrongData = state.wrongData(of: id)
         if let foreign = wrongData, foreign.code == .foreign {
@@ -108,6 +114,7 @@ struct ProblemSearch {
             add(
                 "member \(id.text) does not count: \(Messages.explained(changed, state))"
                     + Messages.help(advice(on: .node(id)), in: cluster))
+            if state.groupsRelying(on: id).isEmpty { ask(for: [.emptyDisk(id)]) }
         }
         guard let obstacle = verdicts.obstacle(toRemovalOf: id) else { return }
         if node.removal == nil {
@@ -138,10 +145,13 @@ struct ProblemSearch {
         let name = "the \(Messages.noun(change.kind)) of \(id.text)"
         switch change.phase {
         case .stalled(let refusal, _):
+            let isOfServer = refusal.code.isOfNewServer
             add(
                 "\(name) is stalled: \(Messages.sentence(refusal))\(attempts(of: id)); "
+                    + (isOfServer ? "\(Messages.checking([change.joiner.node])); " : "")
                     + "`\(CommandText.why(id, in: state, of: cluster))` shows the details"
                     + Messages.help(advice(on: .change(id)), in: cluster))
+            if isOfServer { ask(for: [.checkServer(change.joiner.node)]) }
         case .old(let old): add("\(name) \(old.problem)")
         case .active: break
         }
@@ -225,6 +235,14 @@ struct ProblemSearch {
         let lasting: [Refusal.Code] = [.noLeader, .stale, .unconfirmed, .identityConflict]
         if let refusal = health.unusable, lasting.contains(refusal.code) {
             add(id, "cannot be changed: \(Messages.sentence(refusal))", cause: "\(refusal.code)")
+        } else if let refusal = health.unusable, refusal.code == .disputed, group.disputed == nil {
+            // Only a view contradicts the journal. A recorded dispute has a verdict.
+            let engine = group.leader.flatMap { state.nodes[$0]?.listed(id) }?.capabilities
+            // The next write ends it if the version is a read point.
+            let weight: Problem.Weight =
+                engine?.configurationVersion == .readPoint ? .notice : .trouble
+            add(id, Messages.dispute(Messages.sentence(refusal)), weight, cause: "disputed")
+            ask(for: [.restartLeader(id)])
         } else if let refusal = health.unusable, health.isUnknown {
             add(
                 id, "cannot be changed yet: \(Messages.sentence(refusal))", .notice,
@@ -235,7 +253,9 @@ struct ProblemSearch {
                 "has \(health.healthy.count) of \(group.voters.count) voters healthy "
                     + "(unhealthy: " + sick.map(\.text).joined(separator: " ")
                     + "); one more failure "
-                    + Messages.oneMoreFailure(health), isLoss: health.spare < 0)
+                    + Messages.oneMoreFailure(health) + "; \(Messages.checking(sick))",
+                isLoss: health.spare < 0)
+            ask(for: sick.map(Handwork.checkServer))
             excuse(ifHeld: sick)
         } else if health.spare == 0 {
             add(

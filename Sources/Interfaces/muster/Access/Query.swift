@@ -65,10 +65,13 @@ extension Query {
             return projection.clusters.filter(\.isKept)
         }
         // A cluster that was removed still has a history.
-        guard let found = projection.reader.state(of: name), found.head.sequence.value > 0 else {
-            throw Self.unknown(name)
-        }
+        guard let found = decided(name) else { throw Self.unknown(name) }
         return [found]
+    }
+
+    /// The state of a cluster; nil if it has no decision.
+    func decided(_ name: ClusterID) -> ClusterState? {
+        projection.reader.state(of: name).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
     }
 
     /// The requested cluster, or the only one.

@@ -114,7 +114,9 @@ private struct WaitResult: ResultObject {
             .init(
                 "holds", "whether it is met", title: "met", tones: ["yes": .good, "no": .warning]
             ) { $0.outcome.isMet },
-            .init("found", "the current values", title: "current") { $0.outcome.found },
+            .init(
+                "found", "the current values", title: "current", labels: ["standalone": "no policy"]
+            ) { $0.outcome.found },
         ])
     }
 }
@@ -231,7 +233,9 @@ struct WaitCondition {
     }
 
     private static func checkChange(of node: NodeID, _ state: ClusterState) -> Outcome {
-        if let change = state.changes[node] { return (false, ["\(change.kind.rawValue) in progress"]) }
+        if let change = state.changes[node] {
+            return (false, ["\(change.kind.rawValue) in progress"])
+        }
         let isKnown = state.nodes[node] != nil
         return (isKnown, [isKnown ? "none in progress" : "unknown"])
     }

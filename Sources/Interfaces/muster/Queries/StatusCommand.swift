@@ -28,10 +28,15 @@ enum StatusCommand {
         result: .page(Status.self, rows: "clusters", name: "cluster")
     ) { call in
         try await Query.run(call) { query in
-            let states = try query.clusters()
+            let named: ClusterID? = try call.name(option: CommonOptions.cluster.name)
+            // Agents that cannot announce their nodes may be all that is known of a cluster.
+            let isNew = named.map { query.decided($0) == nil } ?? false
+            let states = isNew ? [] : try query.clusters()
             let partition = try await Query.partition(call, query.log)
             let backlog = try await Backlog.measure(query, only: partition)
-            let agents = try await UnannouncedAgent.all(query, of: states, only: partition)
+            let agents = try await UnannouncedAgent.all(
+                query, of: states, named: named, only: partition)
+            if let named, isNew, agents.isEmpty { throw Query.unknown(named) }
             let found = try await problems(query, states, backlog, agents)
             let status = Status(
                 query: query, states: states, backlog: backlog, problems: found.problems,

@@ -25,13 +25,17 @@ struct UnannouncedAgent {
 
     /// The agents of these clusters, and of clusters without any decision.
     ///
-    /// - Parameter only: the journal partition of the one requested cluster; nil: all clusters.
+    /// - Parameters:
+    ///   - named: the one requested cluster; nil: all clusters.
+    ///   - only: its journal partition.
     static func all(
-        _ query: Query, of states: [ClusterState], only: Int32?
+        _ query: Query, of states: [ClusterState], named: ClusterID?, only: Int32?
     ) async throws -> [UnannouncedAgent] {
         let shown = Set(states.map(\.id))
         let found = try await lastReports(query, only: only).filter { agent in
-            guard let state = agent.state(in: query) else { return only == nil }
+            guard let state = query.decided(agent.cluster) else {
+                return [nil, agent.cluster].contains(named)
+            }
             return shown.contains(state.id) && agent.isUnknown(to: state)
         }
         if found.isEmpty { return [] }
@@ -76,11 +80,6 @@ struct UnannouncedAgent {
         let store: StoreID
     }
 
-    /// Nil if the cluster has no decision.
-    private func state(in query: Query) -> ClusterState? {
-        query.projection.reader.state(of: cluster).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
-    }
-
     /// Whether the cluster does not know the disk, and the node has not started with another since.
     private func isUnknown(to state: ClusterState) -> Bool {
         guard let known = state.nodes[identity.node] else { return true }
@@ -89,7 +88,7 @@ struct UnannouncedAgent {
 
     /// What the agent reports. It is only a notice if nobody expects the node to work.
     func problem(in query: Query) -> Problem {
-        let (node, state) = (identity.node, state(in: query))
+        let (node, state) = (identity.node, query.decided(cluster))
         let isExcused = state.map {
             $0.isHeld(node, at: query.now) || $0.membership(of: node) == .removed
                 || $0.forgotten.contains(node) && !$0.isMember(node)

@@ -109,9 +109,10 @@ extension ManagerLoop {
             where !DeliberateBug.outstandingCommandsForgotten.isOn {
                 let record = CommandRecord(
                     cluster: state.id, id: id, command: command,
-                    correlation: state.change(
-                        state.seats[command.node, command.group]?.owner ?? .change(command.node))?
-                        .correlation ?? "")
+                    correlation: state.record(
+                        of: state.seats[command.node, command.group]?.owner ?? .change(command.node)
+                    )?
+                    .correlation ?? "")
                 publish(.command(NewRecord(record.outgoing(), partition)))
             }
             for node in state.nodes.keys {

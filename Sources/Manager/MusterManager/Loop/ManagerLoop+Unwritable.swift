@@ -79,7 +79,7 @@ extension Subject {
         case .change(let node): "the change of \(node)"
         case .placement: "the nodes of all replicas"
         case .seats(let group): "the wanted members of \(group)"
-        case .old(let old): "the wanted members of \(old.group)"
+        case .old(let old): old.words
         case .blindness: "whether the manager is cut off"
         }
     }

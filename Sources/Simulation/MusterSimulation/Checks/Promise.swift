@@ -65,8 +65,12 @@ package enum Promise: String, CaseIterable, Sendable {
     case noWaitIsStuck = "NoWaitIsStuck"
     /// `muster status` is not well while the world stays other than it is wanted.
     case wellMeansWell = "WellMeansWell"
-    /// `muster status` prints no problem that the world does not have, also after agents have restarted.
+    /// `muster status` prints no problem that the world does not have, also after agents and managers have restarted.
     case problemsHaveCauses = "ProblemsHaveCauses"
+    /// What `muster status` tells a person to do costs no group its majority.
+    case adviceHarmsNothing = "AdviceHarmsNothing"
+    /// No more decisions are made when everything is as wanted.
+    case journalComesToRest = "JournalComesToRest"
     /// After the faults have stopped, the projection matches the Raft groups and the policy.
     case everythingConverges = "EverythingConverges"
 }

@@ -12,8 +12,8 @@ extension World {
         let open = state.openAdvice(evidence: heard, at: logNow)
         let next = open.first { each in
             if case .stray(let node) = each.subject { return isRightToAccept(node) }
-            // Only a person knows whether data was restored from a backup. Here it never is.
-            if case .adopt(.some) = each.advice.action { return false }
+            // Only a person knows which data is the right one.
+            if case .adopt(let node?) = each.advice.action { return hasTheRightData(node) }
             // Here every server returns.
             if case .server = each.subject { return false }
             return followed[each.advice].map { now - $0 > Self.patience / 3 } ?? true

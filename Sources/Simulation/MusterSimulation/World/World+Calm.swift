@@ -5,6 +5,8 @@ internal import MusterLog
 internal import MusterManager
 internal import MusterModel
 internal import MusterTesting
+internal import MusterViews
+internal import MusterWire
 
 // After the faults have stopped, everything must converge within a limited time.
 
@@ -55,7 +57,7 @@ extension World {
         try demand(refusedAdvice)
         // An earlier request of an operator may arrive late and take effect.
         if !isPolicyWanted { configure() }
-        actAsPerson()
+        try actAsPerson()
         if waitsForDamping || isGivenUp {
             let act =
                 waitsForDamping
@@ -66,7 +68,7 @@ extension World {
         }
         if isLate {
             guard let problem = problems.first else { throw violation(.wellMeansWell, text) }
-            throw violation(.everythingConverges, "\(text); status says: \(problem)")
+            throw violation(.everythingConverges, "\(text); status says: \(problem.sentence)")
         }
         add(.look, in: .milliseconds(500))
     }
@@ -76,14 +78,19 @@ extension World {
         if let problem = problemWithoutCause {
             if isLate { throw violation(.problemsHaveCauses, problem) }
             settledSince = nil
-            actAsPerson()
+            try actAsPerson()
             if isGivenUp { isOver = true }
-        } else if restartAgents() {
+        } else if restartProcesses() {
             return add(.look, in: .seconds(2))
         } else {
             let since = settledSince ?? now
             settledSince = since
-            if now - since >= .seconds(1) { isOver = true }
+            if min(now - since, sinceLastDecision) >= .seconds(1) {
+                isOver = true
+            } else if now - since > Self.patience {
+                throw violation(
+                    .journalComesToRest, "the newest decision is \(reference.newest.map(\.kind))")
+            }
         }
         add(.look, in: .milliseconds(500))
     }
@@ -103,15 +110,15 @@ extension World {
     // MARK: Persons
 
     /// Does what Muster leaves to people, when nothing else has happened for a while. A person ends the
-    /// holds, pauses and drains of people. Anything else needs a problem in `muster status`.
-    private mutating func actAsPerson() {
+    /// holds, pauses and drains of people, and otherwise does only what `muster status` says.
+    private mutating func actAsPerson() throws {
         guard min(sinceLastDecision, now - personActedAt) >= .seconds(4) else { return }
         // While a node is damped, requests may be refused again and again.
         if personActs >= 5 && isOneDamped { return }
-        if returnToData() || followAdvice() || endStandstill() || problems.isEmpty { return }
-        _ =
-            startInConflict() || startDisplaced() || endDispute() || startByHand()
-            || startOverlooked() || recoverByHand()
+        if followAdvice() || endStandstill() { return }
+        for work in problems.flatMap(\.handwork) {
+            if try carryOut(work) { return }
+        }
     }
 
     mutating func note(_ act: String) -> Bool {
@@ -137,70 +144,6 @@ extension World {
         for (node, known) in state.nodes where known.drained != nil {
             request(.release(node: node))
             return note("uses a drained node again")
-        }
-        return false
-    }
-
-    /// Restarts a node that is in conflict, which ends the conflict.
-    private mutating func startInConflict() -> Bool {
-        for (node, known) in state.nodes where known.conflict != nil {
-            guard let index = place(of: node), nodes[index].loop != nil,
-                logNow - known.started >= .seconds(4)
-            else { continue }
-            crashAgent(index)
-            add(.beginAgent(index), in: .milliseconds(500))
-            return note("starts a node in conflict again")
-        }
-        return false
-    }
-
-    /// Restarts the agent of a node that is known with an earlier disk because an old message was
-    /// repeated. An agent that finds itself replaced stays silent.
-    private mutating func startDisplaced() -> Bool {
-        for (node, known) in state.nodes where known.liveness == .down {
-            guard let index = place(of: node), nodes[index].loop != nil,
-                nodes[index].identity.store != known.identity.store
-            else { continue }
-            crashAgent(index)
-            add(.beginAgent(index), in: .milliseconds(500))
-            return note("starts a node again that is known on a disk it had before")
-        }
-        return false
-    }
-
-    /// Restarts the server of a leader if the log contains two versions of one configuration, or a
-    /// forged one. The configuration of the next term is newer than both.
-    private mutating func endDispute() -> Bool {
-        for (group, known) in state.groups {
-            guard let model = groups[group], let leader = model.leader else { continue }
-            let isForged =
-                known.configuration.map {
-                    $0.version == model.version && $0.members != Self.members(of: model)
-                } ?? false
-            guard known.disputed != nil || isForged else { continue }
-            groups.update(group) { $0.stepDown(leader) }
-            return note("starts the leader of a disputed group again")
-        }
-        return false
-    }
-
-    /// Starts the server of a member that somebody added by hand, with its data if the engine does
-    /// not transfer it.
-    private mutating func startByHand() -> Bool {
-        for (group, model) in groups where drifted.contains(group) {
-            for (node, seat) in model.members {
-                guard let index = place(of: node), nodes[index].identity.store == seat.store,
-                    let step = state.seats[node, group]?.step.name,
-                    step == .catchUp || step == .promote
-                else { continue }
-                var server = nodes[index].servers[group] ?? .init(isRunning: false, log: nil)
-                let lacksData = model.isOutOfReach(server.log ?? 0)
-                if server.isRunning && !lacksData { continue }
-                server.isRunning = true
-                if lacksData { (server.log, server.term) = (model.commit, model.term) }
-                nodes[index].servers[group] = server
-                return note("starts the server of a member made by hand")
-            }
         }
         return false
     }

@@ -62,10 +62,17 @@ extension World {
 
     /// Checks that the newest decision takes no stray cluster for a group.
     mutating func judgeStrays() {
+        // Whoever asks for that gives up the real group.
+        let isAsked = reference.newest.contains { if case .request = $0 { true } else { false } }
         for case .group(.configurationObserved(let group, _, let members, _)) in reference.newest {
             guard members.count == 1, let store = members[0].store, histories.strays.contains(store)
             else { continue }
-            reference.failNewest(.historiesAreToldApart, "a stray cluster is taken for \(group)")
+            if isAsked {
+                hasLostWrites = true
+            } else {
+                reference.failNewest(
+                    .historiesAreToldApart, "a stray cluster is taken for \(group)")
+            }
         }
     }
 

@@ -66,33 +66,9 @@ extension World {
         startNode(index)
     }
 
-    /// Returns to the data of the groups, if somebody has accepted the identity of another cluster.
-    mutating func returnToData() -> Bool {
-        let state = reference.state
-        guard let engine = state.engine, engine != Self.engine else { return false }
-        let node = state.nodes.first {
-            $0.value.engine == Self.engine && (state.isMember($0.key) || state.isAbandoned)
-        }?.key
-        guard let node else { return false }
-        request(.adopt(node: node))
-        return note("returns to the data that the cluster had before")
-    }
-
-    /// Starts the server of a voter that seemed to run because its agent observed another one. Only
-    /// an engine without learners gives such a member a vote.
-    mutating func startOverlooked() -> Bool {
-        guard options.capabilities.learnersMax == 0 else { return false }
-        for (group, model) in groups {
-            for (node, seat) in model.members where strayed.contains(node) {
-                guard let index = place(of: node), nodes[index].identity.store == seat.store,
-                    nodes[index].servers[group]?.isRunning != true
-                else { continue }
-                nodes[index].servers[group] = .init(
-                    isRunning: true, log: model.commit, term: model.term)
-                return note("starts the server of a voter whose agent observed another one")
-            }
-        }
-        return false
+    /// Whether the node has the data of the groups, after somebody has accepted that of another cluster.
+    func hasTheRightData(_ node: NodeID) -> Bool {
+        state.engine != Self.engine && state.nodes[node]?.engine == Self.engine
     }
 
     /// A follower may report the term of a new leader together with the earlier leader.

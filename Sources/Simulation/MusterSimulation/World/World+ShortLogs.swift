@@ -112,8 +112,8 @@ extension World {
 
     /// Recovers a group with the tools of its engine, as `muster status` advises when it has lost its
     /// majority: takes a voter out whose log is short or gone.
-    mutating func recoverByHand() -> Bool {
-        guard let group = groupWithoutMajority, let model = groups[group] else { return false }
+    mutating func recoverByHand(_ group: GroupID) -> Bool {
+        guard group == groupWithoutMajority, let model = groups[group] else { return false }
         drifted.insert(group)
         // The group accepts no change that leaves its majority to a voter whose disk is gone.
         let gone = model.members.first { member in

@@ -13,9 +13,9 @@ extension World {
     }
 
     /// The problems that `muster status` prints, without its notices.
-    var problems: [String] {
+    var problems: [Problem] {
         ClusterProblems(of: state, heard, now: logNow, isAlone: true).problems
-            .filter { $0.weight == .trouble }.map(\.sentence)
+            .filter { $0.weight == .trouble }
     }
 
     /// A problem that is printed although everything is as wanted; nil if there is none.
@@ -30,7 +30,7 @@ extension World {
                     state.nodes[node]?.leaving == true || state.nodes[node]?.drained != nil
                 return place(of: node) == nil || isLeaving && state.isMember(node)
             }
-        return isPersonNeeded ? nil : problems.first
+        return isPersonNeeded ? nil : problems.first?.sentence
     }
 
     /// Matters that wait only for each other, or for something that nobody works on.
@@ -43,12 +43,16 @@ extension World {
         return nil
     }
 
-    /// Restarts the agents of all members, once. That must change no answer.
+    /// Restarts the managers and the agents of all members, once. That must change no answer.
     ///
     /// - Returns: false if it was done before.
-    mutating func restartAgents() -> Bool {
-        if hasRestartedAgents { return false }
-        hasRestartedAgents = true
+    mutating func restartProcesses() -> Bool {
+        if hasRestartedProcesses { return false }
+        hasRestartedProcesses = true
+        for index in managers.indices {
+            crashManager(index)
+            add(.beginManager(index), in: .milliseconds(100))
+        }
         for (node, known) in state.nodes where state.isMember(node) && !known.leaving {
             guard let index = place(of: node), nodes[index].loop != nil else { continue }
             crashAgent(index)

@@ -6,6 +6,7 @@ package import MusterLog
 internal import MusterManager
 package import MusterModel
 internal import MusterTesting
+internal import MusterViews
 internal import MusterWire
 
 /// Muster with one cluster, as a value with its own clock: the real loops of managers and agents, a
@@ -77,7 +78,9 @@ package struct World {
     /// When people last followed each advice of Muster.
     var followed: [Advice: Timestamp] = [:]
     /// Whether the agents were restarted after the world had converged.
-    var hasRestartedAgents = false
+    var hasRestartedProcesses = false
+    /// When a person last did each work on a machine.
+    var done: [Handwork: Timestamp] = [:]
     /// The last request that followed an advice, and the newest decision before it.
     var advised: (request: RequestID, before: SequenceNumber)?
     package internal(set) var coverage = WorldCoverage()

@@ -1,5 +1,4 @@
-internal import MusterCore
-internal import MusterModel
+package import MusterModel
 
 // What an audit compares in decisions of versions that know no seats.
 
@@ -7,7 +6,7 @@ extension Decision {
     /// Whether a version without seats has decided it, and these events mean the same.
     ///
     /// - Parameter state: the state before the decision.
-    func isOldForm(of decided: [Event], in state: ClusterState) -> Bool {
+    package func isOldForm(of decided: [Event], in state: ClusterState) -> Bool {
         !events.contains(where: \.setsSeats)
             && (state.hasOldSteps || events.contains(where: \.hasOldSteps))
             && decided.flatMap(\.essence) == events.flatMap(\.essence)

@@ -1,0 +1,132 @@
+internal import MusterModel
+
+// Rule 9.5: when an intent has lost its reason, or can never be met. The same conditions end it, and
+// keep it from beginning.
+
+extension Decider {
+    /// Why an intent is moot; nil if it stands.
+    ///
+    /// - Parameter own: its seats, or those that it would ask for.
+    func whyMoot(_ intent: Intent, _ own: [Seat]) -> Refusal? {
+        switch intent {
+        case .ofNode(let change):
+            whyNeedless(change, own) ?? (change.isStalled ? whyNotAgain(change) : nil)
+        case .move(let move, let group):
+            whyImpossible(move, in: group, own) ?? whyNeedless(move, in: group, own)
+        }
+    }
+
+    // MARK: Nodes
+
+    private func whyNeedless(_ change: Change, _ own: [Seat]) -> Refusal? {
+        let (node, known) = (change.node, nodes[change.node])
+        let isBack = change.reason == .silence && known?.liveness == .up
+        switch change.kind {
+        case .join:
+            // The node became a member by hand, so its disk is not cleared.
+            if own.first?.step.name == .clear, cluster.isMember(node) { return .superseded(node) }
+            // It was removed from all groups by hand. Then only a request adds it again.
+            guard let tombstone = tombstones[change.store], tombstone.reason == .external,
+                tombstone.at >= change.began, !cluster.isMember(node)
+            else { return nil }
+            return .tombstoned(node, tombstone.reason.rawValue)
+        case .remove, .leave:
+            let isAwaited = !change.resumed.requests.isEmpty
+            return isBack && !isAwaited && !hasBegun(change) ? .inContactAgain(node) : nil
+        case .replace:
+            if hasTakenOut(change) { return nil }
+            if !change.isInPlace { return isBack ? .inContactAgain(node) : nil }
+            // Its silence leads to a removal or to another replacement.
+            if change.isAutomatic && known?.liveness == .down { return .nodeDown(node) }
+            return cluster.isMember(node) ? nil : .superseded(node)
+        // The group has the member on its lost disk, which is replaced.
+        case .demote where known?.identity.store == change.store:
+            return known.flatMap { cluster.boundElsewhere($0.identity) }
+        case .promote, .demote, .transfer: return nil
+        }
+    }
+
+    /// Why a stalled change is not tried again: its node is gone, or needs another change.
+    private func whyNotAgain(_ change: Change) -> Refusal? {
+        let (node, known) = (change.node, nodes[change.node])
+        guard change.kind == .replace else { return absent(node) }
+        if hasTakenOut(change) { return nil }
+        if known?.liveness == .down { return .nodeDown(node) }
+        let isLeaving = change.isInPlace && known?.leaving == true
+        return isLeaving || !cluster.isMember(node) ? .superseded(node) : nil
+    }
+
+    // MARK: Moves
+
+    /// Why a move cannot succeed, whoever has asked for it.
+    private func whyImpossible(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
+        let change = move.change
+        if let new = move.newNode {
+            if nodes[new]?.identity.store != change.joiner.store {
+                return .nodeReplaced(in: group, new)
+            }
+            // Another node takes the place of one that leaves or is gone.
+            let isInside = own.contains(where: \.step.added)
+            let isUnable = nodes[new]?.isInTrouble ?? false || cluster.isHeld(new, at: now)
+            if !placement.keeps(new) || !isInside && isUnable {
+                return .superseded(in: group, new)
+            }
+        }
+        if change.kind == .transfer, !(placement.hosts[change.node]?.takes ?? false) {
+            return .superseded(in: group, change.node)
+        }
+        // Somebody else has left since. The group needs the old member until another one comes.
+        if let new = move.newNode, let old = move.oldNode, new != old,
+            cluster.isVoter(new, in: group), cluster.isVoter(old, in: group),
+            groups[group]?.voters.count ?? 0 <= cluster.replicas(of: group)
+        {
+            return .superseded(in: group, old)
+        }
+        return moreUrgent(than: move, in: group, own).map { .superseded(in: group, $0) }
+    }
+
+    /// Why automation does not need its move any more.
+    private func whyNeedless(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
+        if !move.change.requests.isEmpty { return nil }
+        if own.contains(where: { $0.step.blocked?.code == .learnerSlot }),
+            let learner = groups[group]?.strangers(placement).first
+        {
+            return .superseded(in: group, learner.node)
+        }
+        // A replica that has left does not come back by itself.
+        if own.contains(where: \.hasLeft) { return nil }
+        let (voters, replicas) = (groups[group]?.voters ?? [], cluster.replicas(of: group))
+        let isNeedless =
+            switch move.why {
+            case .lost:
+                move.oldNode.flatMap { groups[group]?.member($0) }.map(placement.keeps) == true
+            case .missing: voters.count { $0 != move.newNode } >= replicas
+            case .surplus: voters.count <= replicas && voters.contains(move.change.node)
+            case .zones, .load, .leaders, .request: false
+            }
+        return isNeedless ? .superseded(in: group, move.change.node) : nil
+    }
+
+    /// A member that cannot vote, and whose repair has to come before this move; nil if there is none.
+    /// A move that needs healthy voters would wait for it forever.
+    private func moreUrgent(than move: Move, in group: GroupID, _ own: [Seat]) -> NodeID? {
+        guard let state = groups[group] else { return nil }
+        // Learners that somebody else has added leave before any repair.
+        if move.newNode == nil, let old = move.oldNode, state.member(old)?.role == .learner {
+            return nil
+        }
+        func votes(_ node: NodeID) -> Bool { state.member(node).map(placement.votes) ?? true }
+        let codes = own.compactMap(\.step.blocked?.code)
+        let canWait =
+            !own.contains(where: \.hasLeft) && move.oldNode.map(votes) ?? move.why.isBalance
+        guard canWait || codes.contains(.criticalNewcomer) || codes.contains(.allVotersNeeded)
+        else { return nil }
+        // Judge as if the move had ended. Otherwise it and the next one could supersede each other forever.
+        var without = placement
+        for seat in seats.of(.move(group)) where cluster.isOpen(seat) {
+            without.count(seat.node, -cluster.gain(of: seat))
+        }
+        let old = repairVoters(of: state, without)?.old
+        return old != move.oldNode && old.map(votes) == false ? old : nil
+    }
+}
