@@ -10,7 +10,6 @@ package struct NodeView: ResultObject {
     package let record: MemberRecord
     package let node: NodeState
     package let groups: [NodeGroupView]
-    package let removal: RemovalView?
 
     /// Nil if neither the cluster nor one of its groups knows the node.
     ///
@@ -23,7 +22,6 @@ package struct NodeView: ResultObject {
         self.record = record
         self.node = node
         groups = record.groups.map { NodeGroupView($0, of: id, heard) }
-        removal = RemovalView(heard?.snapshot ?? ClusterSnapshot(state), id)
     }
 
     /// All nodes, in order.
@@ -34,6 +32,8 @@ package struct NodeView: ResultObject {
     private func ifHeard<Value>(_ value: Value) -> Value? {
         node.liveness == .unknown ? nil : value
     }
+
+    package var removal: RemovalView? { RemovalView(ClusterSnapshot(state), record.node) }
 
     package static let form = ResultForm<NodeView>([
         .init("cluster", "the cluster's name", .wide) { $0.record.cluster },

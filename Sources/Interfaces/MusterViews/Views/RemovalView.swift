@@ -57,47 +57,27 @@ package struct RemovalView: ResultObject {
 extension RemovalView {
     /// Nil if the node is not being removed.
     package init?(_ snapshot: ClusterSnapshot, _ node: NodeID) {
-        self.init(snapshot, node, Self.verdicts(about: [node], snapshot))
-    }
-
-    /// Nil without evidence, and if none of the nodes is to be removed.
-    private static func verdicts(about nodes: [NodeID], _ snapshot: ClusterSnapshot) -> Verdicts? {
-        let isNeeded = nodes.contains { node in
-            snapshot.state.changes[node]?.kind.isRemoval == true
-                || snapshot.state.nodes.look(node) { $0.removal != nil || $0.leaving } == true
-        }
-        return isNeeded && snapshot.evidence != nil ? snapshot.verdicts : nil
-    }
-
-    /// - Parameter verdicts: nil without evidence. The journal then has the reasons of the manager's verdicts.
-    private init?(_ snapshot: ClusterSnapshot, _ node: NodeID, _ verdicts: Verdicts?) {
         let (state, now) = (snapshot.state, snapshot.now)
         if let change = state.progress(of: .change(node)), change.kind.isRemoval {
-            let obstacles = state.seats.of(.change(node)).compactMap {
-                verdicts?.wait(of: $0)?.obstacle
-            }
-            let recorded = change.steps.compactMap { $0.value.blocked }
             self.init(
                 cluster: state.id, node: node, cause: change.reason,
                 phase: change.isStalled ? .stalled : .running, store: change.store,
                 since: change.began,
-                blocked: (verdicts == nil ? recorded : obstacles).first)
+                blocked: change.steps.compactMap { $0.value.blocked }.first)
             if case .stalled(let refusal, let time) = change.phase {
                 (blocked, retry) = (refusal, time)
             }
             return
         }
         guard let known = state.nodes[node] else { return nil }
-        let recorded = known.removal == nil ? known.refused : known.removal?.blocked
-        let obstacle = verdicts.map { $0.obstacle(toRemovalOf: node) } ?? recorded
         if let removal = known.removal {
-            self.init(state, node, removal, obstacle, now)
+            self.init(state, node, removal, now)
             unreached = Self.unreached(node, snapshot)
         } else if known.leaving, state.isMember(node), state.holder(of: node) == nil {
             self.init(
                 cluster: state.id, node: node, cause: .leave,
-                phase: obstacle == nil ? .due : .held, store: known.identity.store,
-                blocked: obstacle)
+                phase: known.refused == nil ? .due : .held, store: known.identity.store,
+                blocked: known.refused)
         } else if let policy = AnnouncedStop.policy(for: node, state) {
             // Without a manager the last heartbeat may be too long ago to be read.
             let due = snapshot.evidence.flatMap { heard in
@@ -112,14 +92,13 @@ extension RemovalView {
     }
 
     private init(
-        _ state: ClusterState, _ node: NodeID, _ removal: PendingRemoval, _ obstacle: Refusal?,
-        _ now: Timestamp
+        _ state: ClusterState, _ node: NodeID, _ removal: PendingRemoval, _ now: Timestamp
     ) {
         let proposal = state.proposals.first {
             $0.node == node && ($0.rule == .removal || $0.rule == .replacement)
         }
         // A reason that blocks all removals is more important than one that blocks only this one.
-        let blocked = state.guarded ?? obstacle ?? proposal?.withheld
+        let blocked = state.guarded ?? removal.blocked ?? proposal?.withheld
         let phase: Phase =
             if state.guarded != nil {
                 .frozen
@@ -150,9 +129,8 @@ extension RemovalView {
 
     /// All removals, in node order.
     package static func all(_ snapshot: ClusterSnapshot) -> [RemovalView] {
-        let nodes = Set(snapshot.state.nodes.keys + snapshot.state.changes.keys).sorted()
-        let verdicts = verdicts(about: nodes, snapshot)
-        return nodes.compactMap { RemovalView(snapshot, $0, verdicts) }
+        Set(snapshot.state.nodes.keys + snapshot.state.changes.keys).sorted()
+            .compactMap { RemovalView(snapshot, $0) }
     }
 
     package static let form = ResultForm<RemovalView>([

@@ -98,7 +98,7 @@ private struct NodePage: ResultObject {
                 $0.snapshot.state.change(of: $0.view.record.node)
             },
             .init("removal", "the pending removal of the node", .facts("removal")) {
-                $0.view.removal
+                RemovalView($0.snapshot, $0.view.record.node)
             },
             .init(
                 "events", "the last events about the node, oldest first",
