@@ -292,9 +292,10 @@ struct JoinStoryTests {
                     "commandFailed", of: command,
                     #","detail":"reason \#(number)","code":"failed","retryable":true"#)
             }
-            let sentence = "has failed 3 times, the last time because: reason 3"
-            try await eventually("status says: \(sentence)") {
-                try await scene.muster("status").out.contains(sentence)
+            try await eventually("status has the failures and the last reason") {
+                let status = try await scene.muster("status").out
+                return status.contains("has failed 3 times")
+                    && status.contains("the agent said: reason 3")
             }
         }
     }

@@ -43,7 +43,9 @@ import Testing
         try #require(states.count > 10)
         for (index, seated) in states.enumerated() where index.isMultiple(of: min(3, Self.step)) {
             var state = seated
-            for change in seated.nodeChanges { state.changes[change.node] = Self.withOldSteps(change) }
+            for change in seated.nodeChanges {
+                state.changes[change.node] = Self.withOldSteps(change)
+            }
             for (group, move) in seated.movesByGroup {
                 let change = Self.withOldSteps(move.change.showing(seated.seats.of(.move(group))))
                 state.groups.update(group) { $0.move?.change = change }

@@ -443,7 +443,9 @@ extension ScriptRunner {
         }
         for change in world.state.nodeChanges {
             for (group, step) in change.steps {
-                if let why = step.blocked { lines.append("\(change.node)/\(group): \(why.sentence)") }
+                if let why = step.blocked {
+                    lines.append("\(change.node)/\(group): \(why.sentence)")
+                }
             }
         }
         world.output += lines

@@ -264,4 +264,11 @@ import Testing
         }
         #expect(state.groups.values.map(\.repetition?.count) == [1] && problems == [])
     }
+
+    @Test mutating func `a transfer to a node that wants to leave ends`() throws {
+        try run("cluster n1 n2 n3 n4 groups g1\npolicy\nwait 1m\ncarry off\nrequest transfer g1 n2")
+        #expect(lastOutcome == .accepted)
+        try run("leave n2\nwait 1s")
+        #expect(lastOutcome == .failed(.superseded(NodeID(unchecked: "n2"))))
+    }
 }

@@ -46,8 +46,9 @@ struct ChangeStory: Sendable, CustomTestStringConvertible {
             guard let known = run.fleet.nodes[FleetRun.names[3]] else { return }
             run.hear(.fact(.nodeLeaving(known.identity, reason: "retired")))
         },
-        ChangeStory(name: "promote", kind: .promote, engine: engines[1], voters: 3, hasReplica: true)
-        {
+        ChangeStory(
+            name: "promote", kind: .promote, engine: engines[1], voters: 3, hasReplica: true
+        ) {
             $0.ask(.promote(node: FleetRun.names[3]))
         },
         ChangeStory(
@@ -59,8 +60,9 @@ struct ChangeStory: Sendable, CustomTestStringConvertible {
         ChangeStory(name: "transfer", kind: .transfer, engine: engines[1], voters: 3) {
             $0.ask(.transfer(group: FleetRun.groups[0], to: FleetRun.names[1]))
         },
-        ChangeStory(name: "replace", kind: .replace, engine: engines[1], voters: 3, hasReplica: true)
-        {
+        ChangeStory(
+            name: "replace", kind: .replace, engine: engines[1], voters: 3, hasReplica: true
+        ) {
             $0.ask(.replace(node: FleetRun.names[2], with: FleetRun.names[3]))
         },
         ChangeStory(
@@ -82,7 +84,8 @@ struct ChangeStory: Sendable, CustomTestStringConvertible {
         ) {
             $0.fleet.stop(FleetRun.names[2], announced: false)
         },
-        ChangeStory(name: "replace in place", kind: .replace, engine: engines[0], voters: 4) { run in
+        ChangeStory(name: "replace in place", kind: .replace, engine: engines[0], voters: 4) {
+            run in
             run.fleet.stop(FleetRun.names[3], announced: true)
             run.fleet.wipe(FleetRun.names[3])
             run.fleet.start(FleetRun.names[3])

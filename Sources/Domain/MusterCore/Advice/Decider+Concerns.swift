@@ -66,7 +66,8 @@ extension Decider {
         switch owner {
         case .change(let node):
             let cancel = Advice(.cancel(node: node), to: "give the change up")
-            guard let change = changes[node], change.kind.isRemoval, let override = refusal?.override
+            guard let change = changes[node], change.kind.isRemoval,
+                let override = refusal?.override
             else {
                 return [cancel]
             }
@@ -83,7 +84,8 @@ extension Decider {
         let leaving = (groups[group]?.voters ?? []).filter { !placement.keeps($0) }
         let keep = leaving.flatMap(waysToKeep)
         if case .noTarget? = concern.wait?.reason {
-            let force = leaving.filter { changes[$0]?.overrides.contains(.belowFloor) == false }.map {
+            let force = leaving.filter { changes[$0]?.overrides.contains(.belowFloor) == false }.map
+            {
                 Advice(
                     .remove(node: $0), overrides: [.belowFloor],
                     to: "remove \($0.text) nevertheless")

@@ -42,7 +42,9 @@ extension Decider {
         // The group has the member on its lost disk, which is replaced.
         case .demote where known?.identity.store == change.store:
             return known.flatMap { cluster.boundElsewhere($0.identity) }
-        case .promote, .demote, .transfer: return nil
+        // A node that wants to leave gets no leadership, and its leave would wait for this change.
+        case .transfer: return known?.leaving == true ? .superseded(node) : nil
+        case .promote, .demote: return nil
         }
     }
 

@@ -43,7 +43,9 @@ extension ClusterState {
         release(.change(change.node))
         changes[change.node] = change
         // The newcomer's own join continues as part of the replacement.
-        if let newcomer = change.newcomer, newcomer.node != change.node { endChange(of: newcomer.node) }
+        if let newcomer = change.newcomer, newcomer.node != change.node {
+            endChange(of: newcomer.node)
+        }
         nodes.update(change.node) { node in
             if change.kind == .join {
                 node.role = change.role
@@ -59,7 +61,8 @@ extension ClusterState {
     /// Counts the beginning of a change. A new request begins a new series.
     private mutating func count(_ change: Change) {
         let isAsked =
-            change.requests.last != nil && change.requests.last != changes[change.node]?.requests.last
+            change.requests.last != nil
+            && change.requests.last != changes[change.node]?.requests.last
         let (now, policy) = (at, policy ?? Policy())
         nodes.update(change.node) {
             $0.repetition = Repetition(
@@ -84,7 +87,9 @@ extension ClusterState {
         case .promote: role = .voter
         case .demote: role = .replica
         case .replace:
-            guard groups.contains(where: { isVoter(change.joiner.node, in: $0.key) }) else { return }
+            guard groups.contains(where: { isVoter(change.joiner.node, in: $0.key) }) else {
+                return
+            }
             role = .voter
         case .join, .remove, .leave, .transfer: return
         }

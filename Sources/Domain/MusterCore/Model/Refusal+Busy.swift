@@ -8,6 +8,7 @@ extension Refusal {
         let kind = change.busyKind
         return .busy(
             in: group, node == change.node ? [node] : [node, change.node], change.began,
-            max(.zero, moment - change.began), kind + (change.principal.map { " " + $0.text } ?? ""))
+            max(.zero, moment - change.began), kind + (change.principal.map { " " + $0.text } ?? "")
+        )
     }
 }

@@ -18,7 +18,8 @@ extension ClusterState {
             let node = nodes.keys[index]
             let isDue = nodes.look(at: index) { $0.removal != nil }
             if isDue && (heard == nil || isMember(node)) { result.append(.removal(node)) }
-            if changes.place(holding: node) != nil || isCandidate(at: index, isWanted: wanted[index])
+            if changes.place(holding: node) != nil
+                || isCandidate(at: index, isWanted: wanted[index])
             {
                 ofNodes.append(.change(node))
             }

@@ -25,7 +25,9 @@ extension ClusterState {
     /// Whether a seat is wanted, is not reality yet, and has not failed.
     package func isOpen(_ seat: Seat) -> Bool {
         if seat.isDone || seat.step.failure != nil { return false }
-        guard case .change(let node)? = seat.owner else { return seat.owner != nil || seat.isCleanup }
+        guard case .change(let node)? = seat.owner else {
+            return seat.owner != nil || seat.isCleanup
+        }
         return seat.want == .givenUp
             || changes.look(node) { $0.isRunning } ?? false
     }

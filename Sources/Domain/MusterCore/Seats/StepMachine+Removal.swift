@@ -56,7 +56,9 @@ extension StepMachine {
     /// Why a removal for silence has to wait: removals are frozen, or a leader has contact with the
     /// node. Contact does not matter after the removal has changed a group.
     private var signOfLife: Refusal? {
-        guard change.reason == .silence, change.requests.isEmpty, !change.isInPlace else { return nil }
+        guard change.reason == .silence, change.requests.isEmpty, !change.isInPlace else {
+            return nil
+        }
         if let guarded = cluster.guarded, !change.overrides.contains(.frozen) { return guarded }
         guard let leader = context.leader, let age = context.view(of: node)?.contactAge,
             age <= policy.lease, !decider.hasBegun(change)

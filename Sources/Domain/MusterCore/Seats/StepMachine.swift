@@ -100,7 +100,8 @@ struct StepMachine {
         if step.name == .stop { return nil }
         if cluster.isHeld(node, at: now) && change.overrides.contains(.held) { return nil }
         let refusal = decider.standstill(of: node)
-        return refusal?.code == .paused && (!change.isAutomatic || seat.owner == nil) ? nil : refusal
+        return refusal?.code == .paused && (!change.isAutomatic || seat.owner == nil)
+            ? nil : refusal
     }
 
     /// Continues with the planned step; nil if the current step leads to it.
@@ -123,7 +124,8 @@ struct StepMachine {
     /// server has ended, or it had seen another node's server and says nothing now.
     private var isServerStopped: Bool {
         let startsFirst = !decider.capabilities(of: context.group, for: node).startsAfterAdd
-        guard step.name == .learner ? startsFirst : step.name == .promote && change.kind != .promote,
+        guard
+            step.name == .learner ? startsFirst : step.name == .promote && change.kind != .promote,
             context.isHeard(node)
         else { return false }
         let isSaid = context.seen.own(node).map {

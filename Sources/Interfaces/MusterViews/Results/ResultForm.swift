@@ -139,8 +139,8 @@ package struct ResultDescription: Sendable {
     /// The name of a type in the reference: `NodeView` is a Node, `Refusal.Code` a RefusalCode.
     package static func name(of type: Any.Type) -> String {
         var parts = Array(String(reflecting: type).split(separator: ".").dropFirst())
-// Published documents call a change a change.
-if parts.first == "Change" || parts.first == "ChangeView" { parts[0] = "Saga" }
+        // Published documents call a change a change.
+        if parts.first == "Change" || parts.first == "ChangeView" { parts[0] = "Saga" }
         let name = parts.filter { !$0.hasPrefix("(") }.joined()
         return name.hasSuffix("View") ? String(name.dropLast(4)) : name
     }

@@ -42,7 +42,9 @@ package struct GroupStep: ResultObject {
     /// The step of the node as a whole comes first.
     package static func all(of change: ChangeView) -> [GroupStep] {
         (change.whole.map { [GroupStep(group: nil, step: $0, wait: change.wholeWait)] } ?? [])
-            + change.steps.map { GroupStep(group: $0.key, step: $0.value, wait: change.waits[$0.key]) }
+            + change.steps.map {
+                GroupStep(group: $0.key, step: $0.value, wait: change.waits[$0.key])
+            }
     }
 
     private var obstacle: Refusal? {

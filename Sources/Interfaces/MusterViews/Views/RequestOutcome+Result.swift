@@ -171,7 +171,8 @@ extension Messages {
 
     /// `n3 is being removed (since 14:02:05 UTC, requested by ann); this request waits for the end
     /// of the same change`.
-    package static func joined(_ change: Change, by request: RequestID, at moment: Timestamp) -> String
+    package static func joined(_ change: Change, by request: RequestID, at moment: Timestamp)
+        -> String
     {
         var begun = change
         // The first request did not start the change, so a rule did.

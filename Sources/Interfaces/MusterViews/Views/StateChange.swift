@@ -7,8 +7,8 @@ package struct StateChange: ResultObject {
     /// What differs.
     package enum Kind: String, CaseIterable, ResultConvertible {
         case cluster, policy, node, group
-case change = "saga"
-case proposal, tombstone
+        case change = "saga"
+        case proposal, tombstone
     }
 
     private let property: StateProperties.Key
@@ -155,7 +155,9 @@ private struct StateProperties {
         add(.change, name, "newcomer", change.newcomer?.node.text)
         add(.change, name, "stalled", change.isStalled ? "yes" : nil)
         for each in GroupStep.all(of: change) {
-            add(.change, name, "step" + (each.group.map { " in \($0.text)" } ?? ""), text(each.step))
+            add(
+                .change, name, "step" + (each.group.map { " in \($0.text)" } ?? ""), text(each.step)
+            )
         }
     }
 

@@ -200,7 +200,8 @@ private struct WhySearch {
             earlier.sequence < entry.sequence
                 && earlier.decision.events.contains { event in
                     switch event {
-                    case .change(.started(let change, _)): change.node == node || change.joiner.node == node
+                    case .change(.started(let change, _)):
+                        change.node == node || change.joiner.node == node
                     case .move(.started(let group, _, _)):
                         entry.decision.cause == .timer(.seats(group))
                     case .removal(.scheduled(node, _, _)): true

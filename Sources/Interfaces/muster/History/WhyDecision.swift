@@ -191,7 +191,8 @@ struct WhyOutcomes {
                 joined[id] = Messages.joined(change, by: id, at: entry.decision.at)
             }
         case .change(.started(let change, _)): changes[change.node] = change
-        case .change(.ended(let node, _)), .node(.removed(let node, _, _)), .node(.joined(let node)):
+        case .change(.ended(let node, _)), .node(.removed(let node, _, _)),
+            .node(.joined(let node)):
             changes[node] = nil
         default: break
         }

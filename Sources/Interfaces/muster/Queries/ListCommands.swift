@@ -158,7 +158,8 @@ enum ListCommands {
                 GroupStep.all(of: change).compactMap { each in
                     each.step.outstanding.map {
                         OutstandingCommand(
-                            cluster: state.id, change: change.kind, step: each.step, outstanding: $0)
+                            cluster: state.id, change: change.kind, step: each.step, outstanding: $0
+                        )
                     }
                 }
             }
@@ -220,6 +221,8 @@ private struct OutstandingCommand: ResultObject {
         .init("notAfter", "the agent must start it before this time", .wide, title: "start before")
         { $0.outstanding.command.notAfter },
         .init("attempt", "the number of the attempt, from 1") { $0.outstanding.command.attempt },
-        .init("saga", "the kind of change that it belongs to", .wide, title: "change") { $0.change },
+        .init("saga", "the kind of change that it belongs to", .wide, title: "change") {
+            $0.change
+        },
     ])
 }

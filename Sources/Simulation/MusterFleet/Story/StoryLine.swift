@@ -142,7 +142,10 @@ package struct StoryLine: Sendable {
     private static func changeWords(_ event: Event, _ state: ClusterState) -> (String, String)? {
         switch event {
         case .change(.started(let change, _)):
-            return (change.node.text, beginning(of: change.showing(state.seats.of(.change(change.node)))))
+            return (
+                change.node.text,
+                beginning(of: change.showing(state.seats.of(.change(change.node))))
+            )
         case .command(.issued(let command, _)):
             let group = command.group.map { " in \($0)" } ?? ""
             return (

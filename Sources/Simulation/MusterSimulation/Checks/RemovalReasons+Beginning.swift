@@ -12,11 +12,13 @@ extension RemovalReasons {
         guard let place = journal.decisions[..<end].lastIndex(where: { $0.begun(change) != nil }),
             let begun = journal.decisions[place].begun(change)
         else { return "the \(change.kind) of \(change.node) was never begun" }
-        if begun.kind != change.kind || begun.reason != change.reason || begun.store != change.store {
+        if begun.kind != change.kind || begun.reason != change.reason || begun.store != change.store
+        {
             return "the \(change.kind) of \(change.node) was begun as another change"
         }
         guard let text = missingReason(begun, place) else { return nil }
-        guard let earlier = journal.states[place].changes[change.node], earlier.reason == begun.reason,
+        guard let earlier = journal.states[place].changes[change.node],
+            earlier.reason == begun.reason,
             earlier.kind == begun.kind
         else { return text }
         return missingBeginning(earlier, place)
@@ -33,13 +35,15 @@ extension RemovalReasons {
         case .silence: return missingSilence(change, place)
         case .policy, .replaced:
             if change.kind == .join {
-                return isAnnounced(change.node, change.store, place) ? nil : "it never announced itself"
+                return isAnnounced(change.node, change.store, place)
+                    ? nil : "it never announced itself"
             }
             // A removed store is told to stop. A node on another disk is another member.
             if before.tombstones[change.store] != nil { return nil }
             if change.isOnOldStore { return missingLoss(change, place) }
             let other = change.newcomer?.store ?? before.nodes[change.node]?.identity.store
-            guard let other, other != change.store, isAnnounced(change.joiner.node, other, place) else {
+            guard let other, other != change.store, isAnnounced(change.joiner.node, other, place)
+            else {
                 return "nothing is known that is wrong with \(change.node)"
             }
             return nil

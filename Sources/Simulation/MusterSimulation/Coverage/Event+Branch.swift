@@ -35,7 +35,8 @@ extension Event {
     private var changeWords: String {
         switch self {
         case .change(.started(let change, _)):
-            "\(change.kind.rawValue) \(change.reason.rawValue)" + (change.isInPlace ? " in place" : "")
+            "\(change.kind.rawValue) \(change.reason.rawValue)"
+                + (change.isInPlace ? " in place" : "")
         case .step(.started(_, _, let name)), .step(.done(_, _, let name, _)),
             .step(.failed(_, _, let name, _)):
             name.rawValue
