@@ -646,10 +646,10 @@ class GuideTests(unittest.TestCase):
     def test_the_guide_s_table_has_every_story_and_no_other(self):
         # The guide also has other tables.
         (text,) = re.findall(r"(?s)\n## etcd\n.*?\n## ", GUIDE.read_text())
-        rows = [row.split("|")[1:-1] for row in text.splitlines() if row.startswith("| ")]
+        rows = [row.split("|")[1:-1] for row in text.splitlines() if row.startswith("| ") and not row.startswith("| event |")]
         self.assertEqual({len(row) for row in rows}, {4})
-        named = [re.findall("`([a-z_]+)`", row[-1]) for row in rows[1:]]
-        for row, names in zip(rows[1:], named):
+        named = [re.findall("`([a-z_]+)`", row[-1]) for row in rows]
+        for row, names in zip(rows, named):
             self.assertEqual(len(names), 1, row)
         self.assertEqual({name for (name,) in named}, {*STORIES, *NAMED})
 
