@@ -108,7 +108,8 @@ let benchmarks: [Target] = [
 ]
 
 let testSupport = [
-    module("Support/MusterReleases", under: "Tests"),
+    module("Support/MusterTools", under: "Tests", ["MusterRuntime"]),
+    module("Support/MusterReleases", under: "Tests", ["MusterTools"]),
     module(
         "Support/MusterTableChecks", under: "Tests",
         ["MusterRuntime", "MusterModel", "MusterCommandLine"]),
@@ -184,14 +185,14 @@ func program(
 ) -> Target {
     .executableTarget(
         name: name, dependencies: named(uses), path: path, swiftSettings: settings(name),
-        linkerSettings: usesJemalloc ? [.linkedLibrary("jemalloc")] : [])
+        linkerSettings: linking() + (usesJemalloc ? [.linkedLibrary("jemalloc")] : []))
 }
 
-/// Every suite may use `rules` and `MusterTesting`.
+/// Every suite may use `rules`, `MusterTesting` and `MusterTools`.
 func tests(_ name: String, _ uses: [String]..., exclude: [String] = []) -> Target {
     .testTarget(
-        name: name, dependencies: named([rules, ["MusterTesting"]] + uses), exclude: exclude,
-        swiftSettings: settings(name))
+        name: name, dependencies: named([rules, ["MusterTesting", "MusterTools"]] + uses),
+        exclude: exclude, swiftSettings: settings(name), linkerSettings: linking())
 }
 
 func systemLibrary(_ name: String, pkgConfig: String, apt: String) -> Target {
@@ -204,8 +205,6 @@ func named(_ lists: [[String]]) -> [Target.Dependency] {
     Set(lists.joined()).sorted().map { .byName(name: $0) }
 }
 
-/// `scripts/test` sets `MUSTER_OPTIMIZED`. The debug build then optimizes the modules in which
-/// tests and simulations spend most of their time. Optimizing others takes longer than it saves.
 func settings(_ name: String) -> [SwiftSetting] {
     let features = [
         "ExistentialAny", "InternalImportsByDefault", "MemberImportVisibility",
@@ -213,9 +212,17 @@ func settings(_ name: String) -> [SwiftSetting] {
     ]
     var settings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
     settings += features.map { .enableUpcomingFeature($0) }
-    if Context.environment["MUSTER_OPTIMIZED"] != nil, ["MusterModel", "MusterCore"].contains(name)
-    {
-        settings.append(.unsafeFlags(["-O", "-whole-module-optimization", "-num-threads", "2"]))
+    if isForTests() {
+        let isOptimized = ["MusterModel", "MusterCore", "MusterWire"].contains(name)
+        let whole = ["-whole-module-optimization", "-num-threads", "2"]
+        settings.append(.unsafeFlags([isOptimized ? "-O" : "-Onone"] + whole))
     }
     return settings
 }
+
+/// `scripts/test` and `scripts/run` set this variable for a debug build that is quick from nothing.
+/// It compiles each module as a whole, and optimizes those in which tests and simulations spend
+/// most of their time. Optimizing others takes longer than it saves.
+func isForTests() -> Bool { Context.environment["MUSTER_OPTIMIZED"] != nil }
+
+func linking() -> [LinkerSetting] { isForTests() ? [.unsafeFlags(["-use-ld=lld"])] : [] }

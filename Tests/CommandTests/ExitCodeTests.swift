@@ -1,5 +1,6 @@
 import Foundation
 import MusterTesting
+import MusterTools
 import Testing
 
 /// Commands end with the exit codes that the manual defines.
@@ -219,13 +220,7 @@ struct ExitCodeTests {
     /// Whether this process can become another user, and that user can run the program.
     private static let canBeNobody: Bool = {
         if getuid() != 0 { return false }
-        let process = Process()
-        process.executableURL = URL(filePath: nobody[0])
-        process.arguments =
-            Array(nobody.dropFirst()) + ["/usr/bin/test", "-x", Muster.executable.path()]
-        guard (try? process.run()) != nil else { return false }
-        process.waitUntilExit()
-        return process.terminationStatus == 0
+        return (try? Tool.run(nobody + ["/usr/bin/test", "-x", Muster.executable.path()])) != nil
     }()
 
     @Test(.enabled(if: canBeNobody, "needs root, and a build folder that all users can read"))

@@ -1,4 +1,5 @@
 import Foundation
+import MusterTools
 import Testing
 
 /// Mistakes of people who begin with Muster.
@@ -27,19 +28,11 @@ struct FirstStepsTests {
 
     /// `script` runs the manager on a terminal.
     private func onTerminal(_ scene: Scene, _ line: String, answer: String) async throws -> String {
-        let run = Process()
-        run.executableURL = URL(filePath: "/usr/bin/script")
-        run.arguments = ["-qec", "\(Muster.executable.path()) \(line)", "/dev/null"]
-        run.currentDirectoryURL = scene.folder
-        run.environment = scene.muster.environment
-        let (input, output) = (Pipe(), Pipe())
-        run.standardInput = input
-        run.standardOutput = output
-        try run.run()
-        try input.fileHandleForWriting.write(contentsOf: Data(answer.utf8))
-        let said = try output.fileHandleForReading.readToEnd() ?? Data()
-        run.waitUntilExit()
-        return String(decoding: said, as: UTF8.self)
+        let script = try Tool(
+            ["script", "-qec", "\(Muster.executable.path()) \(line)", "/dev/null"],
+            in: scene.folder, environment: scene.muster.environment, input: Data(answer.utf8))
+        script.wait()
+        return script.out
     }
 
     @Test func `on a terminal, a manager asks before it creates a log that nothing names`()

@@ -1,6 +1,7 @@
 import Foundation
 import MusterCommandLine
 import MusterTesting
+import MusterTools
 import Testing
 import muster
 
@@ -66,13 +67,9 @@ struct Muster {
 }
 
 /// A run of the program that may still be in progress.
-///
-/// The output goes to files. The end of a pipe would be inherited by other processes that tests
-/// start at the same time, and would stay open until they end.
 final class Running {
     private let words: [String]
-    private let process = Process()
-    private let files: (out: URL, err: URL, input: URL)
+    private let process: Tool
 
     /// - Parameters:
     ///   - input: what the program reads from a pipe. Nil: the standard input is empty.
@@ -82,34 +79,14 @@ final class Running {
         input: Data? = nil, through program: [String] = []
     ) throws {
         self.words = words
-        let name = muster.folder.appending(path: ".run-\(UUID().uuidString)").path()
-        files = (
-            URL(filePath: name + ".out"), URL(filePath: name + ".err"), URL(filePath: name + ".in")
-        )
-        var line = program + [Muster.executable.path()] + words
-        if let input {
-            try input.write(to: files.input)
-            line =
-                ["/bin/sh", "-c", #"f=$1; shift; cat "$f" | "$@""#, "sh", files.input.path()]
-                + line
-        }
-        process.executableURL = URL(filePath: line[0])
-        process.arguments = Array(line.dropFirst())
-        process.currentDirectoryURL = muster.folder
-        process.environment = muster.environment.merging(environment) { $1 }
-        process.standardInput = FileHandle.nullDevice
-        for file in [files.out, files.err] { try Data().write(to: file) }
-        process.standardOutput = try FileHandle(forWritingTo: files.out)
-        process.standardError = try FileHandle(forWritingTo: files.err)
-        try process.run()
+        let pipe = input == nil ? [] : ["/bin/sh", "-c", #"/bin/cat | "$@""#, "sh"]
+        process = try Tool(
+            pipe + program + [Muster.executable.path()] + words, in: muster.folder,
+            environment: muster.environment.merging(environment) { $1 }, input: input ?? Data())
     }
 
-    var out: String { text(files.out) }
-    var err: String { text(files.err) }
-
-    private func text(_ file: URL) -> String {
-        String(decoding: FileManager.default.contents(atPath: file.path()) ?? Data(), as: UTF8.self)
-    }
+    var out: String { process.out }
+    var err: String { process.err }
 
     /// Waits until this text is in the standard output or the standard error.
     func until(_ what: String) async throws {
@@ -123,13 +100,13 @@ final class Running {
     }
 
     func signal(_ number: Int32) {
-        if process.isRunning { kill(process.processIdentifier, number) }
+        process.signal(number)
     }
 
     /// Sends a signal also to the processes that the program has started. Each run has its own
     /// process group.
     func signalGroup(_ number: Int32) {
-        if process.isRunning { kill(-process.processIdentifier, number) }
+        process.signal(number, toGroup: true)
     }
 
     /// Waits for the end. If it does not come, kills the process and fails.
@@ -142,16 +119,10 @@ final class Running {
         }
         let isOver = !process.isRunning
         if !isOver { signal(SIGKILL) }
-        process.waitUntilExit()
+        let end = process.wait()
         try #require(isOver, "\(words) did not end within \(Duration.patience): \(out) \(err)")
-        defer {
-            for file in [files.out, files.err, files.input] {
-                try? FileManager.default.removeItem(at: file)  // not every run has an input file
-            }
-        }
         return Muster.Run(
-            words: words, status: process.terminationStatus,
-            isSignal: process.terminationReason == .uncaughtSignal, out: out, err: err)
+            words: words, status: end.status, isSignal: end.isSignal, out: out, err: err)
     }
 }
 

@@ -1,4 +1,5 @@
 import Foundation
+import MusterTools
 import Testing
 
 /// Queries about the past: times without a zone, the filters of `log`, and exported copies of the
@@ -50,13 +51,7 @@ struct PastTests {
 
     /// Runs a shell command in the scene's folder.
     private func shell(_ line: String, _ scene: Scene) throws {
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/sh")
-        process.arguments = ["-c", line]
-        process.currentDirectoryURL = scene.folder
-        try process.run()
-        process.waitUntilExit()
-        try #require(process.terminationStatus == 0, "\(line)")
+        try Tool.run(["sh", "-c", line], in: scene.folder)
     }
 
     /// Exports the journal with this output mode of sqlite3, ordered by partition.

@@ -3,6 +3,7 @@ import MusterAgent
 import MusterEtcd
 import MusterModel
 import MusterTesting
+import MusterTools
 import Testing
 
 /// What an agent finds out about its machine and its server: certificates, space, the speed of the
@@ -10,15 +11,11 @@ import Testing
 struct NodeConditionTests {
     private func certificate(days: Int, in files: TemporaryFolder) throws -> String {
         let path = files.file("certificate-\(days).pem")
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/openssl")
-        process.arguments = [
-            "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes",
-            "-subj", "/CN=test", "-days", "\(days)", "-keyout", path, "-out", path + ".crt",
-        ]
-        process.standardError = FileHandle.nullDevice
-        try process.run()
-        process.waitUntilExit()
+        try Tool.run([
+            "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
+            "-nodes", "-subj", "/CN=test", "-days", "\(days)", "-keyout", path, "-out",
+            path + ".crt",
+        ])
         let text = try String(contentsOfFile: path + ".crt", encoding: .utf8)
         try (try String(contentsOfFile: path, encoding: .utf8) + text)
             .write(toFile: path, atomically: true, encoding: .utf8)

@@ -1,6 +1,7 @@
 import Foundation
 import MusterCommandLine
 import MusterTableChecks
+import MusterTools
 import Testing
 
 import enum MusterModel.ShellWords
@@ -21,19 +22,8 @@ struct PagesTests {
     private func run(_ program: String, _ arguments: [String], _ input: String) throws
         -> (code: Int32, output: String)
     {
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/" + program)
-        process.arguments = arguments
-        let (to, from) = (Pipe(), Pipe())
-        process.standardInput = to
-        process.standardOutput = from
-        process.standardError = from
-        try process.run()
-        try to.fileHandleForWriting.write(contentsOf: Data(input.utf8))
-        try to.fileHandleForWriting.close()
-        let data = try from.fileHandleForReading.readToEnd() ?? Data()
-        process.waitUntilExit()
-        return (process.terminationStatus, String(decoding: data, as: UTF8.self))
+        let tool = try Tool([program] + arguments, input: Data(input.utf8))
+        return (tool.wait().status, tool.out + tool.err)
     }
 
     @Test func `the help of a command begins with examples, and has options and exit codes`()

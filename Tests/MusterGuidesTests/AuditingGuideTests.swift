@@ -3,6 +3,7 @@ import MusterCore
 import MusterLog
 import MusterModel
 import MusterSQLite
+import MusterTools
 import MusterWire
 import Testing
 
@@ -27,16 +28,9 @@ struct AuditingGuideTests {
 
     /// Runs a shell command in the folder. Returns its output, and whether it ended with 0.
     private func run(_ command: String, in folder: URL) throws -> (output: String, isFine: Bool) {
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/sh")
-        process.arguments = ["-c", command]
-        process.currentDirectoryURL = folder
-        let output = Pipe()
-        process.standardOutput = output
-        try process.run()
-        let data = try output.fileHandleForReading.readToEnd() ?? Data()
-        process.waitUntilExit()
-        return (String(decoding: data, as: UTF8.self), process.terminationStatus == 0)
+        let shell = try Tool(["sh", "-c", command], in: folder)
+        let status = shell.wait().status
+        return (shell.out, status == 0)
     }
 
     /// Creates a log with two chains of five decisions, each in its own partition, and with void and

@@ -1,5 +1,6 @@
 import Foundation
 import MusterRabbit
+import MusterTools
 
 /// An Erlang with small stand-ins for those modules of RabbitMQ that the agent's functions call.
 ///
@@ -41,34 +42,32 @@ struct FakeBroker {
         }
         let process = try broker.start()
         defer {
-            kill(process.processIdentifier, SIGKILL)
-            process.waitUntilExit()
+            process.signal(SIGKILL)
+            process.wait()
         }
         while !files.fileExists(atPath: place.appending(path: "ready").path()) {
-            if !process.isRunning { throw Problem.ended }
+            if !process.isRunning { throw Problem.ended(process.out + process.err) }
             try await Task.sleep(for: .milliseconds(20))
         }
         return try await body(broker)
     }
 
-    private enum Problem: Error { case ended, noPort }
+    private enum Problem: Error {
+        case ended(String)
+        case noPort
+    }
 
-    private func start() throws -> Process {
-        let process = Process()
-        process.executableURL = URL(filePath: Self.program ?? "erl")
-        process.currentDirectoryURL = URL(filePath: folder)
-        process.arguments = [
-            "-noinput", "-sname", Self.node, "-setcookie", "secret", "-start_epmd", "false",
+    private func start() throws -> Tool {
+        let words = [
+            Self.program ?? "erl", "-noinput", "-sname", Self.node, "-setcookie", "secret",
+            "-start_epmd", "false",
             "-erl_epmd_port", "\(port)", "-kernel", "inet_dist_use_interface", "{127,0,0,1}",
             "-eval",
             """
             [{ok, _} = c:c(F) || F <- filelib:wildcard("*.erl")], file:write_file("ready", "").
             """,
         ]
-        process.standardOutput = FileHandle.nullDevice
-        process.standardError = FileHandle.nullDevice
-        try process.run()
-        return process
+        return try Tool(words, in: URL(filePath: folder))
     }
 
     private static func modules(isStarted: Bool, queues: String) -> [String: String] {

@@ -4,6 +4,7 @@ import MusterLog
 import MusterModel
 import MusterSQLite
 import MusterTesting
+import MusterTools
 import Testing
 
 /// Kills writing processes at random times, again and again on the same file. Afterwards, the file
@@ -35,46 +36,33 @@ struct KillTests {
 }
 
 /// A process that a test kills, and the lines that it has written.
-final class Victim: @unchecked Sendable {
-    // `@unchecked`: one task starts and kills the process.
+struct Victim {
     let name: String
-    private let process = Process()
-    /// The output goes to a file. The pipe of a killed process could be closed during a read.
-    private let output: URL
+    private let tool: Tool
 
     init(_ executable: String, name: String, arguments: [String]) throws {
         self.name = name
-        output = FileManager.default.temporaryDirectory
-            .appending(path: "muster-victim-\(UUID().uuidString)")
-        try Data().write(to: output)
-        let own = URL(
-            filePath: try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
-        process.executableURL = own.deletingLastPathComponent().appending(path: executable)
-        process.arguments = arguments
-        process.standardOutput = try FileHandle(forWritingTo: output)
-        try process.run()
+        let own = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath()
+        tool = try Tool(
+            [own.deletingLastPathComponent().appending(path: executable).path()] + arguments)
     }
-
-    // A remaining file is harmless.
-    deinit { try? FileManager.default.removeItem(at: output) }
 
     /// - Throws: if the process ends by itself, or writes nothing.
     func waitForFirstLine() async throws {
         try await eventually("\(name) writes a line") {
-            try #require(process.isRunning, "\(name) ended by itself")
-            return try !Data(contentsOf: output).isEmpty
+            try #require(tool.isRunning, "\(name) ended by itself: \(tool.err)")
+            return !tool.out.isEmpty
         }
     }
 
     func kill() {
-        Foundation.kill(process.processIdentifier, SIGKILL)
-        process.waitUntilExit()
+        tool.signal(SIGKILL)
+        tool.wait()
     }
 
     /// The complete lines. An incomplete last line does not count.
-    func lines() throws -> [Substring] {
-        let text = String(decoding: try Data(contentsOf: output), as: UTF8.self)
-        return text.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
+    func lines() -> [Substring] {
+        tool.out.split(separator: "\n", omittingEmptySubsequences: false).dropLast()
     }
 }
 
@@ -130,7 +118,7 @@ private struct KillScene {
             found[writer, default: [:]][number] = record.position.offset
         }
         for victim in victims {
-            for line in try victim.lines() {
+            for line in victim.lines() {
                 let words = line.split(separator: " ").compactMap { UInt64($0) }
                 try #require(words.count == 2, "\(victim.name) wrote \(line)")
                 let stored = found[victim.name]?[Int(words[0])]

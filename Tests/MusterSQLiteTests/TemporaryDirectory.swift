@@ -4,6 +4,7 @@ import MusterLog
 import MusterModel
 import MusterSQLite
 import MusterTesting
+import MusterTools
 import Testing
 
 /// Runs a test with a new directory, and removes the directory afterwards.
@@ -30,22 +31,7 @@ func openWatchedLog(in directory: URL) async throws -> (SQLiteLog, FileLayer) {
 ///
 /// - Throws: if the tool fails, for example because the file is damaged.
 func sqlite3(_ file: URL, _ text: String) throws -> String {
-    let process = Process()
-    process.executableURL = URL(filePath: "/usr/bin/env")
-    process.arguments = ["sqlite3", "-batch", file.path(), text]
-    let output = Pipe()
-    process.standardOutput = output
-    try process.run()
-    let data = try output.fileHandleForReading.readToEnd() ?? Data()
-    process.waitUntilExit()
-    if process.terminationStatus != 0 {
-        throw SQLiteFailure(description: "sqlite3 ends with \(process.terminationStatus): \(text)")
-    }
-    return String(decoding: data, as: UTF8.self)
-}
-
-struct SQLiteFailure: Error, CustomStringConvertible {
-    let description: String
+    try Tool.text(of: ["sqlite3", "-batch", file.path(), text])
 }
 
 let journal = TopicPartition(.journal, 0)

@@ -1,6 +1,7 @@
 import Foundation
 import MusterCore
 import MusterModel
+import MusterTools
 import MusterWire
 import Testing
 
@@ -46,15 +47,7 @@ struct LaterReleaseTests {
     }
 
     private static func output(of command: String) throws -> Data {
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/sh")
-        process.arguments = ["-c", command]
-        let pipe = Pipe()
-        process.standardOutput = pipe
-        try process.run()
-        let data = try pipe.fileHandleForReading.readToEnd() ?? Data()
-        process.waitUntilExit()
-        return data
+        try Tool.run(["sh", "-c", command])
     }
 
     @Test func `the policies of the frozen logs are read with an additional member`() throws {

@@ -24,9 +24,7 @@ struct FrozenLog: Sendable, CustomTestStringConvertible {
     func withCopy<Result>(_ body: (Program) async throws -> Result) async throws -> Result {
         try await TemporaryFolder.with { folder in
             let copy = folder.appending(path: "muster.db")
-            try Tool.run(
-                ["gzip", "-dc"], input: release.folder.appending(path: "\(name).db.gz"),
-                output: copy)
+            try release.unpacked("\(name).db").write(to: copy)
             for name in release.files(ending: ".yaml") {
                 try FileManager.default.copyItem(
                     at: release.folder.appending(path: "\(name).yaml"),

@@ -1,5 +1,6 @@
 import Foundation
 import MusterReleases
+import MusterTools
 import Testing
 import muster
 
@@ -74,13 +75,8 @@ import muster
     @Test(.enabled(if: FrozenRelease.frozen != nil)) func `the interface is written down`() throws {
         guard let release = FrozenRelease.frozen, release.files(ending: "interface.txt.gz").isEmpty
         else { return }
-        try TemporaryFolder.with { folder in
-            let file = folder.appending(path: "interface.txt")
-            let text = try Self.lines().sorted().joined(separator: "\n")
-            try text.write(to: file, atomically: false, encoding: .utf8)
-            try Tool.run(
-                ["gzip", "-9nc"], input: file,
-                output: release.folder.appending(path: "interface.txt.gz"))
-        }
+        let text = try Self.lines().sorted().joined(separator: "\n")
+        try Tool.run(["gzip", "-9nc"], input: Data(text.utf8)).write(
+            to: release.folder.appending(path: "interface.txt.gz"))
     }
 }

@@ -3,6 +3,7 @@ import MusterLogChoice
 import MusterManager
 import MusterReleases
 import MusterRuntime
+import MusterTools
 import Synchronization
 
 extension Program {
@@ -49,9 +50,6 @@ extension Program {
     func content() throws -> String { try sqlite(".dump") }
 
     private func sqlite(_ words: String) throws -> String {
-        let output = folder.appending(path: "sqlite-\(UUID().uuidString)")
-        defer { try? FileManager.default.removeItem(at: output) }  // the folder is removed later
-        try Tool.run(["sqlite3", "-bail", log.path(), words], output: output)
-        return try String(contentsOf: output, encoding: .utf8)
+        try Tool.text(of: ["sqlite3", "-bail", log.path(), words])
     }
 }

@@ -1,5 +1,6 @@
 import Foundation
 import MusterReleases
+import MusterTools
 import Testing
 
 /// The Swift interface that programs with the three libraries rely on, as lines: every public
@@ -40,8 +41,7 @@ enum SwiftInterface {
             "-output-dir", folder.path(),
         ]
         try Tool.run(
-            words + names.flatMap { ["-I", "\(libraries)/\($0)"] },
-            output: folder.appending(path: "output"))
+            words + names.flatMap { ["-I", "\(libraries)/\($0)"] })
     }
 
     #if arch(arm64)

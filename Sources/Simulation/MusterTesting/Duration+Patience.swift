@@ -9,8 +9,8 @@ package struct NotReached: Error, CustomStringConvertible {
     package let description: String
 }
 
-/// Waits until a condition is true. The pauses become longer, because many conditions start a
-/// process each time.
+/// Waits until a condition is true. The pauses become longer, and are longer than the checks: many
+/// conditions read a whole log, and would take the processor from the work that they wait for.
 ///
 /// - Parameter what: the condition in words, for the error.
 /// - Throws: `NotReached` at the time limit, and the errors of the condition.
@@ -19,11 +19,14 @@ package func eventually(
 ) async throws {
     let end = ContinuousClock.now + limit
     var pause = Duration.milliseconds(5)
-    while try await !isTrue() {
+    while true {
+        let begin = ContinuousClock.now
+        if try await isTrue() { return }
         if ContinuousClock.now >= end {
             throw NotReached(description: "\(what): not within \(limit)")
         }
-        try await ContinuousClock().sleep(for: pause)
+        let check = ContinuousClock.now - begin
+        try await ContinuousClock().sleep(for: max(pause, min(check * 2, .milliseconds(750))))
         pause = min(pause * 2, .milliseconds(250))
     }
 }

@@ -186,6 +186,8 @@ RULES = [
      lambda file: file.matches(r"\b(print|debugPrint|dump)\("), ("Sources/Logs/MusterLog/Sample.swift", "print(x)\n")),
     ("tests use package access", lambda file: file.is_swift, lambda file: file.matches("@testable"),
      ("Tests/SampleTests/Sample.swift", "@testable import MusterCore\n")),
+    ("tests start programs with Tool", lambda file: file.is_swift, lambda file: file.matches(r"\bProcess\("),
+     ("Tests/SampleTests/Sample.swift", "let process = Process()\n")),
     ("a test waits for a fact", lambda file: file.is_swift and file.is_test and file.name != "KillTests.swift",
      lambda file: file.matches(r"Thread\.sleep|\busleep\("), ("Tests/SampleTests/Sample.swift", "Thread.sleep(1)\n")),
     ("a short time limit in a test has a comment", lambda file: re.match(r"Tests/Python/\w+/\w+\.py", file.path) and file.name not in UNCHECKED_LIMITS,

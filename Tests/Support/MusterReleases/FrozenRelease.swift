@@ -1,4 +1,5 @@
 package import Foundation
+import MusterTools
 
 /// The data of a released version in `Tests/Released/NUMBER`: logs, the folder of an agent,
 /// settings, and the outputs of commands for them. The data never changes.
@@ -32,11 +33,6 @@ package struct FrozenRelease: Sendable {
 
     /// The content of a compressed file.
     package func unpacked(_ name: String) throws -> Data {
-        try TemporaryFolder.with { folder in
-            let copy = folder.appending(path: "copy")
-            try Tool.run(
-                ["gzip", "-dc"], input: self.folder.appending(path: name + ".gz"), output: copy)
-            return try Data(contentsOf: copy)
-        }
+        try Tool.run(["gzip", "-dc", folder.appending(path: name + ".gz").path()])
     }
 }
