@@ -101,7 +101,8 @@ let benchmarks: [Target] = [
         path: "Benchmarks/CBareKafka"),
     module(
         "MusterBenchmarks", under: "Benchmarks", rules,
-        ["MusterSQLite", "MusterKafka", "MusterManager", "CMalloc", "CSQLite", "CBareKafka"]),
+        ["MusterSQLite", "MusterKafka", "MusterManager", "MusterTools"],
+        ["CMalloc", "CSQLite", "CBareKafka"]),
     program(
         "muster-benchmarks", in: "Benchmarks/muster-benchmarks", ["MusterBenchmarks"],
         usesJemalloc: true),

@@ -1,13 +1,11 @@
 internal import Foundation
+internal import MusterTools
 
 /// A `muster manager` in its own process.
 ///
 /// The creator must end it with `stop` or `kill`. One thread at a time may use it.
 final class ManagerProcess {
-    private let process = Process()
-    /// The file with its output.
-    private let words = FileManager.default.temporaryDirectory
-        .appendingPathComponent("muster-benchmark-\(UUID().uuidString).txt")
+    private let process: Tool
 
     /// How long Kafka waits for a manager that was killed.
     static let sessionMilliseconds = 1500.0
@@ -16,16 +14,14 @@ final class ManagerProcess {
     ///   - program: the path of `muster`.
     ///   - url: the log, `kafka://…`.
     init(_ program: String, log url: String, partitions: Int32 = 1) throws {
-        process.executableURL = URL(fileURLWithPath: program)
-        process.arguments = [
-            "manager", "--log", url, "--partitions", "\(partitions)", "--log-level", "info",
-        ]
-        process.environment = ProcessInfo.processInfo.environment.merging(
-            ["MUSTER_KAFKA_SESSION_TIMEOUT_MS": "\(Int(Self.sessionMilliseconds))"]
-        ) { $1 }
-        try Data().write(to: words)
-        process.standardError = try FileHandle(forWritingTo: words)
-        try process.run()
+        process = try Tool(
+            [
+                program, "manager", "--log", url, "--partitions", "\(partitions)", "--log-level",
+                "info",
+            ],
+            environment: ProcessInfo.processInfo.environment.merging(
+                ["MUSTER_KAFKA_SESSION_TIMEOUT_MS": "\(Int(Self.sessionMilliseconds))"]
+            ) { $1 })
     }
 
     /// Waits until the manager has printed this text.
@@ -36,7 +32,7 @@ final class ManagerProcess {
         let deadline = ContinuousClock.now + .seconds(60)
         while true {
             let isOver = !process.isRunning
-            let said = said
+            let said = process.err
             if said.contains(text) { return }
             if isOver || ContinuousClock.now > deadline {
                 throw BenchmarkFailure("the manager does not say \(text): \(said)")
@@ -45,14 +41,9 @@ final class ManagerProcess {
         }
     }
 
-    private var said: String {
-        // Without a file, there is no output yet.
-        (try? String(contentsOf: words, encoding: .utf8)) ?? ""
-    }
-
     /// Whether it works on the only partition, according to its output.
     var works: Bool {
-        let lines = said.split(separator: "\n")
+        let lines = process.err.split(separator: "\n")
         let last = lines.last { $0.contains("works on partition") || $0.contains("takes over") }
         return last?.contains("works on partition") ?? false
     }
@@ -60,7 +51,7 @@ final class ManagerProcess {
     var isRunning: Bool { process.isRunning }
 
     /// Its memory in bytes; 0 if it has ended.
-    var residentBytes: Double { Self.residentBytes(of: "\(process.processIdentifier)") }
+    var residentBytes: Double { Self.residentBytes(of: "\(process.process)") }
 
     /// The memory of any process. "self" is this one.
     static func residentBytes(of process: String) -> Double {
@@ -73,20 +64,15 @@ final class ManagerProcess {
 
     /// Stops it gracefully.
     func stop() {
-        process.terminate()
-        process.waitUntilExit()
+        process.signal(SIGTERM)
+        process.wait()
     }
 
     /// Kills it, like a crash.
     func kill() {
-        // It does not matter if the process has ended meanwhile.
-        _ = Foundation.kill(process.processIdentifier, SIGKILL)
-        process.waitUntilExit()
+        process.signal(SIGKILL)
+        process.wait()
     }
 
-    deinit {
-        if process.isRunning { kill() }
-        // It does not matter if the file remains.
-        try? FileManager.default.removeItem(at: words)
-    }
+    deinit { kill() }
 }

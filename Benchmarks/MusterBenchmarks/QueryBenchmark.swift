@@ -4,6 +4,7 @@ internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
 internal import MusterSQLite
+internal import MusterTools
 internal import MusterWire
 
 /// The time of `muster nodes` and `muster why`, from the start of the process to its end.
@@ -71,15 +72,7 @@ struct QueryBenchmark {
         for _ in 0..<rounds {
             var answer = Data()
             let seconds = try Stopwatch.seconds {
-                let process = Process()
-                process.executableURL = URL(fileURLWithPath: program)
-                process.arguments = words + ["--log", "sqlite:\(path)"]
-                let pipe = Pipe()
-                process.standardOutput = pipe
-                process.standardError = FileHandle.nullDevice
-                try process.run()
-                answer = pipe.fileHandleForReading.readDataToEndOfFile()
-                process.waitUntilExit()
+                answer = try Tool.run([program] + words + ["--log", "sqlite:\(path)"])
             }
             if let trouble = trouble(String(decoding: answer, as: UTF8.self)) {
                 throw BenchmarkFailure(trouble)

@@ -157,6 +157,8 @@ MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|Must
 PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemos/StoryStage)"
                       r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
+# The core translates old forms. The model has their types and codes, and the wire their fields.
+OLD_FORMS = re.compile(r"Sources/Domain/(Muster(Core|Model|Wire)/OldForms/|MusterModel/Refusals/Refusal(\+Code)?\.swift)")
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.
@@ -202,7 +204,7 @@ RULES = [
      lambda file: file.matches(r"\b(Dictionary|Set|Double|Float|async|await|ContinuousClock|SuspendingClock|random|Task)\b"
                                r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/Domain/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
     ("old forms are named only in their folders",
-     lambda file: file.path.startswith("Sources/") and "/OldForms/" not in file.path and file.name not in ("Refusal.swift", "Refusal+Code.swift"),
+     lambda file: file.path.startswith("Sources/") and not OLD_FORMS.match(file.path),
      lambda file: file.matches(r"[rR]ollingBack|sagaResumed|seatsDerived|isCancelledRemoval|copyStalled|(?<![\w)\]])\.backlog|Refusal\.backlog"),
      ("Sources/Domain/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
     ("nothing is left to do later", lambda file: file.name != "test_rules.py",

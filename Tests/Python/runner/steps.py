@@ -78,6 +78,7 @@ def of_every_run() -> list[Step]:
         quick("swift-format", "swift format lint --strict {swift_files}", after=()),
         quick("python-checks", PYTHON + "runner/check_python.py", after=()),
         quick("rules", PYTHON + "project/test_rules.py", after=()),
+        quick("manual", PYTHON + "project/test_manual.py", after=()),
         quick("setup", PYTHON + "installing/test_setup.py", after=()),
         quick("rabbitmq-unit", PYTHON + "rabbitmq/test_rabbit_unit.py", after=()),
         quick("runner", PYTHON + "runner/test_runner.py", after=()),

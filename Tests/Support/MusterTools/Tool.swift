@@ -2,7 +2,7 @@ package import Foundation
 import MusterRuntime
 import Synchronization
 
-/// Another program that a test runs. Each has its own process group.
+/// Another program that a test or a benchmark runs. Each has its own process group.
 ///
 /// Foundation's class for this learns of the end through a socket that other children inherit, and
 /// through a run loop. With several threads it can wait for ever.
@@ -21,7 +21,8 @@ package final class Tool: Sendable {
         package let description: String
     }
 
-    private let process: pid_t
+    /// Its process id.
+    package let process: pid_t
     private let output: Stream
     private let errors: Stream
     private let ending = Mutex<End?>(nil)
