@@ -31,7 +31,7 @@ def jargon(file: File) -> list[str]:
 
 
 class ManualTests(unittest.TestCase):
-    pages = [file for file in tree() if re.fullmatch(r"docs/.*\.md", file.path) and file.name != "reference.md"]
+    pages = tuple(file for file in tree() if re.fullmatch(r"docs/.*\.md", file.path) and file.name != "reference.md")
 
     def test_it_is_short(self) -> None:
         self.assertIn(sum(len(page.text.split()) for page in self.pages), range(10_000, WORDS_MAX))
