@@ -32,10 +32,15 @@ extension Glossary {
         command `configure` ends this
         event | a fact that was published, or a part of a decision: one change of the state
         fact | an event reported by a node, an agent or an observer
-        observation, view | a leader's report about its group. Confirmed: the leader checked with \
-        a majority. Usable: valid for a proof. Settled: valid to resolve an unknown outcome
+        observation, view, confirmed, unconfirmed | a leader's report about its group. Confirmed: \
+        the leader checked with a majority. Usable: valid for a proof. Settled: valid to resolve \
+        an unknown outcome
         evidence | soft state: the last heartbeats and the observations of leaders. It is stored \
         in the journal only as part of decisions
+        heard, suspected, down | a node is heard while its heartbeats arrive. After one lease of \
+        silence it is suspected, after three it is down
+        needed, spare | how many voters of a group are a majority; how many healthy ones may fail \
+        before it is lost
         lease | how long a heartbeat counts as a sign of life
         probe | a check of a service from outside, without an agent
         trust delay | how long a node that came back is neither promoted nor given a leadership \
@@ -55,9 +60,11 @@ extension Glossary {
         the last of them
         accepted, void | a journal record that extends the head of its cluster is accepted. Every \
         reader ignores all other records: they are void
+        seq | the number of a decision in the chain of its cluster
+        snapshot | a stored projection, which saves reading the whole journal
+        state hash | a checksum of a projection. Readers with the same state have the same one
         projection | the current state, computed from the journal
-        confirmed, ahead | a manager's two states of a cluster: without and with its own decisions \
-        that were not read back yet
+        ahead | a manager's state of a cluster with its own decisions that were not read back yet
         reset | a manager discards its decisions in flight and decides their inputs again
         considered | the position up to which a manager had processed the inputs when it made a \
         decision
@@ -71,16 +78,16 @@ extension Glossary {
         change, saga | the record of who wants which change of a node, and which requests wait for \
         it. JSON and the names of events call it `saga`. A move is the same for one replica of a \
         group
-        seat | what is wanted of a node in a group, where that differs from the group's members: \
-        to vote, to be a learner, or to leave
+        seat | what is wanted of a node in a group, such as to vote or to be out: see wanted seats
         step | the current work on a seat, for example the copy of the data or the promotion
         proof | the calculation that allows or forbids a change. It is stored in the decision
         target size, desired | the wanted number of voters of a group
         minimum, floor | the number of voters that a removal must leave. Only a request can \
         override it, with `--below-floor`
         refusal | the reason why something is not done: a code and a sentence
-        rule, mode | a kind of automation: join, promotion, removal or replacement; whether it \
-        observes, proposes or acts
+        rule | a numbered section of membership-rules.md, such as 5.2. In proposals: a kind of \
+        automation
+        mode | whether a kind of automation, such as join or removal, observes, proposes or acts
         proposal | a request that automation has prepared and an operator may approve
         hold, pause | automation ignores one node; all automation of a cluster only observes. Both \
         expire
@@ -99,6 +106,10 @@ extension Glossary {
         audit, finding | a check whether the journal contains what was decided; a difference that \
         it found
         auditor | whoever checks the journal: with the commands `replay`, `verify` and `at`
+        repeated decisions | the decisions that an audit has made again from their inputs, to \
+        compare the results
+        pending, unproved | an input that no manager has read yet; one of which an audit cannot \
+        tell whether it needed a decision. Neither is an error
         back-test | a replay of the recorded inputs under another policy
         """
 }
