@@ -29,11 +29,14 @@ extension EtcdClient {
     }
 
     /// The same for the peer URLs, at which the members look for each other.
-    func peerURLs(knownAt peer: String) async throws(Problem) -> [String] {
-        try await urls("peerURLs", knownAt: peer)
+    ///
+    /// - Parameter name: the member whose URLs are wanted; nil: all.
+    func peerURLs(of name: String? = nil, knownAt peer: String) async throws(Problem) -> [String] {
+        try await urls("peerURLs", of: name, knownAt: peer)
     }
 
-    private func urls(_ kind: StaticString, knownAt peer: String) async throws(Problem) -> [String]
+    private func urls(_ kind: StaticString, of name: String? = nil, knownAt peer: String)
+        async throws(Problem) -> [String]
     {
         let text = try await text(peer, "/members")
         do throws(JSONReadError) {
@@ -41,6 +44,7 @@ extension EtcdClient {
                 root throws(JSONReadError) -> [String] in
                 try root.array().read { value throws(JSONReadError) -> [String] in
                     var member = try value.object()
+                    if let name, try member.member("name")?.string() != name { return [] }
                     return try member.member(kind).map([String].init(reading:)) ?? []
                 }.flatMap { $0 }.filter(EtcdOptions.isURL)
             }

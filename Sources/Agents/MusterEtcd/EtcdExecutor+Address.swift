@@ -6,48 +6,84 @@ extension EtcdExecutor {
     /// Corrects etcd's member list if this member has moved. The other members reach it by that
     /// list, and etcd itself never updates the address in it.
     func correctPeer(_ view: inout EtcdView, by source: String) async {
-        guard let me = view.me, !me.peers.contains(options.peer),
-            state.withLock({ $0.goodPeers != me.peers })
+        guard let me = view.me else { return }
+        switch await correction(
+            of: me, among: view.members, hasLeader: view.own.leader != 0, by: source)
+        {
+        case .made(let remark): view.remarks.append(remark)
+        case .impossible(let problem): view.problems.append(problem)
+        case nil: break
+        }
+    }
+
+    /// The same through another member, for a server that does not answer. If it has swapped its address
+    /// with the leader, each looks for the other at its own address, and it never gets ready.
+    func correctPeerOfSilentServer(_ seen: inout NodeObservation) async {
+        // The server's own list usually shows that it has not moved. Without a majority, nobody can
+        // correct anything.
+        let name = folder.mark.identity.node.text
+        guard let listed = try? await client.peerURLs(of: name, knownAt: options.peer),
+            !listed.contains(options.peer),
+            let (members, _, source) = try? await askNeighbours(),
+            let me = members.first(where: { $0.hex == folder.mark.member })
         else { return }
-        let others = view.members.filter { $0.id != me.id }
+        switch await correction(of: me, among: members, hasLeader: true, by: source) {
+        case .made(let remark): seen.remarks.append(remark)
+        case .impossible(let problem): seen.problems = [problem]
+        case nil: break
+        }
+    }
+
+    private enum Correction {
+        case made(remark: String)
+        case impossible(NodeProblem)
+    }
+
+    /// Nil if the list may be right.
+    private func correction(
+        of me: EtcdMember, among members: [EtcdMember], hasLeader: Bool, by source: String
+    ) async -> Correction? {
+        guard !me.peers.contains(options.peer), state.withLock({ $0.goodPeers != me.peers }) else {
+            return nil
+        }
+        let others = members.filter { $0.id != me.id }
         for peer in me.peers {
             guard await isListening(peer) else { continue }
             switch await machine(of: peer, others) {
             // The list has the same place in another form, for example by name.
-            case .own: return state.withLock { $0.goodPeers = me.peers }
+            case .own:
+                state.withLock { $0.goodPeers = me.peers }
+                return nil
             case .another: continue
             // Perhaps another address of this machine, or of a member that has just moved there.
-            case .unknown: return
+            case .unknown: return nil
             }
         }
         let old = me.peers.joined(separator: " ")
         guard await isListening(options.peer) else {
-            view.problems.append(
+            return .impossible(
                 wrongAddress(
                     "etcd's list has the address \(old) for this member, but the member listens "
                         + "neither there nor at \(options.peer)", advice: "correct --etcd-peer"))
-            return
         }
-        if view.own.leader == 0 {
-            view.problems.append(
+        if !hasLeader {
+            return .impossible(
                 wrongAddress(
                     "etcd's list has the address \(old) for this member, but the member listens at "
                         + "\(options.peer); the list can be corrected only while etcd has a leader",
                     advice: "give most members their old addresses, or start a new cluster from "
                         + "one member"))
-            return
         }
         if me.isLearner {
             // Before 3.5.31 and 3.6.12, etcd's list then has a voter that Raft does not count, and
             // that cannot be promoted.
-            view.problems.append(
+            return .impossible(
                 wrongAddress(
                     "etcd's list has the address \(old) for this learner, but the learner listens "
                         + "at \(options.peer), and the address of a learner is not corrected",
                     advice: "remove the node and add it again"))
-            return
         }
-        await correctList(&view, me, from: old, by: source)
+        return await correctList(me, from: old, by: source)
     }
 
     /// Why a member that was started finds no others: its list has earlier addresses. Its peer URL
@@ -66,15 +102,16 @@ extension EtcdExecutor {
             advice: "give most members their old addresses, or start a new cluster from one member")
     }
 
-    private func correctList(
-        _ view: inout EtcdView, _ me: EtcdMember, from old: String, by source: String
-    ) async {
+    private func correctList(_ me: EtcdMember, from old: String, by source: String) async
+        -> Correction
+    {
         do throws(EtcdClient.Problem) {
             let new = try await move(me.id, by: source)
-            view.remarks.append(
-                "the address of this member in etcd's list was corrected from \(old) to \(new)")
+            return .made(
+                remark:
+                    "the address of this member in etcd's list was corrected from \(old) to \(new)")
         } catch {
-            view.problems.append(
+            return .impossible(
                 wrongAddress(
                     "etcd's list has the wrong address \(old) for this member, and it could not be "
                         + "corrected: \(error)",

@@ -28,7 +28,7 @@ extension EtcdExecutor {
                 ? .failed(.unsupported, "\(missing), and etcd still runs")
                 : .succeeded(detail: "etcd has ended by itself")
         }
-        let asked: (members: [EtcdMember], bindings: [UInt64: EtcdBinding])
+        let asked: Neighbours
         do throws(EtcdClient.Problem) {
             asked = try await askNeighbours()
         } catch {
@@ -196,9 +196,7 @@ extension EtcdExecutor {
     ///
     /// The log has their peer URLs, and the servers there know the client URLs of all members. So
     /// `--etcd-other` is needed only before the log has any member.
-    func askNeighbours() async throws(EtcdClient.Problem) -> (
-        members: [EtcdMember], bindings: [UInt64: EtcdBinding]
-    ) {
+    func askNeighbours() async throws(EtcdClient.Problem) -> Neighbours {
         var last = EtcdClient.Problem.unreachable("none is known: give --etcd-other")
         var asked: Set<String> = [options.endpoint]
         for url in client.others where asked.insert(url).inserted {
@@ -221,9 +219,10 @@ extension EtcdExecutor {
         throw last
     }
 
-    private func ask(_ url: String) async throws(EtcdClient.Problem) -> (
-        members: [EtcdMember], bindings: [UInt64: EtcdBinding]
-    ) {
+    /// What the other members know, and the URL of the one that has told it.
+    typealias Neighbours = (members: [EtcdMember], bindings: [UInt64: EtcdBinding], source: String)
+
+    private func ask(_ url: String) async throws(EtcdClient.Problem) -> Neighbours {
         // A member that was cut off has an old list, and another cluster has another one.
         let read = try await client.linearizableRead(url, options.prefix)
         if let engine = folder.mark.engine, engine != "\(read.cluster)" {
@@ -237,6 +236,6 @@ extension EtcdExecutor {
         // Bindings that were written before this list are known to a majority.
         let found = try await client.bindings(
             url, options.prefix, of: list.members, asMajorityHas: true)
-        return (list.members, found.byID)
+        return (list.members, found.byID, url)
     }
 }

@@ -43,7 +43,9 @@ extension EtcdExecutor {
         guard folder.mark.member != nil else { throw .blocked(problem) }
         if problem.code != .serverSilent { return lastKnown(nil, problem) }
         // A server that looks for a leader in vain does not answer.
-        return lastKnown(.candidate, await movedAway() ?? problem)
+        var seen = lastKnown(.candidate, await movedAway() ?? problem)
+        await correctPeerOfSilentServer(&seen)
+        return seen
     }
 
     // MARK: What changes slowly

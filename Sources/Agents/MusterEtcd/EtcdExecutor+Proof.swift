@@ -50,7 +50,8 @@ extension EtcdExecutor {
         } catch {
             guard case .refused = error else { throw error }
             // Without neighbours, the disk decides.
-            return isForeign ? ([], [:]) : (try? await askNeighbours()) ?? ([], [:])
+            let known = isForeign ? nil : try? await askNeighbours()
+            return (known?.members ?? [], known?.bindings ?? [:])
         }
         if isForeign { return (members, [:]) }
         // A user without the right to read the keys has other proofs.

@@ -21,7 +21,7 @@ extension EtcdExecutor {
         ].compactMap { $0 }
         var variables = startVariables(beside: [], [:])
         do throws(EtcdClient.Problem) {
-            let (members, bindings) = try await askNeighbours()
+            let (members, bindings, _) = try await askNeighbours()
             let others = members.filter { !$0.peers.contains(options.peer) }
             variables = startVariables(beside: others, bindings)
         } catch {

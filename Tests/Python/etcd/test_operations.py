@@ -118,13 +118,43 @@ class OperationsTests(unittest.TestCase):
             self.assertEqual(self.listed(server), {"e1": [listed]})
 
     def test_containers_that_have_swapped_their_addresses_find_each_other(self):
+        def swap(etcd, muster, first, second):
+            self.move(etcd, muster, {first: (second.client, second.peer), second: (first.client, first.peer)})
+
+        self.find_each_other(swap)
+
+    def test_a_container_that_has_swapped_its_address_with_the_leader_finds_it(self):
+        """Each looks for the other at its own address, so the server never answers its agent."""
+        def swap(etcd, muster, first, second):
+            place = (second.client, second.peer)
+            muster.kill_agent(first.name)
+            first.kill()
+            self.move(etcd, muster, {second: (first.client, first.peer)})
+            wait_for("the first one is corrected", lambda: "was corrected" in muster.text_of(second.name))
+            (third,) = (server for server in etcd.servers if server not in (first, second))
+
+            def leads():
+                with contextlib.suppress(OSError):
+                    status = post(second.client, "maintenance/status", {})
+                    if status["leader"] == status["header"]["member_id"]:
+                        return True
+                    post(third.client, "maintenance/transfer-leadership", {"targetID": status["header"]["member_id"]})
+
+            wait_for("it leads", leads)
+            first.client, first.peer = place
+            first.start(etcd.servers, "existing")
+            muster.beside(etcd, first)
+
+        self.find_each_other(swap)
+
+    def find_each_other(self, swap):
         etcd, (client, peer) = Members(3), free_ports(2)
         for number, server in enumerate(etcd.servers, 1):
             server.client, server.peer = (f"http://127.0.1.{number}:{port}" for port in (client, peer))
         with etcd, Muster() as muster:
             self.begin(etcd, muster)
             first, second = (server for server in etcd.servers if server is not etcd.leader())
-            self.move(etcd, muster, {first: (second.client, second.peer), second: (first.client, first.peer)})
+            swap(etcd, muster, first, second)
 
             def listed():
                 """The addresses at which agents look for members. An IPv4 address may be written in its IPv6 form."""
