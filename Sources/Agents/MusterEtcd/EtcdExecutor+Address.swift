@@ -19,12 +19,12 @@ extension EtcdExecutor {
     /// The same through another member, for a server that does not answer. If it has swapped its address
     /// with the leader, each looks for the other at its own address, and it never gets ready.
     func correctPeerOfSilentServer(_ seen: inout NodeObservation) async {
-        // The server's own list usually shows that it has not moved. Without a majority, nobody can
-        // correct anything.
+        // The server's own list usually shows that it has not moved.
         let name = folder.mark.identity.node.text
-        guard let listed = try? await client.peerURLs(of: name, knownAt: options.peer),
-            !listed.contains(options.peer),
-            let (members, _, source) = try? await askNeighbours(),
+        let listed = try? await client.peerURLs(of: name, knownAt: options.peer)
+        guard let listed, !listed.contains(options.peer) else { return }
+        // Without a majority, nobody can correct anything.
+        guard let (members, _, source) = try? await askNeighbours(),
             let me = members.first(where: { $0.hex == folder.mark.member })
         else { return }
         switch await correction(of: me, among: members, hasLeader: true, by: source) {
