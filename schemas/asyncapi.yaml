@@ -118,6 +118,8 @@ channels:
         "$ref": "#/components/messages/moveRequested"
       placeRequested:
         "$ref": "#/components/messages/placeRequested"
+      cancelMoveRequested:
+        "$ref": "#/components/messages/cancelMoveRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -751,6 +753,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.placeRequested.v1.json"
+    cancelMoveRequested:
+      name: muster.cancelMoveRequested.v1
+      title: cancelMoveRequested
+      summary: "Cancel the move of a group."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.cancelMoveRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal

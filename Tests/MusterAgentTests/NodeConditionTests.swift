@@ -51,13 +51,13 @@ struct NodeConditionTests {
     @Test func `little space is a problem only if it is little in both respects`() {
         let gigabyte: UInt64 = 1 << 30
         func code(_ free: UInt64, of total: UInt64) -> NodeProblem.Code? {
-            FreeSpace(free: free, total: total).problem(in: "/data")?.code
+            DiskSpace(free: free, total: total).problem(in: "/data")?.code
         }
         #expect(code(gigabyte / 10, of: 20 * gigabyte) == .diskFull)
         #expect(code(0, of: gigabyte) == .diskFull)
         #expect(code(gigabyte / 10, of: gigabyte) == nil)
         #expect(code(2 * gigabyte, of: 1000 * gigabyte) == nil)
-        #expect(FreeSpace(of: "/") != nil && FreeSpace(of: "/does/not/exist") == nil)
+        #expect(DiskSpace(of: "/") != nil && DiskSpace(of: "/does/not/exist") == nil)
     }
 
     @Test func `the speed of the disk comes from what was written since the last look`() throws {

@@ -114,7 +114,7 @@ struct ScriptRunner {
         case "request": try request(words)
         case "state": state()
         default:
-            if try performMischief(command, words) { return }
+            if try performOnHardware(command, words) || performMischief(command, words) { return }
             throw Failure(description: "unknown command \(command)")
         }
     }
@@ -386,6 +386,7 @@ struct ScriptRunner {
         case "hold": return .hold(node: name, lasting: length ?? Interval.lengthDefault)
         case "release": return .release(node: name)
         case "place": return .place
+        case "cancelMove": return .cancelMove(group: GroupID(unchecked: words[1]))
         case "drain": return .drain(node: name)
         case "move":
             // `request move g1 n1 n4`

@@ -37,6 +37,7 @@ extension ScriptWorld {
                 take(.fact(.commandFailed(report, failure)))
                 continue
             }
+            if rejectsForLackOfSpace(command, id) { continue }
             let before = command.group.flatMap(strength)
             apply(command)
             if let before, let after = command.group.flatMap(strength), after != before {
@@ -73,6 +74,7 @@ extension ScriptWorld {
             var seat = ScriptGroup.Seat(store: command.store, role: role.member, match: 0)
             seat.promotesItself = capabilities.selfPromotes && role == .learner
             groups.update(name) { $0.change(node, seat) }
+            noteLearner(on: node)
             if capabilities.sharesServer { serve(name, on: node) }
         case .promoteMember, .demoteMember:
             let role: MemberRole = command.action == .promoteMember ? .voter : .learner

@@ -38,6 +38,7 @@ struct ScriptWorld {
     /// The commands that have changed the voters of a group.
     var resized: [(command: Command, before: Strength, after: Strength)] = []
     var mischief = ScriptMischief()
+    var hardware = ScriptHardware()
     /// The journal that records the decisions, if there is one.
     private(set) var journal: ScriptJournal?
     var output: [String] = []
@@ -191,6 +192,7 @@ struct ScriptWorld {
             if let takeovers, (now - start).milliseconds % takeovers.milliseconds == 0 {
                 takeOver()
             }
+            runHardware(second: second)
             if second % 3 == 0 { beat() }
             let news = groups.contains { $0.value.isNews }
             if second % 2 == 0 || news { observe() }
@@ -201,7 +203,8 @@ struct ScriptWorld {
 
     mutating func beat() {
         for (node, up) in nodes where !silent.contains(node) {
-            say(.heartbeat(Heartbeat(identity: up.identity, boot: up.boot, copies: [])))
+            let copies = copies(on: node)
+            say(.heartbeat(Heartbeat(identity: up.identity, boot: up.boot, copies: copies)))
         }
         for rival in mischief.rivals { evidence.hear(rival, heard(), lease: policy.lease) }
     }
@@ -275,12 +278,13 @@ struct ScriptWorld {
             let isAlive = !silent.contains(node) || inContact.contains(node)
             return isAlive && (running[node] ?? []).contains(name)
         }
+        let reaches = reached.map { reach(of: $0, in: name) }
         groups.update(name) { group in
-            for node in reached {
+            for (node, reach) in zip(reached, reaches) {
                 let commit = group.commit
                 group.members.update(node) {
                     $0.contact = moment
-                    $0.match = max($0.match, commit - min(commit, $0.lag))
+                    $0.match = max($0.match, min(reach, commit - min(commit, $0.lag)))
                 }
                 if var seat = group.members[node], seat.promotesItself, seat.match == commit {
                     seat.promotesItself = false

@@ -47,7 +47,8 @@ import Testing
         }
         try run("wait 30m")
         // Without longer pauses, there would be one attempt each minute.
-        #expect(state.groups.values.allSatisfy { (5...10).contains($0.repetition?.count ?? 0) })
+        #expect(
+            (8...12).contains(runner.world.issued.count { $0.command.action.name == "addMember" }))
         try run("mend addMember\nrequest place\nwait 1m")
         #expect(problems == [] && state.groups(of: NodeID(unchecked: "n3")).isEmpty)
     }

@@ -63,6 +63,7 @@ enum GoldenMessages {
                         observer: identity, groups: [Sample.sized],
                         problems: [Sample.problem, Sample.problemLeast]))
             ),
+            ("groupObserved.space", .groupObserved(Sample.spaceReport)),
             ("groupDeleted", .groupDeleted(identity, group: Sample.g2)),
             (
                 "groupObserved.incarnation",
@@ -136,6 +137,7 @@ enum GoldenMessages {
             ("forgetRequested", .forget(node: Sample.n3), true),
             ("forgetRequested.least", .forget(node: nil), false),
             ("drainRequested", .drain(node: Sample.n3), true), ("placeRequested", .place, true),
+            ("cancelMoveRequested", .cancelMove(group: Sample.g1), true),
             ("moveRequested", .move(group: Sample.g1, from: Sample.n1, to: Sample.n3), true),
         ]
         return requests.map { input($0.0, .request(Sample.request($0.1, full: $0.2))) }
@@ -186,6 +188,7 @@ enum GoldenMessages {
         return [("decision", full)] + others + [
             ("decision.later", later), ("decision.seats", seats),
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
+            ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
         ]
     }()
 
@@ -228,6 +231,11 @@ enum GoldenMessages {
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
                 state: Sample.historyState)
+        ),
+        (
+            "snapshot.space",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.spaceState)
         ),
     ]
 

@@ -125,6 +125,14 @@ groups:
         annotations:
           summary: "A change in {{ $labels.cluster }} is stalled."
           runbook_url: file:///usr/share/muster/alerts.md#musterchangestalled
+      - alert: MusterNodeAvoided
+        expr: muster_placement_node_failures >= 3
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.node }} in {{ $labels.cluster }} gets no {{ $labels.kind }}: {{ $labels.reason }}"
+          runbook_url: file:///usr/share/muster/alerts.md#musternodeavoided
       - alert: MusterProposalWaiting
         expr: muster_cluster_proposals > 0
         for: 1h

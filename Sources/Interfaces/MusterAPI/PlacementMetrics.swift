@@ -3,8 +3,8 @@ package import MusterHTTP
 package import MusterModel
 import MusterViews
 
-/// The numbers of `muster placement`, for the clusters that place replicas. No label contains the
-/// name of a group, and the number of nodes with series is limited.
+/// The numbers of `muster placement`, for the clusters that place replicas. No series is about
+/// one group, and the number of nodes with series is limited.
 package struct PlacementMetrics {
     /// The maximum number of nodes with their own series, in all clusters together. A cluster that
     /// does not fit has series neither for its nodes nor for its zones.
@@ -21,6 +21,11 @@ package struct PlacementMetrics {
         ("node_leaders", "Groups that the node leads."),
         ("node_coming", "Replicas that move to the node."),
         ("node_going", "Replicas that move away from the node."),
+        (
+            "node_failures",
+            "Failures in a row of a node that gets no replicas or no leaderships, with the last reason."
+        ),
+        ("node_disk_used_ratio", "The used part of the node's disk, if its agent reports it."),
     ]
 
     package init(_ states: [ClusterState]) {
@@ -48,6 +53,17 @@ package struct PlacementMetrics {
                 add("node_leaders", labels, host.leads)
                 add("node_coming", labels, survey.traffic[node]?.coming ?? 0)
                 add("node_going", labels, survey.traffic[node]?.going ?? 0)
+                if let space = host.disk?.space {
+                    samples["node_disk_used_ratio", default: []].append(
+                        .init(labels, Double(space.used) / Double(space.total)))
+                }
+            }
+            for each in survey.avoided {
+                let labels: KeyValuePairs = [
+                    "cluster": cluster, "node": each.node.text, "kind": each.kind.rawValue,
+                    "reason": each.reason,
+                ]
+                add("node_failures", labels, Int(each.distrust.count))
             }
         }
     }

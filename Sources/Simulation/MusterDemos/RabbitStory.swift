@@ -157,6 +157,8 @@ struct RabbitStory: DemoStory {
         policy.removalDelay = .seconds(15)
         policy.changeLimit = .seconds(10)
         policy.movesMax = UInt32(Self.movesMax)
+        // All brokers share one machine, whose disk may be well filled.
+        (policy.movesPerNodeMax, policy.diskUseMax) = (UInt32(Self.movesMax), 100)
         try await ask(.configure(policy))
         try expectCommands([:])
         return DemoEnd(sentence: "Muster knows all queues, and no command", look: nodes[0])

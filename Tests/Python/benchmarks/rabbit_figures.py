@@ -39,7 +39,7 @@ def repair(count=200, moves=10):
         wait_for("the queues are known", lambda: len(muster.voters()) == count, every=5)
         # On a busy machine, commands may wait.
         muster.run("configure", "--cluster", "mq", "--removal-delay", "30s", "--change-limit", "1m", "--replicas", "3",
-                   "--moves-max", str(moves), "--placement", "observe")
+                   "--moves-max", str(moves), "--moves-per-node-max", str(moves), "--placement", "observe")
         muster.run("add", fourth.name, "--cluster", "mq")
         victim = cluster.brokers[2]
         victim.kill()

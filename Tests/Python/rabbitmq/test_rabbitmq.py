@@ -8,6 +8,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import signal
 import sys
 import time
@@ -21,7 +22,7 @@ from test_rabbit_unit import EXAMPLE, may_start
 # Nobody is removed because the machine is busy, and what has failed for that reason is soon tried again.
 POLICY = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "500ms", "--observation-age-max", "10s",
           "--removal-delay", "1h", "--stabilization", "100ms", "--change-limit", "10s", "--backoff-min", "100ms", "--backoff-max", "2s",
-          "--stall-retry", "5s", "--trust-delay", "1s", "--moves-max", "20"]
+          "--stall-retry", "5s", "--trust-delay", "1s", "--moves-max", "20", "--disk-use-max", "100"]
 HOST = "отдел/1"
 # The group of each queue, by the names of its virtual host and its own.
 QUEUES = {
@@ -192,6 +193,15 @@ class Steps(unittest.TestCase):
         until("it has replicas", lambda: any(broker.name in voters for group, voters in muster.voters().items() if group not in SIZES))
         until("all moves are done", lambda: muster.is_placed(on=cluster.brokers))
 
+    def knows_space_and_sizes(self, muster, broker):
+        """The disk is as the system says, and a queue has its size when its entries have left the shared log."""
+        hosts = json.loads(muster.run("placement", "--cluster", "mq", "-o", "json").stdout)["nodes"]
+        (host,) = [each for each in hosts if each["node"] == broker.name]
+        self.assertEqual(int(host["totalBytes"]), shutil.disk_usage(broker.folder).total)
+        broker.evaluate("ra_log_wal:force_roll_over(ra_log_wal)")
+        size = f'begin {MODULE}, proplists:get_value({{<<"/">>, <<"orders">>}}, Module:sizes([])) end'
+        until("the size contains the messages", lambda: int(broker.evaluate(size)) > sum(map(len, self.TEXTS)) + 2000)
+
     def is_in_maintenance(self, muster, broker):
         """RabbitMQ's own drain stops the members of a broker. The advice is to end that, and not to restart the broker."""
         # The tool rabbitmq-upgrade calls these two functions, and needs seconds to start.
@@ -274,6 +284,7 @@ class ReleaseTests(Steps):
             first, second, third = cluster.brokers
             self.observes(muster, cluster)
             muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
+            self.knows_space_and_sizes(muster, first)
             fourth = self.joins(muster, cluster)
             self.foresees_the_loss_of_a_replica(muster, second, fourth)
             self.is_in_maintenance(muster, third)

@@ -42,6 +42,7 @@ CASES = {
     "MusterGroupsDegraded": ('muster_cluster_degraded_groups{cluster="c"}', "2x300", "0x300"),
     "MusterRemovalBlocked": ('muster_cluster_blocked_removals{cluster="c"}', "1x300", "0x300"),
     "MusterChangeStalled": ('muster_cluster_stalled_changes{cluster="c"}', "1x300", "0x300"),
+    "MusterNodeAvoided": ('muster_placement_node_failures{cluster="c",node="n4",kind="replicas",reason="no space"}', "3x300", "2x300"),
     "MusterProposalWaiting": ('muster_cluster_proposals{cluster="c"}', "1x300", "0x300"),
     "MusterInputsQuarantined": ("muster_quarantined_inputs_total", "0+1x300", "7x300"),
 }
@@ -145,7 +146,7 @@ class MonitoringTests(unittest.TestCase):
     def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
         # Problems of nodes have a series only while they last.
         wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {
-            "muster_cluster_node_problems", "muster_cluster_held_node_problems"}
+            "muster_cluster_node_problems", "muster_cluster_held_node_problems", "muster_placement_node_failures"}
         self.assertGreater(len(wanted), 5)
         wait_for(f"the console has {sorted(wanted)}",
                  lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))

@@ -196,7 +196,7 @@ extension Agent {
                 var seen = seen
                 seen.store = mark.identity.store
                 folder.tidy(&seen, of: mark)
-                if let problem = FreeSpace(of: folder.path)?.problem(in: folder.path) {
+                if let problem = DiskSpace(of: folder.path)?.problem(in: folder.path) {
                     seen.problems.append(problem)
                 }
                 return seen

@@ -272,5 +272,9 @@ extension NodeObservation {
             blank: blank, engine: engine, list: list.sorted { $0.group < $1.group },
             groups: groups.sorted { $0.group < $1.group }, member: member,
             problems: warnings.map { NodeProblem(.other, $0) })
+        space = try object.member("space").map(DiskSpace.init(reading:))
+        let sizes = try object.member("sizes").map([ReplicaSize].init(reading:)) ?? []
+        self.sizes = sizes.sorted { $0.group < $1.group }
+        copies = try object.member("copies").map([CopyProgress].init(reading:)) ?? []
     }
 }

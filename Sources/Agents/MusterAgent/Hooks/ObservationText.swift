@@ -9,6 +9,9 @@ struct ObservationText {
     static let example = """
         {"blank":false,"engine":{"cluster":"7f3a","recoveryEpoch":"0"},"member":"8e9e",\
         "warnings":["the disk is almost full"],\
+        "space":{"free":"400000000000","total":"1000000000000"},\
+        "sizes":[{"group":"g1","bytes":"5000000000"}],\
+        "copies":[{"group":"g2","bytes":"1000000","bytesTotal":"9000000"}],\
         "list":[{"group":"g1","applied":"91007","last":"91008",\
         "capabilities":{"startsAfterAdd":false,"seed":"raft","learnersMax":1,"demote":false,\
         "transfer":true,"selfPromotes":false,"addNeedsAllVoters":false,"copyStopsWrites":false,\
@@ -51,6 +54,9 @@ struct ObservationText {
                     case "engine": unknown.find(in: value, as: EngineIdentity.self, at: pointer)
                     case "list": unknown.find(in: value, as: [NodeGroup].self, at: pointer)
                     case "groups": unknown.find(in: value, as: [GroupReport].self, at: pointer)
+                    case "space": unknown.find(in: value, as: DiskSpace.self, at: pointer)
+                    case "sizes": unknown.find(in: value, as: [ReplicaSize].self, at: pointer)
+                    case "copies": unknown.find(in: value, as: [CopyProgress].self, at: pointer)
                     default: [] as [UnknownMembers.Found]
                     }
                 for each in found { tell(each.name, in: each.pointer, each.known) }
@@ -60,7 +66,9 @@ struct ObservationText {
         return lines
     }
 
-    private static let names = ["blank", "engine", "member", "warnings", "list", "groups"]
+    private static let names = [
+        "blank", "engine", "member", "warnings", "list", "groups", "space", "sizes", "copies",
+    ]
 
     /// A correct member for the place of an error: the innermost one that the example has.
     static func example(at pointer: String) -> String? {

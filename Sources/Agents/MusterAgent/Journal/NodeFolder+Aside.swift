@@ -76,7 +76,7 @@ extension NodeFolder {
     }
 
     private static func lacksSpace(_ path: String) -> Bool {
-        FreeSpace(of: path).map { $0.free < $0.total / 100 * freePercentMin } ?? false
+        DiskSpace(of: path).map { $0.free < $0.total / 100 * freePercentMin } ?? false
     }
 
     private static func problem(_ strangers: [String]) -> NodeProblem {

@@ -57,7 +57,7 @@ extension AgentLoop {
             for (group, entry) in state { told[group] = entry }
             outdate(Set(state.keys), before: index)
         case .report(let id): reported(id)
-        case .groups, .problems, .farewell, .other: break
+        case .groups, .problems, .space, .farewell, .other: break
         }
     }
 
@@ -120,10 +120,18 @@ extension AgentLoop {
         observationDue = retryAt
     }
 
+    /// So many snapshots fit into a heartbeat, whatever their names are.
+    private static let snapshotsMax = 64
+
     /// Sends a heartbeat. Heartbeats may still be sent when there are too many reports.
     mutating func beat() {
         heartbeatDue = now + settings.heartbeatInterval
-        let copies = copies.values.sorted { $0.group < $1.group }
+        let snapshots = (seen?.copies ?? []).filter { each in
+            !self.copies.values.contains { $0.group == each.group }
+        }
+        let copies = (self.copies.values + snapshots.prefix(Self.snapshotsMax)).sorted {
+            $0.group < $1.group
+        }
         sendSoftly(
             [.heartbeat(Heartbeat(identity: identity, boot: boot, copies: copies))], underWay: 32)
     }
@@ -178,6 +186,8 @@ extension AgentLoop {
         } else if let before {
             noteGroups(observation, after: before)
         }
+        // It follows the announcement at once, because moves to a new node may begin then.
+        publishSpace(observation)
         if phase == .looking || phase == .announcing { return }
         publish(observation.problems)
         repeatLeaderships(observation)

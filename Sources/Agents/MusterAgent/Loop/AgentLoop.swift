@@ -44,6 +44,8 @@ package struct AgentLoop: Sendable {
     var heartbeatDue: Duration?
     var observationDue: Duration?
     var isObserving = false
+    /// When space and sizes are reported again.
+    var spaceDue: Duration = .zero
     /// Records in progress that are not repeated, and when they were sent.
     var soft = SortedMap<UInt64, Duration>()
     var notes = SortedMap<UInt64, AgentNote>()
@@ -93,6 +95,8 @@ package struct AgentLoop: Sendable {
         case problems
         case observation(SortedMap<GroupID, Told>)
         case report(CommandID)
+        /// The space of the disk, or sizes of replicas.
+        case space
         case farewell
         case other
     }

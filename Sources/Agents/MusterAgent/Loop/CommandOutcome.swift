@@ -47,6 +47,12 @@ package struct NodeObservation: Hashable, Sendable {
     package var member: String?
     /// What is wrong with the node now.
     package var problems: [NodeProblem]
+    /// The space of the node's disk; nil if placement should not rely on it.
+    package var space: DiskSpace?
+    /// The sizes of its replicas, as far as they are known, sorted.
+    package var sizes: [ReplicaSize] = []
+    /// The snapshots that its servers receive from their leaders.
+    package var copies: [CopyProgress] = []
     /// Groups that the node is a member of in the cluster's state, and that do not exist any more.
     package var deleted: [GroupID] = []
     /// What only the agent's own log should say.

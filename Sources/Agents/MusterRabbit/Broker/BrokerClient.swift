@@ -54,6 +54,22 @@ final class BrokerClient: Sendable {
         }
     }
 
+    /// The sizes of the members on this broker, in order.
+    func sizes() async throws(ErlangProblem) -> [ReplicaSize] {
+        let answer = try await call("sizes", .list([]))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in
+            var sizes: [ReplicaSize] = []
+            for entry in try answer.elements() {
+                let fields = try entry.fields(2)
+                let name = try fields[0].fields(2)
+                sizes.append(
+                    ReplicaSize(
+                        group: try QueueName(name[0], name[1]).group, bytes: try fields[1].count()))
+            }
+            return sizes.sorted { $0.group < $1.group }
+        }
+    }
+
     /// Changes the records of disks, in order.
     func record(_ edits: [DiskRecords.Edit]) async throws(ErlangProblem) {
         _ = try await call("record", Self.terms(edits))

@@ -8,13 +8,13 @@
 /// would take twenty times the processor time.
 package enum BrokerModule {
     /// Its name is set when it is loaded.
-    package static let text = observation + marks + changes + brokers + streams + common
+    package static let text = observation + marks + changes + brokers + streams + sizes + common
 
     /// `observe`: the broker, and all quorum queues with a member on it. Of each other node, only its
     /// own broker is asked, because a frozen one delays every answer.
     private static let observation = #"""
         -export([observe/1, names/1, record/1, claim/1, change/1, release/1, held/1,
-          forget/1, join/1]).
+          forget/1, join/1, sizes/1]).
 
         %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
         %% pile up, and none would end in time.

@@ -15,6 +15,7 @@ package final class RabbitExecutor: Executor {
     let client: BrokerClient
     private let runtime: ErlangRuntime
     let memory = Mutex(QueueMemory())
+    let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
@@ -83,6 +84,7 @@ package final class RabbitExecutor: Executor {
             list: list.sorted { $0.group < $1.group },
             groups: reports.sorted { $0.group < $1.group },
             member: isBlank ? nil : sight.disk, problems: problems)
+        addSpace(to: &seen)
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
             seen.deleted = await deleted(list, roster)

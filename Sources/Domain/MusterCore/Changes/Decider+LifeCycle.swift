@@ -51,7 +51,8 @@ extension Decider {
                 return wait(for: busy)
             }
             // Thousands of repairs may wait for their turn. Only then it matters whether they are needed.
-            return move.why.isBalance || hasTurn(group) ? nil : waitForTurn
+            let isJudged = move.why.isBalance || hasTurn(group) || isOvertaken(move, in: group)
+            return isJudged ? nil : waitForTurn(of: move)
         }
     }
 
@@ -68,7 +69,8 @@ extension Decider {
     private func waitForSeats(of intent: Intent, _ own: [Seat]) -> Verdict? {
         switch intent {
         case .ofNode: wait(forAnyOf: own.filter { $0.group != nil && cluster.isOpen($0) })
-        case .move(_, let group): wait(forAnyOf: own).map { hasTurn(group) ? $0 : waitForTurn }
+        case .move(let move, let group):
+            wait(forAnyOf: own).map { hasTurn(group) ? $0 : waitForTurn(of: move) }
         }
     }
 

@@ -63,17 +63,7 @@ extension Decider {
     /// Why a move cannot succeed, whoever has asked for it.
     private func whyImpossible(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
         let change = move.change
-        if let new = move.newNode {
-            if nodes[new]?.identity.store != change.joiner.store {
-                return .nodeReplaced(in: group, new)
-            }
-            // Another node takes the place of one that leaves or is gone.
-            let isInside = own.contains(where: \.step.added)
-            let isUnable = nodes[new]?.isInTrouble ?? false || cluster.isHeld(new, at: now)
-            if !placement.keeps(new) || !isInside && isUnable {
-                return .superseded(in: group, new)
-            }
-        }
+        if let new = move.newNode, let why = whyNotTo(new, move, in: group, own) { return why }
         if change.kind == .transfer, !(placement.hosts[change.node]?.takes ?? false) {
             return .superseded(in: group, change.node)
         }
@@ -85,6 +75,34 @@ extension Decider {
             return .superseded(in: group, old)
         }
         return moreUrgent(than: move, in: group, own).map { .superseded(in: group, $0) }
+    }
+
+    /// Why the target of a move does not get the replica. Then another node can take its place.
+    private func whyNotTo(_ new: NodeID, _ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal?
+    {
+        guard let known = nodes[new], known.identity.store == move.change.joiner.store else {
+            return .nodeReplaced(in: group, new)
+        }
+        let isHeld = known.isHeld(at: now)
+        let isInside = own.contains(where: \.step.added)
+        let hasFailedSince =
+            move.change.requests.isEmpty
+            && known.failedCopies.map { $0.last >= move.change.began } == true
+        let isUnable = known.isInTrouble || isHeld || hasFailedSince
+        if !placement.keeps(new) || !isInside && isUnable || turns.displaced.contains(group) {
+            return .superseded(in: group, new)
+        }
+        if newcomerVotes(move, in: group) { return nil }
+        // Its space was not known at the beginning, or others have filled the disk since.
+        if let disk = placement.hosts[new]?.disk,
+            disk.isNearlyFull || disk.room == 0 && seats.isCopyWaiting(in: group)
+        {
+            return .superseded(in: group, new)
+        }
+        // A node that is down would keep its place among the copies, and the group waiting.
+        let isGone =
+            known.liveness == .down && !isHeld && !known.stopAnnounced && cluster.guarded == nil
+        return isGone ? .nodeDown(in: group, new) : nil
     }
 
     /// Why automation does not need its move any more.
@@ -104,7 +122,11 @@ extension Decider {
                 move.oldNode.flatMap { groups[group]?.member($0) }.map(placement.keeps) == true
             case .missing: voters.count { $0 != move.newNode } >= replicas
             case .surplus: voters.count <= replicas && voters.contains(move.change.node)
-            case .zones, .load, .leaders, .request: false
+            // A repair may need the trial of a distrusted node.
+            case .zones, .load:
+                move.newNode.flatMap { nodes[$0]?.failedCopies } != nil && balanceObstacle != nil
+                    && !isPastReturn(move, in: group)
+            case .leaders, .request, .space: false
             }
         return isNeedless ? .superseded(in: group, move.change.node) : nil
     }
@@ -128,7 +150,9 @@ extension Decider {
         for seat in seats.of(.move(group)) where cluster.isOpen(seat) {
             without.count(seat.node, -cluster.gain(of: seat))
         }
-        let old = repairVoters(of: state, without)?.old
+        // Its own target is free then, whatever the move has taken of its room or its trial.
+        let target = newcomerVotes(move, in: group) ? nil : move.newNode
+        let old = repairVoters(of: state, without, with: target)?.old
         return old != move.oldNode && old.map(votes) == false ? old : nil
     }
 }

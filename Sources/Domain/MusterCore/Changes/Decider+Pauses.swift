@@ -28,9 +28,13 @@ extension Decider {
             case .ofNode(let change): (nodes[change.node]?.repetition, .init(change))
             case .move(let move, let group): (groups[group]?.repetition, .init(move))
             }
-        guard let series, series.aim == aim, let policy,
+        guard var series, series.aim == aim, let policy,
             !hasNewJoiner(intent.change, since: series.last)
         else { return nil }
+        // The failures of other targets say nothing about a new one.
+        if !series.tried.contains(intent.change.joiner.node) {
+            series.count -= min(series.count, UInt32(series.tried.count))
+        }
         let again = series.last + series.pause(policy)
         return now < again ? Wait(.repeated(series), until: .time(again)) : nil
     }

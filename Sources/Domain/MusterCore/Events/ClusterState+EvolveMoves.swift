@@ -14,22 +14,24 @@ extension ClusterState {
                 $0.setback = nil
                 if replicas > 0 { $0.desired = replicas }
             }
+            if move.why == .leaders { beginTrial(of: move.change.node) }
         case .ended(let group, let refusal):
             release(.move(group))
+            if let move = groups[group]?.move { learn(from: move, in: group, refusal) }
             let until = at + (policy ?? Policy()).stallRetry
             let now = at
             groups.update(group) { state in
                 state.repetition?.last = now
                 if refusal == nil { state.repetition = nil }
                 // Its newcomer was held or taken away, so the move has not been tried.
-                if refusal?.code == .superseded, let new = state.move?.newNode,
+                if refusal?.isNoFailure == true, let new = state.move?.newNode,
                     refusal?.nodes == [new],
                     let count = state.repetition?.count, count > 0
                 {
                     state.repetition?.count = count - 1
                 }
                 // A move that is no longer needed has not failed.
-                if let refusal, refusal.code != .superseded,
+                if let refusal, !refusal.isNoFailure,
                     let node = state.move?.change.joiner.node
                 {
                     state.setback = Setback(node: node, refusal: refusal, until: until)
@@ -64,4 +66,9 @@ extension ClusterState {
     private func isOnRemovedDisk(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.identity.store }.map { tombstones[$0] != nil } ?? false
     }
+}
+
+extension Refusal {
+    /// Whether a move has ended because something else came first. A cancellation names its request.
+    fileprivate var isNoFailure: Bool { code == .superseded && text.isEmpty }
 }

@@ -27,7 +27,7 @@ extension ClusterState {
             if let request { drains.append(Drain(node: node, request: request)) }
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
             .seenUp, .refused, .identityConflict, .conflictEnded, .matchNoted, .syncChanged,
-            .held, .released, .joinRefused, .strayObserved, .strayEnded:
+            .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved:
             // These change only the state of the node.
             break
         }
@@ -79,6 +79,9 @@ extension ClusterState {
             new.notes = old.notes
             new.strays = old.strays
             new.problems = old.problems
+            new.space = old.space
+            new.failedCopies = old.failedCopies?.afterStart(at: at)
+            new.failedLeads = old.failedLeads?.afterStart(at: at)
         }
         // The role of a member comes from a request or from its group, not from its own settings.
         let isInside = isMember(node) || changes[node] != nil
@@ -93,6 +96,7 @@ extension ClusterState {
         switch event {
         case .leaderObserved(let group, let leader, let term):
             found(group)
+            noteElection(of: leader, in: group, term: term)
             groups.update(group) { ($0.leader, $0.term) = (leader, term) }
         case .configurationObserved(let group, let version, let members, let pending):
             let old = groups[group]?.configuration?.members
@@ -123,6 +127,7 @@ extension ClusterState {
             membershipVersion = membershipVersion.next
         case .replicasAsked(let group, let count, let isAtMost):
             groups.update(group) { ($0.ownReplicas, $0.isAtMost) = (count, isAtMost) }
+        case .sizeObserved(let group, let bytes): groups.update(group) { $0.bytes = bytes }
         }
     }
 

@@ -71,6 +71,11 @@ extension ClusterState {
                 if case .addMember = command.action { step.added = true }
                 if voter { step.voter = true }
             }
+            // The next leader may be Muster's own doing.
+            if let group = command.group, groups.look(group, { $0.givenLeadership != nil }) == true
+            {
+                groups.update(group) { $0.givenLeadership = nil }
+            }
             if let group = command.group, command.action.changesMembers {
                 groups.update(group) { $0.closedAt = command.require?.version }
             }

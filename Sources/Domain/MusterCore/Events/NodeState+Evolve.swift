@@ -6,6 +6,7 @@ extension NodeState {
         switch event {
         case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
         case .problemsChanged(_, let list): problems = list
+        case .spaceObserved(_, let new): space = new
         case .stopAnnounced: stopAnnounced = true
         case .leaveAnnounced: leaving = true
         case .suspected: become(.suspect, at: now)

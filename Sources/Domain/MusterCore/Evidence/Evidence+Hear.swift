@@ -21,6 +21,9 @@ extension Evidence {
         let counts: Bool? = nodes.update(node) { old in
             old.hear(heartbeat, heard, isCurrent: isCurrent)
         }
+        if !heartbeat.copies.isEmpty, nodes.look(node, { $0.heard }) == heard {
+            noteBytes(heartbeat, heard)
+        }
         if let counts { return counts }
         nodes[node] = NodeEvidence(
             identity: heartbeat.identity, boot: heartbeat.boot, heard: heard,
@@ -28,6 +31,19 @@ extension Evidence {
                 NodeEvidence.Copy(progress: $0, moved: heard.appended)
             })
         return true
+    }
+
+    /// Rule 6.6: a snapshot that begins again and again makes no progress, so only new bytes count.
+    private mutating func noteBytes(_ heartbeat: Heartbeat, _ heard: Heard) {
+        for copy in heartbeat.copies {
+            groups.update(copy.group) { group in
+                group.members.update(heartbeat.identity.node) { member in
+                    if copy.bytes > member.bytesMost {
+                        (member.bytesMost, member.progressed) = (copy.bytes, heard.appended)
+                    }
+                }
+            }
+        }
     }
 
     /// Adds an agent's report about its groups to the evidence.
@@ -220,6 +236,8 @@ extension MemberEvidence {
             caughtUpSince = nil
             (progressed, trend) = (nil, LagTrend())
         }
+        // A new leader sends its own snapshot.
+        if !isKnown || commit == nil { bytesMost = 0 }
         let inContact = member.contactAge.map { $0 <= lease } ?? false
         if inContact {
             outOfContactSince = nil

@@ -152,7 +152,7 @@ private struct GroupReading {
         }
         for node in members.keys {
             guard var member = known.members[node] else { continue }
-            (member.own, member.trend) = (nil, LagTrend())
+            (member.own, member.trend, member.bytesMost) = (nil, LagTrend(), 0)
             part.members[node] = member
         }
         for node in speakers.keys {

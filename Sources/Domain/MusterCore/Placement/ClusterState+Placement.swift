@@ -33,7 +33,7 @@ extension ClusterState {
         for (node, known) in nodes where isMember(node) {
             _ = hosts.append(node, host(node, known, at: moment))
         }
-        var placement = Placement(hosts: hosts)
+        var placement = Placement(hosts: hosts, copiesPerNode: (policy ?? Policy()).copiesPerNode)
         groups.eachValue { group in
             for node in group.voters { placement.count(node, 1) }
             placement.countLeader(group.leader)
@@ -45,8 +45,20 @@ extension ClusterState {
                 placement.moveLeader(from: old, to: seat.node)
             }
         }
+        for group in movingGroups {
+            guard let (move, bytes) = groups.look(group, { ($0.move, $0.bytes) }), let move else {
+                continue
+            }
+            placement.countData(from: giver(in: move), to: move.newNode, bytes: bytes)
+        }
         placement.settle()
         return placement
+    }
+
+    /// The node that gets space by the move; nil if none does, or if the replica was on a lost disk.
+    func giver(in move: Move) -> NodeID? {
+        guard let old = move.oldNode, old != move.newNode else { return nil }
+        return nodes.look(old) { $0.identity.store } == move.change.store ? old : nil
     }
 
     private func host(_ node: NodeID, _ known: NodeState, at moment: Timestamp) -> Placement.Host {
@@ -62,6 +74,10 @@ extension ClusterState {
             isUp: isUp)
         host.isGivenUp = leaving?.overrides.contains(.belowFloor) ?? false
         host.keepsLearners = known.role != .voter && leaving == nil
+        let policy = policy ?? Policy()
+        host.disk = known.space.map { Placement.Disk($0, policy) }
+        host.trust = known.failedCopies?.trust(at: moment, policy) ?? .full
+        host.trustToLead = known.failedLeads?.trust(at: moment, policy) ?? .full
         return host
     }
 
@@ -76,6 +92,14 @@ extension ClusterState {
     }
 }
 
+extension Distrust {
+    /// How far the node is trusted at a moment, without the copies that are on their way to it.
+    func trust(at moment: Timestamp, _ policy: Policy) -> Placement.Trust {
+        if let end = endOfTrial(policy) { return moment < end ? .onTrial : .full }
+        return moment < until ? .paused : .trial
+    }
+}
+
 extension NodeState {
     /// Whether it has data. A node that was announced as blank may have got some since.
     var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
@@ -86,5 +110,15 @@ extension NodeState {
     /// Whether its data belongs to the cluster with that identity, or it has none.
     fileprivate func isAdmissible(to cluster: EngineIdentity?) -> Bool {
         blank || cluster == nil || engine == nil || engine == cluster
+    }
+}
+
+extension Placement.Host {
+    /// The refusal if the group's replica would fill the disk beyond the limit; nil otherwise.
+    package func lackOfRoom(on node: NodeID, for group: GroupID?, _ state: ClusterState) -> Refusal?
+    {
+        let bytes = group.flatMap { state.groups.look($0) { $0.bytes } } ?? 0
+        guard let disk, let policy = state.policy, !hasRoom(for: bytes) else { return nil }
+        return .noRoom(in: group, node, bytes, disk.room, policy.diskUseMax)
     }
 }

@@ -18,6 +18,7 @@ extension Decider {
             _ = listen(.placement, wait)
             return
         }
+        wakeWhenTrusted()
         let repairs = repairs(atMost: Self.movesAtOnce, .automation)
         guard listen(.placement, verdict(after: repairs)) else { return }
         for (group, move) in repairs.moves
@@ -27,11 +28,21 @@ extension Decider {
         for (group, wait) in repairs.waits where !listen(.replicas(group), .wait(wait)) { return }
     }
 
-    /// Starts the repairs. Without any, it starts or proposes the moves for balance.
+    /// Balance goes on when a distrusted node may get something again.
+    private func wakeWhenTrusted() {
+        nodes.eachValue { known in
+            for distrust in [known.failedCopies, known.failedLeads] {
+                if let distrust {
+                    wake(at: distrust.endOfTrial(policy ?? Policy()) ?? distrust.until)
+                }
+            }
+        }
+    }
+
+    /// Starts the repairs. Without any, it starts or proposes the moves for space and balance.
     private func verdict(after repairs: Plan) -> Verdict {
-        let mayBalance =
-            repairs.moves.isEmpty && placementStandstill == nil && balanceObstacle == nil
-        let plan = mayBalance ? balance(atMost: Self.movesAtOnce, .automation) : repairs
+        let mayImprove = repairs.moves.isEmpty && placementStandstill == nil
+        let plan = mayImprove ? improvements(atMost: Self.movesAtOnce, .automation) : repairs
         if let events = Events(plan.moves.flatMap { start($1, in: $0).all }) { return .act(events) }
         if policy?.placement == .propose, placementSuspension == nil,
             !cluster.proposals.contains(where: { $0.rule == .placement }),
@@ -43,7 +54,8 @@ extension Decider {
         let open =
             repairs.waits.map { Matter.replicas($0.group) } + cluster.movingGroups.map(Matter.move)
         let wait =
-            balanceObstacle ?? placementStandstill ?? (plan.waits + repairs.waits).first?.wait
+            balanceObstacle ?? waitForMoves(cluster.movingGroups) ?? placementStandstill
+            ?? (plan.waits + repairs.waits).first?.wait
         guard let wait else { return .settled }
         return .wait(open.isEmpty ? wait : Wait(wait.reason, until: .others(open)))
     }
@@ -71,36 +83,7 @@ extension Decider {
         guard cluster.isPlaced, !cluster.isUnseenSinceAcceptance else { return [] }
         let starter: Starter = isAsked ? .person : .proposal
         let repairs = repairs(atMost: most, starter).moves
-        if !repairs.isEmpty || balanceObstacle != nil { return repairs }
-        return balance(atMost: most, starter).moves
-    }
-
-    /// Moves that spread the replicas or, without any, the leaderships.
-    private func balance(atMost most: Int, _ starter: Starter) -> Plan {
-        let limit = min(Int(policy?.movesMax ?? 0), most)
-        let replicas = plan(atMost: limit, starter) { _, state, placement in
-            placement.balance(
-                state.voters, of: cluster.replicas(of: state), without: failed(in: state)
-            )
-            .map(Need.choice) ?? .nothing
-        }
-        if !replicas.moves.isEmpty { return replicas }
-        var leaders = plan(atMost: limit, starter) { group, state, placement in
-            guard let old = state.leader, failed(in: state) == nil,
-                let new = placement.leader(of: state.voters, insteadOf: old),
-                capabilities(of: group).transfer
-            else { return .nothing }
-            return .choice(.init(old: old, new: new, why: .leaders))
-        }
-        // The journal may not know a new leader yet. Its move would end and begin until then.
-        leaders.moves.removeAll { evidence.group($0).view?.leader.node == $1.change.node }
-        leaders.waits += replicas.waits
-        return leaders
-    }
-
-    /// The node that failed in the group's last move, if it is not to be tried again yet.
-    private func failed(in state: borrowing GroupState) -> NodeID? {
-        state.setback.flatMap { hasCome($0.until) ? nil : $0.node }
+        return repairs.isEmpty ? improvements(atMost: most, starter).moves : repairs
     }
 
     /// Whether a person has asked for the node to be emptied or removed. While removals are suspended,
@@ -111,28 +94,6 @@ extension Decider {
         }
         if cluster.guarded != nil { return removal?.overrides.contains(.frozen) ?? false }
         return removal != nil || nodes[node]?.drained != nil
-    }
-
-    /// What has to be repaired in the cluster before it is balanced; nil if nothing has.
-    private var balanceObstacle: Wait? {
-        var away: [(node: NodeID, since: Timestamp)] = []
-        nodes.eachValue { known in
-            if known.isAdmitted && known.liveness != .up || known.removal != nil {
-                away.append((known.identity.node, known.livenessSince))
-            }
-        }
-        if let first = away.first {
-            return Wait(.away(away.map(\.node)), until: .evidence(overdueAt: overdue(first.since)))
-        }
-        if let change = changes.values.first(where: { !$0.isStalled }) {
-            return waitForChange(of: change.node)?.wait
-        }
-        if groups.hasValue({ $0.configuration == nil }) {
-            let names = groups.filter { $0.value.configuration == nil }.map(\.key)
-            return Wait(.unreported(names), until: .evidence(overdueAt: overdue(cluster.at)))
-        }
-        let moves = cluster.movingGroups.map(Matter.move)
-        return moves.isEmpty ? nil : Wait(.moves, until: .others(moves))
     }
 
     // MARK: Moves

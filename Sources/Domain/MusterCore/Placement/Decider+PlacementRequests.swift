@@ -77,6 +77,15 @@ extension Decider {
         }
     }
 
+    /// Ends the move of a group. Automation then leaves the group alone for a while.
+    func cancelMove(_ request: Request, of group: GroupID) throws(Obstacle) -> Events {
+        guard let state = groups[group] else { throw Obstacle(.unknownGroup(in: group)) }
+        guard let move = state.move else { throw Obstacle(.noMove(in: group)) }
+        let (own, node) = (seats.of(.move(group)), move.change.joiner.node)
+        if isPastReturn(move, in: group) { throw Obstacle(.tooLate(in: group, node)) }
+        return end(.move(move, in: group), own, .supersededBy(in: group, node, request.id.text))
+    }
+
     /// Moves one replica to another node.
     func moveReplica(
         _ request: Request, of group: GroupID, from old: NodeID, to new: NodeID
@@ -102,6 +111,7 @@ extension Decider {
                 holding(of: new) ?? damping(of: new)
                     ?? (isLeaving ? drained : Refusal.nodeDown(new)))
         }
+        try refuse(host.lackOfRoom(on: new, for: group, cluster))
         let choice = Placement.Choice(old: old, new: new, why: .request)
         guard let move = move(choice, in: group, request) else { return completed(request) }
         let proof = proveReplacement(move.change, in: group, request)

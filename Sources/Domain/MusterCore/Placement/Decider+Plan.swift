@@ -34,6 +34,7 @@ extension Decider {
         _ needed: (GroupID, borrowing GroupState, Placement) -> Need
     ) -> Plan {
         var (placement, plan) = (placement, Plan())
+        if starter == .person { placement.endPauses() }
         for index in order ?? Array(0..<groups.count) where plan.moves.count < limit {
             let group = groups.keys[index]
             let need = groups.look(at: index) {
@@ -52,10 +53,10 @@ extension Decider {
                         continue
                     }
                     plan.moves.append((group, move))
-                    placement.count(choice)
+                    placement.count(choice, bytes: groups.look(at: index) { $0.bytes })
                 } else {
                     // The newcomer would be superseded at once, for example by a more urgent repair.
-                    plan.waits.append((group, waitForTarget(in: group)))
+                    plan.waits.append((group, waitForTarget(in: group, placement)))
                 }
             }
         }

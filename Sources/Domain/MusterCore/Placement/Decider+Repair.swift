@@ -3,19 +3,29 @@ import MusterModel
 // Rules 8.2 to 8.5: groups that have lost a replica, lack one or have too many.
 
 extension Decider {
-    /// A move in each such group, the weakest first.
+    /// A move in each such group, the weakest first. Groups whose moves have failed come last, so that
+    /// the fault of one group does not take all trials of a node.
     func repairs(atMost limit: Int, _ starter: Starter) -> Plan {
         let due = (0..<groups.count).compactMap { index in
             groups.look(at: index) {
                 $0.move != nil || $0.has(cluster.replicas(of: $0), as: placement)
-                    ? nil : (spare(in: $0.voters), index)
+                    ? nil
+                    : (
+                        tried(by: $0).isEmpty ? 0 : $0.repetition?.count ?? 0, spare(in: $0.voters),
+                        index
+                    )
             }
         }
-        return plan(atMost: limit, in: due.sorted(by: <).map(\.1), starter) {
+        return plan(atMost: limit, in: due.sorted(by: <).map(\.2), starter) {
             group, state, placement in
             repair(of: state, placement, retries: starter == .person).map(Need.choice)
-                ?? .wait(waitForTarget(in: group))
+                ?? .wait(waitForTarget(in: group, placement))
         }
+    }
+
+    /// The nodes that could not take the group's replica in its present series of moves.
+    private func tried(by state: borrowing GroupState) -> [NodeID] {
+        state.repetition.flatMap { $0.isRecent(at: now, policy ?? Policy()) ? $0.tried : nil } ?? []
     }
 
     /// The most useful repair of a group; nil if there is none. Learners that somebody else has added
@@ -46,32 +56,45 @@ extension Decider {
         let returning = state.configuration?.members.first {
             $0.role == .voter && placement.canReturn($0)
         }
-        if let node = returning?.node { return .init(old: node, new: node, why: .lost) }
-        let failed = state.setback.flatMap { $0.isOfLeader || hasCome($0.until) ? nil : $0 }
-        let replicas = cluster.replicas(of: state)
         let mute = (state.configuration?.members ?? []).filter { !placement.votes($0) }.map(\.node)
-        let choice = placement.repair(
-            state.voters, to: replicas, with: learner, without: failed?.node, mute: mute)
-        // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
-        guard choice == nil, let failed, retries || hasCome(failed.again(policy ?? Policy())) else {
-            return choice
+        func choice(without failed: NodeID?) -> Placement.Choice? {
+            var demand = Placement.Demand(bytes: state.bytes, failed: failed)
+            demand.tried = tried(by: state)
+            if let returning {
+                return placement.repair(
+                    state.voters, returning: returning.node, with: learner, demand)
+            }
+            return placement.repair(
+                state.voters, to: cluster.replicas(of: state), with: learner, demand, mute: mute)
         }
-        return placement.repair(state.voters, to: replicas, with: learner, mute: mute)
+        let failed = state.setback.flatMap { $0.isOfLeader || hasCome($0.until) ? nil : $0 }
+        if let choice = choice(without: failed?.node) { return choice }
+        // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
+        guard let failed, retries || hasCome(failed.again(policy ?? Policy())) else { return nil }
+        return choice(without: nil)
     }
 
     /// What a group waits for if no node can take its replica now.
-    func waitForTarget(in group: GroupID) -> Wait {
+    func waitForTarget(in group: GroupID, _ placement: Placement) -> Wait {
         let (state, policy) = (groups[group] ?? GroupState(), policy ?? Policy())
+        let staying = (state.configuration?.members ?? []).filter(placement.keeps).map(\.node)
+        let others = placement.hosts.filter { node, host in
+            // Copies that are on their way count twice, so there may be room when they have arrived.
+            host.keeps && !staying.contains(node)
+                && (host.hasRoom(for: state.bytes) || host.coming > 0)
+        }
+        if let wait = waitForTrust(in: others.filter(\.value.takes)) { return wait }
         if let setback = state.setback, !setback.isOfLeader, now < setback.again(policy),
             placement.hosts[setback.node]?.takes == true
         {
             return Wait(.setback(setback), until: .time(setback.again(policy)))
         }
         // A node that is away or held may take it later. So may one whose disk has to be replaced.
-        let staying = (state.configuration?.members ?? []).filter(placement.keeps).map(\.node)
-        let later = placement.hosts.compactMap { node, host -> Timestamp? in
-            guard host.keeps, !staying.contains(node), let known = nodes[node] else { return nil }
-            if known.liveness == .up && known.stopAnnounced { return now }
+        let later = others.compactMap { node, host -> Timestamp? in
+            guard let known = nodes[node] else { return nil }
+            if known.liveness == .up && known.stopAnnounced || !host.hasRoom(for: state.bytes) {
+                return now
+            }
             let ends = [
                 known.hold?.until, known.flaps.calm(after: now), known.problems.first?.since,
             ]
@@ -81,7 +104,28 @@ extension Decider {
             return Wait(.noTarget(group), until: .evidence(overdueAt: overdue(since)))
         }
         let hasToLeave = state.voters.contains { !staying.contains($0) }
-        return Wait(.noTarget(group), until: hasToLeave ? .person : .request)
+        let lacksRoom = placement.hosts.contains { node, host in
+            host.keeps && !staying.contains(node) && !host.hasRoom(for: state.bytes)
+        }
+        return Wait(.noTarget(group), until: hasToLeave || lacksRoom ? .person : .request)
+    }
+
+    /// The wait for the first of these nodes whose pause or trial ends; nil if none has one.
+    private func waitForTrust(in hosts: [(key: NodeID, value: Placement.Host)]) -> Wait? {
+        let distrusted = hosts.compactMap { node, host in
+            host.trust.allowsAttempt ? nil : nodes[node]?.failedCopies.map { (node: node, why: $0) }
+        }
+        guard let (node, why) = distrusted.min(by: { $0.why.until < $1.why.until }) else {
+            return nil
+        }
+        if !hasCome(why.until) { return Wait(.distrust(node, why), until: .time(why.until)) }
+        let trials = seats.all.filter {
+            $0.node == node && $0.want.isEntry && $0.owner == $0.group.map(Seat.Owner.move)
+        }
+        // Without a seat, the trial begins with this decision.
+        let matters =
+            trials.isEmpty ? [.placement] : trials.compactMap { $0.group.map(Matter.move) }
+        return Wait(.distrust(node, why), until: .others(matters))
     }
 }
 

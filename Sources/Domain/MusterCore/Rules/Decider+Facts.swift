@@ -19,6 +19,7 @@ extension Decider {
         case .nodeReportedUp(let opinion): return decideSignOfLife(opinion)
         case .groupObserved(let report):
             return changeProblems(report, said: said) + decideReport(report, said: said)
+                + decideSpace(report)
         case .groupDeleted(let identity, let group, let stated):
             // A new disk knows nothing about the groups of the earlier one.
             guard current(identity) != nil, cluster.isMember(identity, of: group) else {
@@ -229,6 +230,8 @@ extension Decider {
         if !isKnown && outstanding.command.require != nil {
             return [.command(.inDoubt(report.command, node, group)), isOver]
         }
-        return failure.map { StepMachine(self, seat).failed(outstanding, $0).all } ?? [isOver]
+        return failure.map {
+            StepMachine(self, seat).failed(outstanding, $0, said: report.detail).all
+        } ?? [isOver]
     }
 }

@@ -37,6 +37,7 @@ extension Decider {
                 throw Obstacle(.notHeld(node))
             }
             return [.node(.released(node, why: .request))] + restartedDeadline(of: node)
+        case .cancelMove(let group): return try cancelMove(request, of: group).all
         case .place: return try place(request)
 
         case .pause(let length):

@@ -29,7 +29,8 @@ extension Decider {
         case .move(let group, let old, let new):
             return try moveReplica(request, of: group, from: old, to: new)
         case .drain(let node): return try drain(request, node)
-        case .configure, .cancel, .extend, .hold, .release, .place, .pause, .resume, .adopt,
+        case .configure, .cancel, .cancelMove, .extend, .hold, .release, .place, .pause, .resume,
+            .adopt,
             .forget:
             return completed(request).after(try settle(request))
         }

@@ -200,7 +200,8 @@ extension StepMachine {
         throw Obstacle(behind)
     }
 
-    /// When the learner last came closer to the leader, or else when the step began.
+    /// When the learner last came closer to the leader or got bytes of a snapshot, or else when the step
+    /// began.
     var lastProgress: Timestamp {
         max(context.seen.member(node)?.progressed ?? step.since, step.since)
     }

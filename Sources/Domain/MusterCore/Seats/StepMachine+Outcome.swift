@@ -91,7 +91,10 @@ extension StepMachine {
     }
 
     /// After a failure without effect: another attempt, or the end of the step.
-    func failed(_ outstanding: Outstanding, _ failure: CommandFailure) -> Events {
+    ///
+    /// - Parameter said: the agent's own words.
+    func failed(_ outstanding: Outstanding, _ failure: CommandFailure, said: String = "") -> Events
+    {
         let canRepeat: Bool
         switch failure.code {
         case .notLeader, .preconditionFailed, .expired: canRepeat = true
@@ -100,15 +103,18 @@ extension StepMachine {
         let event = Event.command(
             .failed(
                 outstanding.id, node, group, failure, notBefore: now + backoff))
-        return Events(event).then(giveUp(outstanding, canRepeat: canRepeat))
+        return Events(event).then(giveUp(outstanding, canRepeat: canRepeat, said: said))
     }
 
     /// Ends the step if there is no other attempt, unless the seat wants something else by now.
-    private func giveUp(_ outstanding: Outstanding, canRepeat: Bool) -> [Event] {
+    private func giveUp(_ outstanding: Outstanding, canRepeat: Bool, said: String = "") -> [Event] {
         if canRepeat && step.attempt < attemptsMax { return [] }
         if !step.name.leads(to: SeatPlan(seat, context).next) { return [] }
         let why = canRepeat ? Refusal.attemptsUsedUp : Refusal.commandRejected
-        return fail(why(in: group, node, step.attempt, outstanding.command.action.name)).all
+        var refusal = why(in: group, node, step.attempt, outstanding.command.action.name)
+        // The failure of a move counts for its node, and is shown long after its input is gone.
+        if case .move? = seat.owner, !said.isEmpty { refusal.said = said.cut(toBytes: 300) }
+        return fail(refusal).all
     }
 
     private var attemptsMax: UInt32 { step.name == .seed ? 3 : policy.attemptsMax }

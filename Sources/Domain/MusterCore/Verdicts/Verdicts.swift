@@ -124,8 +124,12 @@ package struct Verdicts: Sendable {
     /// The first failures of a command are usual: an engine refuses changes for some seconds after an election.
     private static let failuresUsual: UInt32 = 2
 
-    /// How often the command of a seat has failed, if that is often enough to be reported.
+    /// How often the command of a seat or the target of a replica has failed, if that is often enough to
+    /// be reported.
     private func failures(of matter: Matter) -> UInt32? {
+        if case .replicas = matter, case .distrust(_, let distrust)? = self[matter].wait?.reason {
+            return distrust.count > Self.failuresUsual ? distrust.count : nil
+        }
         guard case .seat(let node, let group) = matter, let step = state.seats[node, group]?.step,
             step.attempt - 1 > Self.failuresUsual
         else { return nil }

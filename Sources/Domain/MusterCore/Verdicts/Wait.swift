@@ -35,6 +35,10 @@ package struct Wait: Sendable {
         case seat(Seat)
         /// So many copies may be in progress at the same time, and are.
         case turn(limit: UInt32)
+        /// The same for the copies to one node.
+        case turnOnNode(NodeID, limit: Int)
+        /// Only this node could take the replica, and it has failed to take others.
+        case distrust(NodeID, Distrust)
         /// The replicas of the node move to other nodes first.
         case replicas(NodeID)
         /// No node can take a replica of the group.

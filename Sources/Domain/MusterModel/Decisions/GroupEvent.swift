@@ -16,13 +16,16 @@ package enum GroupEvent: Hashable, Sendable {
     case desiredChanged(GroupID, UInt32)
     /// The number of replicas that the engine's settings ask for; nil: none any more.
     case replicasAsked(GroupID, UInt32?, isAtMost: Bool = false)
+    /// The bytes of its leader's replica.
+    case sizeObserved(GroupID, UInt64)
 
     var group: GroupID {
         switch self {
         case .leaderObserved(let group, _, _), .configurationObserved(let group, _, _, _),
             .driftDetected(let group, _, _, _), .configurationDisputed(let group, _, _),
             .deleted(let group), .recreated(let group), .incarnationObserved(let group, _),
-            .desiredChanged(let group, _), .replicasAsked(let group, _, _):
+            .desiredChanged(let group, _), .replicasAsked(let group, _, _),
+            .sizeObserved(let group, _):
             group
         }
     }

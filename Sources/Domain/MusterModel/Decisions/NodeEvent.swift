@@ -8,6 +8,8 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case groupsAdded(NodeIdentity, version: UInt64, ListedGroups)
     /// The complete list of what its agent reports as wrong; empty: nothing any more.
     indirect case problemsChanged(NodeID, [NodeProblem])
+    /// The space of its disk; nil: its agent reports impossible values.
+    indirect case spaceObserved(NodeID, DiskSpace?)
     case stopAnnounced(NodeID)
     indirect case leaveAnnounced(NodeID, reason: String)
     case suspected(NodeID, lastHeard: Timestamp, by: Principal?)
@@ -58,7 +60,7 @@ package enum NodeEvent: Hashable, Sendable {
             .refused(let node, _, _), .identityConflict(let node, _), .conflictEnded(let node),
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _), .joinRefused(let node, _, _), .joined(let node),
-            .removed(let node, _, _), .forgotten(let node):
+            .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _):
             (node, nil)
         }
     }

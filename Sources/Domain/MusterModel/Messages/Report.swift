@@ -8,6 +8,10 @@ package struct GroupsReport: Hashable, Sendable {
     /// All current problems of the node, on the topic `events`; nil if the report says nothing
     /// about them.
     package var problems: [NodeProblem]?
+    /// The space of the node's disk, on the topic `events`; nil if the report says nothing about it.
+    package var space: DiskSpace?
+    /// The sizes of groups that the node leads, on the topic `events`, in order.
+    package var sizes: [ReplicaSize] = []
 
     package init(observer: NodeIdentity, groups: [GroupReport], problems: [NodeProblem]? = nil) {
         self.observer = observer

@@ -37,6 +37,8 @@ package struct Request: Hashable, Sendable {
         case drain(node: NodeID)
         /// Move a group's replica to another node.
         case move(group: GroupID, from: NodeID, to: NodeID)
+        /// Cancel the move of a group.
+        case cancelMove(group: GroupID)
         /// Start the moves that placement wants now, whatever its mode is.
         case place
         /// Pause all automation.
@@ -84,7 +86,7 @@ extension Request.Action {
     /// The node of the request; nil for the whole cluster.
     package var node: NodeID? {
         switch self {
-        case .configure, .place, .pause, .resume, .approve: nil
+        case .configure, .cancelMove, .place, .pause, .resume, .approve: nil
         case .add(let node, _, _, _), .remove(let node), .cancel(let node), .extend(let node, _),
             .promote(let node), .demote(let node), .transfer(_, let node), .replace(let node, _),
             .hold(let node, _), .release(let node), .retry(let node), .drain(let node),

@@ -4,8 +4,10 @@ extension ClusterState {
     package var asHashed: ClusterState {
         var state = self
         state.breaks = []
-        state.nodes.updateAll { $0.repetition = nil }
-        state.groups.updateAll { ($0.repetition, $0.disputedSince) = (nil, nil) }
+        state.nodes.updateAll { ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil) }
+        state.groups.updateAll {
+            ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)
+        }
         for var seat in seats.all where seat.step.blockedSince != nil {
             seat.step.blockedSince = nil
             state.seats[seat.node, seat.group] = seat

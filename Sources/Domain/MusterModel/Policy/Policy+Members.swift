@@ -154,5 +154,13 @@ extension Policy {
         .init(
             "movesMax", .count(\.movesMax), since: 3,
             "The maximum number of replicas that move to other nodes at the same time."),
+        .init(
+            "movesPerNodeMax", .count(\.movesPerNodeMax), since: 5,
+            "The maximum number of replicas that move to one node at the same time. 0: half of movesMax, at least 4."
+        ),
+        .init(
+            "diskUseMax", .count(\.diskUseMax), since: 5,
+            "The percentage of a disk beyond which no move fills it, if its agent reports the space."
+        ),
     ]
 }

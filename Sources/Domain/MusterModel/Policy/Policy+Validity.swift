@@ -18,6 +18,10 @@ extension Policy {
             (learnersMax >= 1, "learnersMax is 0; then nothing could join"),
             (replicas <= votersMax, "replicas \(replicas) is over votersMax \(votersMax)"),
             (movesMax >= 1, "movesMax is 0; then no replica could move"),
+            (
+                (1...100).contains(diskUseMax),
+                "diskUseMax \(diskUseMax) is no percentage from 1 to 100"
+            ),
             (attemptsMax >= 1, "attemptsMax is 0; a command needs at least one"),
             (concurrentSyncsMax >= 1, "concurrentSyncsMax is 0; then nothing could join"),
             (concurrentSyncsPerSourceMax >= 1, "concurrentSyncsPerSourceMax is 0"),

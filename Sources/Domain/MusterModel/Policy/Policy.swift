@@ -57,8 +57,20 @@ package struct Policy: Hashable, Sendable {
     package var placement: Mode = .act
     /// How many copies placement makes at the same time.
     package var movesMax: UInt32 = 10
+    /// How many of them go to one node; 0: it follows from `movesMax`.
+    package var movesPerNodeMax: UInt32 = 0
+    /// No move fills a disk beyond so many percent.
+    package var diskUseMax: UInt32 = 85
 
     package init() {}
+
+    /// How many copies one node gets at the same time. A slow node leaves places for the others.
+    package var copiesPerNode: Int {
+        Int(movesPerNodeMax > 0 ? movesPerNodeMax : max(4, movesMax / 2))
+    }
+
+    /// Above so many percent, replicas leave a disk. A target stays well below, so none returns at once.
+    package var diskUseRelieved: UInt32 { diskUseMax + (100 - min(diskUseMax, 100) + 2) / 3 }
 
     /// After how many leases of silence a node is suspected.
     package static let suspectLeases = 1

@@ -72,6 +72,17 @@ extension Refusal {
         "no change of \(node) is planned or in progress"
     }
 
+    package static let noMove = RefusalReason(.nothingToCancel) { place in
+        "no move of \(place) is in progress"
+    }
+
+    package static let noRoom = RefusalReason(
+        .unsupported, .init("8.8", "no move fills a disk beyond a limit", \Policy.diskUseMax)
+    ) { (place, node: NodeID, bytes: UInt64, room: UInt64, percent: UInt32) in
+        "\(node) has room for \(byteCount(room)) until its disk is \(percent) % full"
+            + (bytes == 0 ? "" : ", and \(place) has \(byteCount(bytes))")
+    }
+
     package static let tooLate = RefusalReason(
         .tooLate,
         .init("7.6", "a removal can be cancelled until the first command to remove the node")

@@ -2,7 +2,9 @@
 
 extension Refusal {
     /// The refusal as a sentence without a full stop.
-    package var sentence: String { reason.sentence(of: self) }
+    package var sentence: String {
+        reason.sentence(of: self) + (said.map { "; the agent said: \($0)" } ?? "")
+    }
 
     /// The same after its code, by which the manual and `muster help` know it.
     package var sentenceWithCode: String { "\(code.rawValue): \(sentence)" }
@@ -33,6 +35,8 @@ extension Refusal {
         case .outOfRange where !text.isEmpty: Self.tooLarge
         case .notGone where text == "member": Self.stillMember
         case .notGone where text == "unseen": Self.maybeMember
+        case .nothingToCancel where nodes.isEmpty && group != nil: Self.noMove
+        case .unsupported where numbers.count == 3: Self.noRoom
         default: code.reason
         }
     }
@@ -114,4 +118,13 @@ extension Refusal {
 /// A number with its noun: `1 voter`, `3 voters`.
 package func counted(_ count: some BinaryInteger, _ noun: String) -> String {
     count == 1 ? "1 \(noun)" : "\(count) \(noun)s"
+}
+
+/// A size in the largest unit of which it has ten, or else in bytes: `12 GB`, `9500 MB`.
+package func byteCount(_ bytes: UInt64) -> String {
+    var (count, unit) = (bytes, "bytes")
+    for larger in ["kB", "MB", "GB", "TB"] where count >= 10_000 {
+        (count, unit) = (count / 1000, larger)
+    }
+    return "\(count) \(unit)"
 }

@@ -12,6 +12,8 @@ package struct Refusal: Hashable, Sendable {
     /// Additional text, for example the name of a command or the id of another request. It may be
     /// empty.
     package var text: String
+    /// What an agent said about the failed command of a move; nil if there is none.
+    @Boxed package var said: String?
 
     package init(
         _ code: Code, group: GroupID? = nil, nodes: [NodeID] = [], numbers: [Int64] = [],

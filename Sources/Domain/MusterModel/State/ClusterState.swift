@@ -192,6 +192,12 @@ package struct NodeState: Hashable, Sendable {
     @Boxed package var refused: Refusal?
     /// The beginnings of its last change since the node started; nil if there was none.
     @Boxed package var repetition: Repetition?
+    /// Its failures to take replicas since its last success; nil if there was none.
+    @Boxed package var failedCopies: Distrust?
+    /// The same for leaderships.
+    @Boxed package var failedLeads: Distrust?
+    /// The last reported space of its disk, with the moves that have ended since; nil if unknown.
+    @Boxed package var space: DiskSpace?
     package var trail = Trail()
 
     /// Whether a node is heard.
@@ -266,6 +272,10 @@ package struct GroupState: Hashable, Sendable {
     @Boxed package var setback: Setback?
     /// The beginnings of its moves since the last one that succeeded; nil if there was none.
     @Boxed package var repetition: Repetition?
+    /// The leadership that its last move has given; nil if anything has happened to the group since.
+    @Boxed package var givenLeadership: GivenLeadership?
+    /// The size of its leader's replica; 0 if it is unknown or small.
+    package var bytes: UInt64 = 0
     package var trail = Trail()
 
     /// A committed configuration.

@@ -141,10 +141,12 @@ package struct MemberEvidence: Hashable, Sendable {
     package var outOfContactSince: Timestamp?
     /// Since when each view shows the member as caught up; nil if the newest one does not.
     package var caughtUpSince: Timestamp?
-    /// When it last got entries and came closer to the leader than before.
+    /// When it last came closer to the leader than before, or had more bytes of a snapshot.
     package var progressed: Timestamp?
     /// Its lag since it fell behind or got contact again. No rule reads it, so decisions do not contain it.
     package var trend = LagTrend()
+    /// The most bytes of a snapshot that it has had in this term. Decisions do not contain it either.
+    package var bytesMost: UInt64 = 0
     /// The last report of the member's own agent; nil if there is none.
     package var own: OwnReport?
 

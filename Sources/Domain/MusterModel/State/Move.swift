@@ -21,9 +21,11 @@ package struct Move: Hashable, Sendable {
         case leaders
         /// A person asked for it.
         case request
+        /// The disk of a node is nearly full.
+        case space
 
         /// Whether the group works as well without the move. Then repairs come first.
-        package var isBalance: Bool { [.surplus, .zones, .load, .leaders].contains(self) }
+        package var isBalance: Bool { [.surplus, .zones, .load, .leaders, .space].contains(self) }
     }
 
     package init(change: Change, why: Why) {
@@ -64,6 +66,9 @@ package struct Setback: Hashable, Sendable {
     /// Whether the node could not take over the leadership. It can get a replica nevertheless.
     package var isOfLeader: Bool { refusal.code == .lapsed || refusal.code == .otherLeader }
 
+    /// Whether a person has cancelled the move.
+    package var isCancelled: Bool { refusal.code == .superseded }
+
     /// When the node is tried again if no other one can take the replica.
     package func again(_ policy: Policy) -> Timestamp {
         min(until, until - policy.stallRetry + policy.backoffMax)
@@ -72,6 +77,6 @@ package struct Setback: Hashable, Sendable {
     /// Whether no move of the group begins yet. A rejection takes no time, so without a pause an
     /// engine that rejects every node would be asked again and again.
     package func pauses(at moment: Timestamp, _ policy: Policy) -> Bool {
-        refusal.code == .commandRejected && moment < again(policy)
+        (refusal.code == .commandRejected || isCancelled) && moment < again(policy)
     }
 }

@@ -8,6 +8,8 @@ package struct Repetition: Hashable, Sendable {
     package var since: Timestamp
     /// The last beginning or end.
     package var last: Timestamp
+    /// The nodes that could not take the group's replica, the latest last.
+    package var tried: [NodeID] = []
 
     /// So many beginnings are usual, and need no pause between them.
     private static let countUsual: UInt32 = 4
@@ -41,6 +43,7 @@ package struct Repetition: Hashable, Sendable {
         (self.aim, count, since, last) = (aim, 1, moment, moment)
         guard let earlier, earlier.aim == aim, earlier.isRecent(at: moment, policy) else { return }
         (count, since) = (min(earlier.count, .max - 1) + 1, earlier.since)
+        tried = earlier.tried
     }
 
     /// Whether it is slowed down and reported.

@@ -12,6 +12,34 @@ extension GroupsReport: WireObject {
         try field(
             "problems", &problems, since: 3,
             "All current problems of the node, on the topic events; absent: unchanged.")
+        try field(
+            "space", &space, since: 5,
+            "The space of the node's disk, on the topic events; absent: unchanged.")
+        try field(
+            "sizes", &sizes, since: 5, default: [],
+            "The sizes of groups that the node leads, on the topic events.")
+    }
+}
+
+extension DiskSpace: WireObject {
+    package static let shape = SchemaShape(
+        "space", "The space on the file system of a node's data.")
+    package static var zero: DiskSpace { DiskSpace(free: 0, total: 0) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("free", &free, "The bytes that the node can still write.")
+        try field("total", &total, "The size of the file system in bytes.")
+    }
+}
+
+extension ReplicaSize: WireKeyed {
+    package static let shape = SchemaShape("replicaSize", "The size of a replica.")
+    package static var zero: ReplicaSize { ReplicaSize(group: .zero, bytes: 0) }
+    package var wireKey: GroupID { group }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field(&group)
+        try field("bytes", &bytes, "The bytes that it takes on the disk.")
     }
 }
 

@@ -34,6 +34,7 @@ extension Request.Action: WireUnion {
         .release(node: .zero), .pause(lasting: Interval.lengthDefault), .resume,
         .retry(node: .zero), .approve(.zero), .adopt(node: nil), .forget(node: nil),
         .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
+        .cancelMove(group: .zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -46,17 +47,7 @@ extension Request.Action: WireUnion {
             field.set(&self, to: .configure(patch))
         case .add, .remove, .replace, .adopt, .forget: try visitMembers(&field)
         case .promote, .demote, .transfer, .cancel, .extend, .retry: try visitChange(&field)
-        case .drain(var node):
-            try field.kind(
-                "muster.drainRequested.v1", &node,
-                "Move the replicas of a node to other nodes. It stays in the cluster.")
-            field.set(&self, to: .drain(node: node))
-        case .move(var group, var old, var new):
-            try field.kind(
-                "muster.moveRequested.v1", &group, "Move a group's replica to another node.")
-            try field("from", &old, "The node that has the replica.")
-            try field("to", &new, "The node that gets it.")
-            field.set(&self, to: .move(group: group, from: old, to: new))
+        case .drain, .move, .cancelMove, .place: try visitPlacement(&field)
         case .hold(var node, var duration):
             try field.kind(
                 "muster.holdRequested.v1", &node,
@@ -74,8 +65,6 @@ extension Request.Action: WireUnion {
                 "Pause the cluster's automation: it only observes until the time is over.")
             try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
             field.set(&self, to: .pause(lasting: duration))
-        case .place:
-            field.kind("muster.placeRequested.v1", "Start the moves that placement wants now.")
         case .resume:
             field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
         case .approve(var proposal):
@@ -84,6 +73,28 @@ extension Request.Action: WireUnion {
                 "Carry out the request of a proposal. It is refused if it no longer applies.")
             try field("proposal", &proposal, "The seq of the decision that contains the proposal.")
             field.set(&self, to: .approve(proposal))
+        }
+    }
+
+    private mutating func visitPlacement<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
+        case .drain(var node):
+            try field.kind(
+                "muster.drainRequested.v1", &node,
+                "Move the replicas of a node to other nodes. It stays in the cluster.")
+            field.set(&self, to: .drain(node: node))
+        case .move(var group, var old, var new):
+            try field.kind(
+                "muster.moveRequested.v1", &group, "Move a group's replica to another node.")
+            try field("from", &old, "The node that has the replica.")
+            try field("to", &new, "The node that gets it.")
+            field.set(&self, to: .move(group: group, from: old, to: new))
+        case .cancelMove(var group):
+            try field.kind("muster.cancelMoveRequested.v1", &group, "Cancel the move of a group.")
+            field.set(&self, to: .cancelMove(group: group))
+        case .place:
+            field.kind("muster.placeRequested.v1", "Start the moves that placement wants now.")
+        default: preconditionFailure("not about placement: \(self)")
         }
     }
 

@@ -9,7 +9,7 @@ extension GroupEvent: EventPart {
         .driftDetected(.zero, appeared: [], vanished: [], changed: []),
         .configurationDisputed(.zero, version: .zero, members: []), .deleted(.zero),
         .desiredChanged(.zero, 0), .replicasAsked(.zero, nil), .recreated(.zero),
-        .incarnationObserved(.zero, .zero),
+        .incarnationObserved(.zero, .zero), .sizeObserved(.zero, 0),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -46,6 +46,12 @@ extension GroupEvent: EventPart {
             field.set(
                 &self, to: .configurationDisputed(group, version: version, members: members))
         case .deleted, .recreated, .incarnationObserved: try visitExistence(&field)
+        case .desiredChanged, .replicasAsked, .sizeObserved: try visitSize(&field)
+        }
+    }
+
+    private mutating func visitSize<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
         case .desiredChanged(var group, var desired):
             try field.kind("desiredChanged", &group, "The wanted number of voters changed.")
             try field("desired", &desired, "The wanted number.")
@@ -58,6 +64,11 @@ extension GroupEvent: EventPart {
             try field(
                 "atMost", &isAtMost, since: 5, default: false, "Whether it is an upper limit.")
             field.set(&self, to: .replicasAsked(group, replicas, isAtMost: isAtMost))
+        case .sizeObserved(var group, var bytes):
+            try field.kind("sizeObserved", &group, "The replica of its leader has another size.")
+            try field("bytes", &bytes, "The size.")
+            field.set(&self, to: .sizeObserved(group, bytes))
+        default: preconditionFailure("another event: \(self)")
         }
     }
 

@@ -14,7 +14,7 @@ extension NodeEvent: EventPart {
         .forgotten(.zero), .joinRefused(.zero, store: .zero, .zero),
         .syncChanged(.zero, .zero, .notStarted), .joined(.zero),
         .removed(.zero, store: .zero, reason: .request), .strayObserved(.zero, .zero),
-        .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero),
+        .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero), .spaceObserved(.zero, nil),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -27,6 +27,10 @@ extension NodeEvent: EventPart {
         case .syncChanged, .drained, .held, .released, .forgotten, .joinRefused, .joined, .removed:
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
+        case .spaceObserved(var node, var space):
+            try field.kind("spaceObserved", &node, "Its agent reports another space of its disk.")
+            try field("space", &space, "The space; absent if the reported values are impossible.")
+            field.set(&self, to: .spaceObserved(node, space))
         }
     }
 

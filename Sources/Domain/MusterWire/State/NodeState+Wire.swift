@@ -47,6 +47,9 @@ extension NodeState: WireKeyed, WireMapValue {
             "strays", &strays, since: 5, default: [],
             "The views of its servers that do not count, in group order.")
         try field("repetition", &repetition, since: 5, "The beginnings of its last change.")
+        try field("failedCopies", &failedCopies, since: 5, "Its failures to take replicas.")
+        try field("failedLeads", &failedLeads, since: 5, "Its failures to keep leaderships.")
+        try field("space", &space, since: 5, "The space of its disk; absent if unknown.")
     }
 
     /// What the node has reported itself.
@@ -146,6 +149,10 @@ extension GroupState: WireObject, WireMapValue {
         try field(
             "repetition", &repetition, since: 5, "The beginnings of its moves since one succeeded.")
         try field("disputedSince", &disputedSince, since: 5, "The beginning of its last dispute.")
+        try field(
+            "givenLeadership", &givenLeadership, since: 5,
+            "The leadership that its last move has given.")
+        try field("bytes", &bytes, since: 5, default: 0, "The size of its leader's replica.")
     }
 }
 

@@ -11,6 +11,7 @@ extension Refusal: WireObject {
         try field("nodes", &nodes, default: [], "The nodes of the sentence, in its order.")
         try field("numbers", &numbers, default: [], "Its numbers, in order. Durations are in ms.")
         try field("text", &text, default: "", "Free text, for instance the name of a command.")
+        try field("said", &said, since: 5, "What an agent said about the failed command of a move.")
     }
 }
 

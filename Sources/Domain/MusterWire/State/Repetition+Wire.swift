@@ -12,5 +12,8 @@ extension Repetition: WireObject {
         try field("count", &count, "How often it has begun.")
         try field("since", &since, "The first beginning.")
         try field("last", &last, "The last beginning or end.")
+        try field(
+            "tried", &tried, since: 5, default: [],
+            "The nodes that could not take the replica, the latest last.")
     }
 }

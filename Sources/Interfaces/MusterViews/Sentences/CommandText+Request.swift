@@ -36,6 +36,7 @@ extension CommandText {
         case .extend(let node, let by): ("extend", [node.text], ["--by", time(by)])
         case .hold(let node, let lasting): ("hold", [node.text], ["--for", time(lasting)])
         case .release(let node): ("release", [node.text], [])
+        case .cancelMove(let group): ("cancel", [], ["--group", group.text])
         case .place: ("place", [], [])
         case .drain(let node): ("drain", [node.text], [])
         case .move(let group, let old, let new):

@@ -54,10 +54,8 @@ extension Messages {
             "\(node.text) has " + (groups.isEmpty ? "no group" : counted(groups.count, "group"))
         case .groupsAdded(let identity, _, let added):
             "\(identity.node.text) lists \(counted(added.groups.count, "more group"))"
-        case .problemsChanged(let node, let problems):
-            problems.isEmpty
-                ? "\(node.text) reports no problem any more"
-                : "\(node.text) reports: " + problems.map(\.sentence).joined(separator: "; ")
+        case .problemsChanged(let node, let problems): words(problems, of: node)
+        case .spaceObserved(let node, let space): words(space, of: node)
         case .stopAnnounced(let node): "\(node.text) reports that it stops"
         case .leaveAnnounced(let node, let reason):
             "\(node.text) asks to be removed" + (reason.isEmpty ? "" : ": \(reason)")
@@ -96,6 +94,16 @@ extension Messages {
         }
     }
 
+    private static func words(_ problems: [NodeProblem], of node: NodeID) -> String {
+        if problems.isEmpty { return "\(node.text) reports no problem any more" }
+        return "\(node.text) reports: " + problems.map(\.sentence).joined(separator: "; ")
+    }
+
+    private static func words(_ space: DiskSpace?, of node: NodeID) -> String {
+        guard let space else { return "\(node.text) reports an impossible space" }
+        return "\(node.text) has \(byteCount(space.free)) of \(byteCount(space.total)) free"
+    }
+
     private static func sentence(_ event: GroupEvent) -> String {
         switch event {
         case .leaderObserved(let group, let leader, let term):
@@ -123,6 +131,8 @@ extension Messages {
                 + counted(count, "replica")
         case .replicasAsked(let group, nil, _):
             "the settings of \(group.text) ask for no number of replicas any more"
+        case .sizeObserved(let group, let bytes):
+            "a replica of \(group.text) has \(byteCount(bytes))"
         }
     }
 

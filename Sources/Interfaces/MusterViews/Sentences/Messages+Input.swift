@@ -57,6 +57,7 @@ extension Messages {
         case .extend(let node, let by): "postpone the removal of \(node.text) by \(length(by))"
         case .hold(let node, let lasting): "hold \(node.text) for \(length(lasting))"
         case .release(let node): "release \(node.text)"
+        case .cancelMove(let group): "cancel the move of \(group.text)"
         case .place: "start the moves that placement wants"
         case .drain(let node): "move the replicas of \(node.text) to other nodes"
         case .move(let group, let old, let new):

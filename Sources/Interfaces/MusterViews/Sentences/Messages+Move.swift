@@ -30,6 +30,7 @@ extension Messages {
         case .zones: "the replicas are spread over more zones then"
         case .load: "the nodes have a more even number of replicas then"
         case .leaders: "the nodes lead a more even number of groups then"
+        case .space: "the disk of \(move.change.node.text) is nearly full"
         case .request: "\(move.change.principal?.text ?? "a person") asked for it"
         }
     }

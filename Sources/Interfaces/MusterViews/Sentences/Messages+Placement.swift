@@ -39,6 +39,24 @@ extension Messages {
         return "\(node.text) \(why)"
     }
 
+    /// The nodes whose disks stay nearly full after the moves in progress.
+    static func fullDisks(_ placement: Placement) -> [String] {
+        placement.hosts.compactMap { node, host in
+            guard let disk = host.disk, disk.isNearlyFull, host.replicas > 0 else { return nil }
+            return
+                "the disk of \(node.text) is nearly full: \(byteCount(disk.space.free)) of \(byteCount(disk.space.total)) are free; "
+                + "its replicas move if their sizes are known and other nodes have room"
+        }
+    }
+
+    /// What a node has failed to do, and why.
+    static func failures(of node: NodeID, _ distrust: Distrust, to what: String = "get a replica")
+        -> String
+    {
+        let often = distrust.count > 1 ? ", \(distrust.count) times in a row" : ""
+        return "\(node.text) could not \(what)\(often): \(sentence(distrust.refusal))"
+    }
+
     /// The end of a sentence about one group that stands for others, too; empty if there are none.
     static func likewise(_ others: [GroupID]) -> String {
         if others.isEmpty { return "" }

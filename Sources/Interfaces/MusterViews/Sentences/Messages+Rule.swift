@@ -109,7 +109,7 @@ extension Messages {
             "a disk that was removed for another reason than silence returns only by request"
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
-            .joinRefused, .joined, .forgotten, .strayEnded:
+            .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved:
             nil
         }
     }
@@ -125,7 +125,7 @@ extension Messages {
             "joins increase the target size of a group; only a person can reduce it"
         case .recreated: "nothing that was known of a group applies to another incarnation"
         case .leaderObserved, .configurationObserved, .configurationDisputed, .deleted,
-            .incarnationObserved:
+            .incarnationObserved, .sizeObserved:
             nil
         }
     }

@@ -9,13 +9,13 @@ package struct WaitWords {
     let named: ClusterID?
     /// Why each node gets no replica now.
     private let unavailable: [(node: NodeID, sentence: String)]
-    private let hostCount: Int
+    private let hosts: SortedMap<NodeID, Placement.Host>
 
     package init(_ state: ClusterState, at now: Timestamp, named: ClusterID?) {
         self.state = state
         self.named = named
         let hosts = state.isPlaced ? state.placement(at: now).hosts : SortedMap()
-        hostCount = hosts.count
+        self.hosts = hosts
         unavailable = (state.isPlaced ? state.nodes.keys : []).compactMap { node in
             Messages.unavailability(of: node, hosts[node], state, at: now).map { (node, $0) }
         }
@@ -38,6 +38,10 @@ package struct WaitWords {
             "first, \(Messages.wish(seat))" + (seat.group.map { " \($0.text)" } ?? "")
         case .turn(let limit):
             "its turn: \(limit) of \(limit) allowed copies are in progress (--moves-max)"
+        case .turnOnNode(let node, let limit):
+            "its turn: \(node.text) gets \(limit) of \(limit) allowed copies (--moves-per-node-max)"
+        case .distrust(let node, let distrust):
+            Messages.failures(of: node, distrust) + Self.nextAttempt(wait)
         case .replicas(let node): "the replicas of \(node.text) move to other nodes first"
         case .noTarget(let group): "no other node can take a replica: " + shortage(in: group)
         case .setback(let setback): Self.failure(setback) + Self.nextAttempt(wait)
@@ -58,6 +62,7 @@ package struct WaitWords {
     }
 
     private static func failure(_ setback: Setback) -> String {
+        if setback.isCancelled { return "its last move was cancelled" }
         let what = setback.isOfLeader ? "take over the leadership" : "get a replica"
         return "\(setback.node.text) could not \(what): \(Messages.sentence(setback.refusal))"
     }
@@ -79,9 +84,18 @@ package struct WaitWords {
 
     private func shortage(in group: GroupID) -> String {
         let members = state.groups[group]?.voters ?? []
-        let others = unavailable.filter { !members.contains($0.node) }
-        if !others.isEmpty { return Messages.brief(others.map(\.sentence)) }
-        return "the cluster has only \(counted(hostCount, "node")); add a node"
+        let full = hosts.compactMap { node, host in
+            host.takes
+                ? host.lackOfRoom(on: node, for: group, state).map {
+                    (node: node, sentence: $0.sentence)
+                } : nil
+        }
+        let others = (full + unavailable).filter { !members.contains($0.node) }
+        if !others.isEmpty {
+            return Messages.brief(others.map(\.sentence))
+                + (full.isEmpty ? "" : "; add space or a node, or raise --disk-use-max")
+        }
+        return "the cluster has only \(counted(hosts.count, "node")); add a node"
     }
 
     private func mode(_ rule: Rule) -> String {

@@ -107,7 +107,8 @@ extension Request.Action {
     fileprivate var canMoveReplicas: Bool {
         switch self {
         case .configure, .remove, .drain, .release, .move, .place, .approve, .resume: true
-        case .add, .promote, .demote, .transfer, .replace, .cancel, .extend, .hold, .pause, .retry,
+        case .add, .promote, .demote, .transfer, .replace, .cancel, .cancelMove, .extend, .hold,
+            .pause, .retry,
             .adopt, .forget:
             false
         }

@@ -61,8 +61,13 @@ extension PlacementSurvey {
         let zones = Set(voters.map { placement.hosts[$0]?.zone ?? "" })
         if zoneNames.count < 2 || zones.count == voters.count { return nil }
         let stops = state.indispensableZone(of: voters).map { "it stops if the zone \($0) fails" }
-        guard let change = placement.balance(voters, of: voters.count), change.why == .zones else {
-            return stops.map { (.crowded, $0 + "; no other zone has a node that would help") }
+        let change = placement.balance(voters, of: voters.count, .init(bytes: group.bytes))
+        guard let change, change.why == .zones else {
+            let avoided = avoided.first {
+                $0.kind == .replicas && !zones.contains(placement.hosts[$0.node]?.zone ?? "")
+            }
+            let why = avoided?.sentence ?? "no other zone has a node that would help"
+            return stops.map { (.crowded, "\($0); \(why)") }
         }
         var why = balance
         if let setback = group.setback, now < setback.until, setback.node == change.new {
@@ -112,6 +117,7 @@ extension PlacementSurvey {
                 "nothing moves in groups that nodes list, but no leader's agent has reported: "
                     + Messages.brief(unknown.sorted().map(\.text)))
         }
+        notes += avoided.map(\.sentence) + Messages.fullDisks(placement)
         if isSuspended, let balanceObstacle {
             notes.append(balanceObstacle)
         } else if isUneven, let balanceObstacle {
@@ -123,7 +129,11 @@ extension PlacementSurvey {
     private var isUneven: Bool {
         state.groups.contains { group, known in
             if known.move != nil { return false }
-            if placement.balance(known.voters, of: state.replicas(of: known)) != nil { return true }
+            if placement.balance(
+                known.voters, of: state.replicas(of: known), .init(bytes: known.bytes)) != nil
+            {
+                return true
+            }
             guard let leader = known.leader,
                 placement.leader(of: known.voters, insteadOf: leader) != nil
             else { return false }

@@ -46,6 +46,9 @@ package struct PlacementSurvey {
         }
     }
 
+    /// The nodes that get no replicas or no leaderships because of their failures.
+    package var avoided: [AvoidedNode] { AvoidedNode.all(state, placement) }
+
     /// The zones by name; empty if no node has one.
     package var zones: [ZoneView] {
         var crowded: [String: Int] = [:]

@@ -64,7 +64,9 @@ package struct Problem {
 
     /// Adds what an agent has said about the last failure.
     package mutating func add(lastReason reason: String) {
-        sentence += "; the agent said: \(reason)"
+        // The refusal of a failed move contains it.
+        let words = "; the agent said: "
+        if !sentence.contains(words) { sentence += words + reason }
     }
 
     /// So many groups with the same problem have a line each.

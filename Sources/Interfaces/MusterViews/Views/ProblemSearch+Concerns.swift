@@ -90,6 +90,8 @@ extension ProblemSearch {
         case .needsPerson: return "cannot go on: \(reason)"
         case .overdue(let since): return "is overdue since \(Messages.moment(since)): \(reason)"
         case .stuck: return "waits for something that does not go on either: \(reason)"
+        case .fails where concern.matter == concern.matter.group.map(Matter.replicas):
+            return "fails again and again: \(reason)"
         case .fails(let times): return "has failed \(counted(times, "time")); remove the cause"
         case .repeats(let series):
             if case .repeated? = concern.wait?.reason { return "fails again and again: \(reason)" }

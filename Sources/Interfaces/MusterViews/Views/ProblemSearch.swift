@@ -73,6 +73,7 @@ struct ProblemSearch {
         for (id, group) in state.groups { check(id, group, health) }
         for change in state.nodeChanges + state.leftovers { check(change.node, change) }
         checkConcerns()
+        checkHosts()
         checkPauses()
         checkOpenTasks()
         checkManager()
@@ -167,6 +168,15 @@ struct ProblemSearch {
     private func attempts(of node: NodeID) -> String {
         guard let series = state.nodes[node]?.repetition, series.isLong else { return "" }
         return "; it has begun \(series.count) times since \(Messages.moment(series.since))"
+    }
+
+    /// Nodes that placement avoids. If a group needs one of them, that is a concern of the group.
+    private mutating func checkHosts() {
+        guard state.isPlaced else { return }
+        let placement = state.placement(at: snapshot.now)
+        for sentence in AvoidedNode.all(state, placement).map(\.sentence)
+            + Messages.fullDisks(placement)
+        { add(sentence, .notice) }
     }
 
     /// Several nodes announce the same address, so at least one is wrong.

@@ -23,7 +23,7 @@ package struct LogWriting {
     /// Measures the free space, if the log is a file.
     init(url: String) {
         let path = url.hasPrefix(Self.scheme) ? String(url.dropFirst(Self.scheme.count)) : nil
-        self.init(url: url, free: path.flatMap { FreeSpace(of: $0)?.free })
+        self.init(url: url, free: path.flatMap { DiskSpace(of: $0)?.free })
     }
 
     /// The sentence about a full disk; nil if it is not known to be full.

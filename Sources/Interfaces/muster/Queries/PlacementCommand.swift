@@ -33,6 +33,7 @@ struct PlacementPage: ResultObject {
     let moves: [MoveView]
     let problems: [PlacementProblem]
     let zones: [ZoneView]
+    let avoided: [AvoidedNode]
     let notes: [String]
     private let waiting: Int
 
@@ -49,6 +50,7 @@ struct PlacementPage: ResultObject {
                 coming: survey.traffic[node]?.coming ?? 0, going: survey.traffic[node]?.going ?? 0)
         }
         (problems, zones, notes) = (survey.problems, survey.zones, survey.notes)
+        avoided = survey.avoided
         waiting = survey.queued.count
     }
 
@@ -100,6 +102,10 @@ struct PlacementPage: ResultObject {
             "problems", "the groups that are not as they should be, by name",
             .table("problems", empty: "no problems")
         ) { $0.problems },
+        .init(
+            "avoided", "the nodes that get no replicas or no leaderships because of their failures",
+            .hidden
+        ) { $0.avoided },
     ])
 }
 
@@ -124,7 +130,7 @@ struct HostView: ResultObject {
     }
 
     private var status: State {
-        if host.takes { return .ready }
+        if host.accepts(bytes: 0) { return .ready }
         if host.keeps { return .full }
         return known?.drained == nil ? .leaving : .drained
     }
@@ -149,6 +155,12 @@ struct HostView: ResultObject {
         .init("leads", "number of groups that it leads") { $0.host.leads },
         .init("coming", "number of replicas that move to it") { $0.coming },
         .init("going", "number of replicas that move away") { $0.going },
+        .init("freeBytes", "the free space of its disk; absent if unknown", .wide, title: "free") {
+            $0.host.disk?.space.free
+        },
+        .init("totalBytes", "the size of its disk; absent if unknown", .wide, title: "total") {
+            $0.host.disk?.space.total
+        },
     ])
 }
 

@@ -146,10 +146,34 @@ enum RequestCommands {
     }
 
     private static let cancel = command(
-        "cancel", "cancel the pending removal or the current change of a node",
-        examples: [.init("cancel n3 --reason \"it comes back\"", "cancel the removal of n3")],
-        options: [RequestOptions.held]
-    ) { call in try nodes(call).map { .cancel(node: $0) } }
+        "cancel",
+        "cancel the pending removal or the current change of a node, or the move of a group",
+        discussion: """
+            After the move of a group was cancelled, Muster begins no other one there for \
+            `backoff-max`, and prefers other targets for `stall-retry`.
+            """,
+        examples: [
+            .init("cancel n3 --reason \"it comes back\"", "cancel the removal of n3"),
+            .init("cancel --group g1 --reason \"not now\"", "cancel the move of g1"),
+        ],
+        arguments: [CommonOptions.anyNodes],
+        options: [
+            CommandOption(
+                "group", value: "GROUP", .listed(by: ["groups"]),
+                "the group whose move is cancelled"),
+            RequestOptions.held,
+        ]
+    ) { call in
+        let group: GroupID? = try call.name(option: "group")
+        let actions =
+            try nodes(call).map(Request.Action.cancel)
+            + (group.map { [.cancelMove(group: $0)] } ?? [])
+        if actions.isEmpty {
+            throw CommandError.usage(
+                "no node or group is given", advice: "name a NODE, or a group with --group GROUP")
+        }
+        return actions
+    }
 
     private static let extend = command(
         "extend", "postpone the pending removal of a node",

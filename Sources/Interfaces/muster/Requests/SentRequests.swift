@@ -75,7 +75,8 @@ extension Request.Action {
     fileprivate var beginsChange: Bool {
         switch self {
         case .add, .remove, .replace, .promote, .demote, .transfer, .retry, .approve: true
-        case .configure, .cancel, .extend, .hold, .release, .drain, .move, .place, .pause, .resume,
+        case .configure, .cancel, .cancelMove, .extend, .hold, .release, .drain, .move, .place,
+            .pause, .resume,
             .adopt,
             .forget:
             false

@@ -110,6 +110,8 @@ extension ManagerLoop {
             // Added after the decision, which must see the evidence from before.
             pipelines[index].later.append((up, heard))
         case .groupObserved(let report):
+            // Reports about space come regularly, and matter only if they lead to a decision.
+            if report.groups.isEmpty { return }
             guard let credible = ahead(index).credible(report) else { break }
             pipelines[index].evidence.hear(credible, heard, lease: lease)
         default:

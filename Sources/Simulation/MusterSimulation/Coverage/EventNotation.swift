@@ -60,6 +60,8 @@ package enum EventNotation {
                 + (problems.isEmpty ? "-" : problems.map(\.code.rawValue).joined(separator: " "))
         case .suspected(let node, _, let by): "\(node)" + (by.map { " by \($0)" } ?? "")
         case .seenUp(let node, let by): "\(node) by \(by)"
+        case .spaceObserved(let node, let space):
+            "\(node) " + (space.map { "\($0.free >> 30) of \($0.total >> 30)" } ?? "-")
         case .held(let node, let interval): "\(node) for \(length(interval))"
         case .released(let node, let why): "\(node) \(why.rawValue)"
         case .removed(let node, _, let reason): "\(node) \(reason.rawValue)"
@@ -83,6 +85,7 @@ package enum EventNotation {
             "\(group) appeared=\(names(appeared)) vanished=\(names(vanished)) "
                 + "changed=\(names(changed))"
         case .incarnationObserved(let group, let incarnation): "\(group) \(incarnation)"
+        case .sizeObserved(let group, let bytes): "\(group) \(bytes >> 30)"
         case .desiredChanged(let group, let count): "\(group) \(count)"
         case .replicasAsked(let group, let count, _): "\(group) \(count.map { "\($0)" } ?? "-")"
         default: nil

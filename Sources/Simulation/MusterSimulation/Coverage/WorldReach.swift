@@ -16,6 +16,8 @@ package enum WorldReach {
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
         "nodeGroupsAdded": "the groups of a node fit into its announcement",
+        "sizeObserved": "no agent of a world reports space",
+        "spaceObserved": "no agent of a world reports space",
     ].merging(old(OldEvent.kinds)) { own, _ in own }
 
     /// Why a refusal cannot occur.

@@ -1,18 +1,8 @@
 internal import Glibc
 package import MusterModel
 
-/// The space on the file system of the node's data.
-package struct FreeSpace: Hashable, Sendable {
-    /// In bytes, for the agent's user.
-    package var free: UInt64
-    var total: UInt64
-
-    package init(free: UInt64, total: UInt64) {
-        self.free = free
-        self.total = total
-    }
-
-    /// Nil if the system does not tell.
+extension DiskSpace {
+    /// The space of the file system with that path, for the agent's user; nil if the system does not tell.
     package init?(of path: String) {
         var state = statvfs()
         guard statvfs(path, &state) == 0, state.f_blocks > 0 else { return nil }

@@ -1,0 +1,46 @@
+import MusterModel
+
+// Space, and the failures of nodes.
+
+extension Sample {
+    private static let space = DiskSpace(free: 1 << 38, total: 1 << 40)
+
+    private static let rejection: Refusal = {
+        var refusal = Refusal.commandRejected(in: g1, n1, 1, "addMember")
+        refusal.said = "no space left"
+        return refusal
+    }()
+
+    static let spaceReport: GroupsReport = {
+        var report = GroupsReport(observer: identity, groups: [])
+        (report.space, report.sizes) = (space, [ReplicaSize(group: g1, bytes: 1 << 33)])
+        return report
+    }()
+
+    static let spaceEvents: [Event] = {
+        var policy = Policy()
+        (policy.movesPerNodeMax, policy.diskUseMax) = (2, 70)
+        return [
+            .node(.spaceObserved(n3, space)), .node(.spaceObserved(n3, nil)),
+            .group(.sizeObserved(g1, 1 << 33)), .move(.ended(g1, rejection)),
+            .cluster(.policyConfigured(policy)),
+        ]
+    }()
+
+    static let spaceState: ClusterState = {
+        var state = ClusterState(id: cluster, genesis: hash(1))
+        var node = NodeState(upLeast, at: time(1))
+        node.identity.node = n1
+        node.space = space
+        node.failedCopies = Distrust(rejection, at: time(2), after: nil, Policy())
+        node.failedLeads = node.failedCopies
+        node.failedLeads?.trial = time(70_000)
+        var group = GroupState()
+        group.bytes = 1 << 33
+        group.givenLeadership = GivenLeadership(node: n1, since: time(70_100))
+        group.repetition = Repetition(.balance, at: time(1), after: nil, Policy())
+        group.repetition?.tried = [n3, n1]
+        (state.nodes[n1], state.groups[g1]) = (node, group)
+        return state
+    }()
+}
