@@ -149,6 +149,8 @@ struct RemovalReasons {
                 guard move.why == .lost, let old = move.oldNode, old != move.newNode else {
                     return nil
                 }
+                // Another node may get the replica of a lost disk.
+                if before.nodes[old]?.identity.store != move.change.store { return nil }
                 let isKept = before.placement(at: journal.decisions[place].at).keeps(old)
                 return isKept ? "\(old) keeps its replicas" : nil
             }
