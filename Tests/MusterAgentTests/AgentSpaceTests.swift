@@ -1,5 +1,6 @@
 import MusterAgent
 import MusterModel
+import MusterWire
 import Testing
 
 /// What an agent reports about space, and when.
@@ -27,10 +28,10 @@ struct AgentSpaceTests {
         world.observation.copies = [copy]
         world.begin()
         wait(&world, observations: 3)
-        #expect(
-            world.log.contains {
-                if case .heartbeat(let beat) = $0.content { beat.copies == [copy] } else { false }
-            })
+        let told = world.log.compactMap {
+            if case .heartbeat(let beat) = $0.content { beat.copies } else { nil }
+        }
+        #expect(told.last == [copy])
     }
 
     @Test func `the space and the sizes of the groups that the node leads are reported regularly`()
