@@ -90,7 +90,7 @@ extension Sample {
     }()
 
     /// At least one event of each type.
-    static let events = firstEvents + laterEvents + seatEvents + historyEvents
+    static let events = firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents
 
     /// The events of the first release. Their golden file never changes.
     static let firstEvents: [Event] =
