@@ -13,14 +13,13 @@ extension Placement {
         _ group: [NodeID], to replicas: Int, with learner: NodeID? = nil,
         _ demand: Demand = Demand(), mute: [NodeID] = []
     ) -> Choice? {
+        func canVote(_ node: NodeID) -> Bool { hosts[node]?.isUp != false && !mute.contains(node) }
         // Members that cannot vote leave first.
-        let lost =
-            group.first { !keeps($0) && (hosts[$0]?.isUp == false || mute.contains($0)) }
-            ?? group.first { !keeps($0) }
+        let lost = group.first { !keeps($0) && !canVote($0) } ?? group.first { !keeps($0) }
         let kept = group.count { keeps($0) }
         if kept < replicas {
             // A member that can still vote leaves when the group has enough others.
-            let isNeeded = group.count < replicas && lost.map { hosts[$0]?.isUp ?? false } ?? false
+            let isNeeded = group.count < replicas && lost.map(canVote) ?? false
             let old = isNeeded ? nil : lost
             let rest = group.filter { $0 != old }
             let new = learner ?? target(beside: rest, to: group, demand)
