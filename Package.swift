@@ -70,7 +70,7 @@ let simulation = [
     module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
     program(
         "muster-simulate", in: "Sources/Simulation/muster-simulate", rules,
-        ["MusterSimulation", "MusterCommandLine", "MusterSimulateCommand"]),
+        ["MusterSimulation", "MusterCommandLine", "MusterSimulateCommand"], usesJemalloc: true),
 ]
 
 let support = [
@@ -101,7 +101,7 @@ let benchmarks: [Target] = [
         path: "Benchmarks/CBareKafka"),
     module(
         "MusterBenchmarks", under: "Benchmarks", rules,
-        ["MusterSQLite", "MusterKafka", "MusterManager", "MusterTools"],
+        ["MusterSQLite", "MusterKafka", "MusterManager", "MusterAgent", "MusterTools"],
         ["CMalloc", "CSQLite", "CBareKafka"]),
     program(
         "muster-benchmarks", in: "Benchmarks/muster-benchmarks", ["MusterBenchmarks"],
@@ -141,7 +141,8 @@ let suites = [
     tests("MusterHTTPTests", ["MusterHTTP"]),
     tests("MusterSimulationTests", services, ["MusterFleet", "MusterSimulation"]),
     tests("MusterRuntimeTests"),
-    tests("CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterSimulation"]),
+    tests(
+        "CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterReading", "MusterSimulation"]),
     tests(
         "MusterScenarioTests", commands,
         ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases"], exclude: ["testdata"]),

@@ -7,6 +7,10 @@ struct Benchmark {
     let measure: () async throws -> [Figure]
 
     init(_ names: String..., alias: String? = nil, measure: @escaping () async throws -> [Figure]) {
+        self.init(names, alias: alias, measure: measure)
+    }
+
+    init(_ names: [String], alias: String? = nil, measure: @escaping () async throws -> [Figure]) {
         self.names = names
         self.alias = alias
         self.measure = measure

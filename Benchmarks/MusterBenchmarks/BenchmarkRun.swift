@@ -76,6 +76,8 @@ package struct BenchmarkRun {
             Benchmark(
                 "nodes: 100 of them, cold", "nodes: after # decisions, with a snapshot",
                 "why: after # decisions, with a snapshot", measure: queries),
+            LargeClusterBenchmark.benchmark(
+                directory: directory, program: program, divisor: settings.divisor),
         ]
     }
 
@@ -214,7 +216,7 @@ package struct BenchmarkRun {
         return [
             Figure(
                 "rebuild of \(count) decisions", Double(count) / ours.seconds, "decisions/s",
-                baseline: Double(bare.count) / bare.seconds, wanted: .atLeast(0.5))
+                baseline: Double(bare.count) / bare.seconds, wanted: .atLeast(0.7))
         ]
     }
 

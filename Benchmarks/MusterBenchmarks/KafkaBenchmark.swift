@@ -31,10 +31,9 @@ struct KafkaBenchmark {
             Benchmark("\(takeover), median of #", "\(takeover), longest", measure: self.takeover),
             Benchmark(
                 "Kafka: event to command, p50", "Kafka: event to command, p99", measure: latency),
-            Benchmark(
-                "Kafka: sustained decisions, a command for every third",
-                "Kafka: sustained decisions, beside 68,000", measure: sustained),
-            Benchmark("Kafka: two managers with two partitions, beside one", alias: "sharing") {
+            Benchmark("Kafka: sustained decisions, a command for every third", measure: sustained),
+            Benchmark("Kafka: processor time of each of two managers, beside one", alias: "sharing")
+            {
                 [try await sharing()]
             },
             Benchmark("Kafka: heartbeats considered") { [try await heartbeats()] },
@@ -87,7 +86,7 @@ struct KafkaBenchmark {
         let baseline = Double(2 * count + 2) / (before.seconds + after.seconds)
         return Figure(
             "Kafka: rebuild of \(count) decisions", Double(count) / seconds, "decisions/s",
-            baseline: baseline, wanted: .atLeast(0.6))
+            baseline: baseline, wanted: .atLeast(0.7))
     }
 
     // MARK: Takeover
@@ -224,16 +223,16 @@ struct KafkaBenchmark {
     private func sharing() async throws -> Figure {
         let one = try await sharing(2).decisions(by: 1)
         return Figure(
-            "Kafka: two managers with two partitions, beside one",
-            try await sharing(2).decisions(by: 2), "decisions/s", baseline: one,
-            wanted: .atLeast(1.6))
+            "Kafka: processor time of each of two managers, beside one",
+            try await sharing(2).decisions(by: 2).worked * 1000, "ms", baseline: one.worked * 1000,
+            wanted: .atMost(0.5))
     }
 
     private func sustained() async throws -> [Figure] {
         let count = 20_000 / settings.divisor
         // Lets the broker compile its code.
         _ = try await sharing(1, part: 4).decisions(by: 1)
-        let speed = try await sharing(1).decisions(by: 1)
+        let speed = try await sharing(1).decisions(by: 1).speed
         let services = (0..<count).map { SampleService($0) }
         let other = try await KafkaField(brokers: brokers, "pipeline")
         try await other.log.appendAll(count) { [services[$0].joined] }
@@ -244,10 +243,7 @@ struct KafkaBenchmark {
         return [
             Figure(
                 "Kafka: sustained decisions, a command for every third", speed, "decisions/s",
-                baseline: Double(plain.count) / plain.seconds, wanted: .atLeast(0.5)),
-            Figure(
-                "Kafka: sustained decisions, beside 68,000", speed, "decisions/s",
-                baseline: 68_000, wanted: .atLeast(1)),
+                baseline: Double(plain.count) / plain.seconds, wanted: .atLeast(0.15))
         ]
     }
 

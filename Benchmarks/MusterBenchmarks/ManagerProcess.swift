@@ -12,7 +12,7 @@ final class ManagerProcess {
 
     /// - Parameters:
     ///   - program: the path of `muster`.
-    ///   - url: the log, `kafka://…`.
+    ///   - url: the log.
     init(_ program: String, log url: String, partitions: Int32 = 1) throws {
         process = try Tool(
             [
@@ -49,6 +49,17 @@ final class ManagerProcess {
     }
 
     var isRunning: Bool { process.isRunning }
+
+    /// The processor time that it has used.
+    var processorSeconds: Double { Self.processorSeconds(of: process) }
+
+    /// The same for any program that runs; 0 if it has ended.
+    static func processorSeconds(of tool: Tool) -> Double {
+        var (clock, time) = (clockid_t(), timespec())
+        guard clock_getcpuclockid(tool.process, &clock) == 0, clock_gettime(clock, &time) == 0
+        else { return 0 }
+        return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
+    }
 
     /// Its memory in bytes; 0 if it has ended.
     var residentBytes: Double { Self.residentBytes(of: "\(process.process)") }

@@ -12,8 +12,9 @@ struct SharingBenchmark {
     let partitions: Int32
 
     /// - Parameter managerCount: one or two.
-    /// - Returns: decisions per second, from the first decision to the last command.
-    func decisions(by managerCount: Int) async throws -> Double {
+    /// - Returns: decisions per second, from the first decision to the last command, and the processor
+    ///   time of the busiest manager.
+    func decisions(by managerCount: Int) async throws -> (speed: Double, worked: Double) {
         let field = try await KafkaField(
             brokers: brokers, "sharing-\(managerCount)", partitions: partitions)
         let services = (0..<count).map { SampleService($0) }
@@ -35,12 +36,14 @@ struct SharingBenchmark {
             try await managers[0].until("another manager takes over")
         }
         let before = try await ends(field, .journal)
+        let idle = managers.map(\.processorSeconds)
         try await tell { $0.signs + [$0.joined] }
         try await until(field, .commands, count)
+        let worked = zip(managers, idle).map { $0.processorSeconds - $1 }.max() ?? 0
         let after = try await ends(field, .journal)
         let seconds = try await self.seconds(field, from: before)
         await field.log.close()
-        return Double(after.reduce(0, +) - before.reduce(0, +)) / seconds
+        return (Double(after.reduce(0, +) - before.reduce(0, +)) / seconds, worked)
     }
 
     private func manager(_ field: KafkaField) throws -> ManagerProcess {

@@ -14,6 +14,8 @@ struct LargeCluster {
     private(set) var state = ClusterState(id: ClusterID(unchecked: "c"), genesis: .zero)
     /// The size of the largest record in bytes.
     private(set) var recordBytes = 0
+    /// The most groups of which one record has evidence.
+    private(set) var groupsReadMost = 0
     private(set) var nodes: [NodeID] = []
     var silent: [NodeID] = []
     private var groups = SortedMap<GroupID, Group>()
@@ -34,7 +36,7 @@ struct LargeCluster {
     }
 
     /// - Parameter voters: the number of voters in each group. The nodes lead equally many groups.
-    init(nodes count: Int, groups groupCount: Int, voters: Int) throws {
+    init(nodes count: Int, groups groupCount: Int, voters: Int, isPlaced: Bool = false) throws {
         nodes = (0..<count).map { NodeID(unchecked: "n\(1000 + $0)") }
         for index in 0..<groupCount {
             let members = (0..<voters).map { nodes[(index + $0) % count] }.sorted().map {
@@ -45,6 +47,7 @@ struct LargeCluster {
         }
         var patch = PolicyPatch()
         patch.joinPolicy = .open
+        if isPlaced { (patch.replicas, patch.placement) = (UInt32(voters), .observe) }
         patch.votersMin = UInt32(voters / 2 + 1)
         patch.votersMax = 99
         patch.heartbeatInterval = .milliseconds(500)
@@ -229,6 +232,7 @@ struct LargeCluster {
         let envelope = JournalEnvelope(extending: state.head, of: state.id)
         let bytes = JournalRecord(envelope, decision).bytes
         recordBytes = max(recordBytes, bytes.count)
+        groupsReadMost = max(groupsReadMost, answer.read?.groups.count ?? 0)
         let read = try records.decision(of: bytes)
         let again = state.decide(input, evidence: read.evidence ?? Evidence(), at: now)
         if again != answer.events {
@@ -236,6 +240,11 @@ struct LargeCluster {
         }
         let hash = SHA256.hash(of: bytes)
         state.evolve(read, hash: hash)
+        if state.index.isKept, state.head.sequence.value.isMultiple(of: 50),
+            let broken = state.checkInvariants().first
+        {
+            throw Violation(description: broken)
+        }
         commands += read.commands(at: state.head.sequence, hash: hash)
         return true
     }

@@ -48,6 +48,28 @@ import Testing
         #expect(cluster.recordBytes < JournalRecord.bytesMax / 4 * 3)
     }
 
+    @Test func `no decision about a dead node has evidence of all its replicas`() throws {
+        let count = Self.isLong ? 15_000 : 2500
+        var cluster = try LargeCluster(nodes: 3, groups: count, voters: 3, isPlaced: true)
+        let dead = cluster.nodes[0]
+        cluster.silent = [dead]
+        #expect(try cluster.run { $0.changes[dead]?.kind == .remove })
+        #expect(cluster.state.nodes[dead]?.matches.count == count)
+        #expect(cluster.groupsReadMost == 2048)
+    }
+
+    @Test func `a snapshot has long lists once, and restores them and the index`() throws {
+        let state = try LargeCluster(nodes: 6, groups: 100, voters: 3).state
+        let snapshot = Snapshot(
+            journalOffset: Offset(9), headOffset: Offset(8), foldVersion: 1, state: state)
+        let bytes = snapshot.json()
+        let read = try JSONReader().read(bytes, .exact) { value throws(JSONReadError) in
+            try Snapshot(reading: value)
+        }
+        #expect(read == snapshot && read.state.index.isKept)
+        #expect(bytes.count < state.json().count * 2 / 3)
+    }
+
     /// Starts a new node and expects that it becomes a voter in every group.
     private func join(_ cluster: inout LargeCluster) throws {
         let new = try cluster.join()

@@ -64,6 +64,8 @@ enum GoldenMessages {
                         problems: [Sample.problem, Sample.problemLeast]))
             ),
             ("groupObserved.space", .groupObserved(Sample.spaceReport)),
+            ("groupObserved.repeated", .groupObserved(Sample.repeatingReport)),
+            ("nodeGroups.gone", .nodeGroups(identity, version: 2, Sample.shortenedList)),
             ("groupDeleted", .groupDeleted(identity, group: Sample.g2)),
             (
                 "groupObserved.incarnation",
@@ -283,6 +285,16 @@ enum GoldenMessages {
             }
         }
 
+    private static let listenedMembers = [MemberRecord(Sample.spaceState, Sample.n1)].compactMap {
+        view in
+        view.map { view in
+            var record = view
+            record.listener = 81
+            return GoldenMessage(
+                name: "member.listener", type: .member, record: record.outgoing(correlation: "c-1"))
+        }
+    }
+
     private static let views: [GoldenMessage] =
         commands.map {
             GoldenMessage(name: $0.type.shortName, type: $0.type, record: $0.outgoing())
@@ -294,7 +306,7 @@ enum GoldenMessages {
                     record: $0.outgoing(correlation: "c-1"))
             }
         }
-        + laterMembers
+        + laterMembers + listenedMembers
         + snapshots.compactMap { name, snapshot in
             snapshot.outgoing().map { GoldenMessage(name: name, type: .snapshot, record: $0) }
         }

@@ -17,12 +17,25 @@ extension Sample {
         return report
     }()
 
+    static let repeatingReport: GroupsReport = {
+        var report = GroupsReport(observer: identity, groups: [])
+        (report.mark, report.repeated) = (12, [RepeatedReport(mark: 11, changes: "40 0 -7,x,")])
+        return report
+    }()
+
+    static let shortenedList: ListedGroups = {
+        var listed = ListedGroups(capabilities: Capabilities(), groups: [])
+        listed.gone = [g1]
+        return listed
+    }()
+
     static let spaceEvents: [Event] = {
         var policy = Policy()
         (policy.movesPerNodeMax, policy.diskUseMax) = (2, 70)
         return [
             .node(.spaceObserved(n3, space)), .node(.spaceObserved(n3, nil)),
-            .group(.sizeObserved(g1, 1 << 33)), .move(.ended(g1, rejection)),
+            .group(.sizeObserved(g1, 1 << 33)),
+            .node(.groupsAdded(identity, version: 2, shortenedList)), .move(.ended(g1, rejection)),
             .cluster(.policyConfigured(policy)),
         ]
     }()
@@ -32,6 +45,10 @@ extension Sample {
         var node = NodeState(upLeast, at: time(1))
         node.identity.node = n1
         node.space = space
+        node.groups = (10..<42).map {
+            NodeGroup(
+                group: GroupID(unchecked: "g\($0)"), capabilities: Capabilities(), applied: nil)
+        }
         node.failedCopies = Distrust(rejection, at: time(2), after: nil, Policy())
         node.failedLeads = node.failedCopies
         node.failedLeads?.trial = time(70_000)

@@ -23,16 +23,16 @@ extension MemberRecord {
         zone = known.zone
         var entries = SortedMap<GroupID, GroupEntry>()
         let present = store
-        // Read in place: there may be many groups.
-        for (index, group) in state.groups.keys.enumerated() {
-            let entry = state.groups.look(at: index) { known -> GroupEntry? in
+
+        for group in state.groups(of: node) {
+            let entry = state.groups.look(group) { known -> GroupEntry? in
                 guard let member = known.member(node) else { return nil }
                 var entry = GroupEntry(
                     group: group, role: member.role, leader: known.leader == node, sync: nil)
                 if member.store != present { entry.store = member.store }
                 return entry
             }
-            if let entry { _ = entries.append(group, entry) }
+            if let entry = entry ?? nil { _ = entries.append(group, entry) }
         }
         for (group, sync) in known.sync {
             let entry = GroupEntry(group: group, role: nil, leader: false, sync: nil)

@@ -280,7 +280,7 @@ package actor SharedLog {
     ) async throws -> [TopicPartition: Offset] {
         let now = max(Self.now, follower?.projection.newest ?? .zero)
         let states = follower?.projection.clusters ?? []
-        let begin = states.map { $0.evidenceBegin(now) }.min() ?? now
+        let begin = states.map { $0.evidenceBegin(now) - $0.reportLookBack }.min() ?? now
         (evidence, hasHeard) = ([:], false)
         var open: [TopicPartition: Offset] = [:]
         for topic in [Topic.events, .heartbeats, .snapshots] {

@@ -12,6 +12,14 @@ extension EventLog {
         _ partition: TopicPartition, since moment: Timestamp? = nil,
         _ body: (LogRecord) throws -> Void
     ) async throws {
+        try await readInPlace(partition, since: moment) { try body($0.record(at: $1)) }
+    }
+
+    /// The same without a copy of each record: `body` gets its batch and its index there.
+    func readInPlace(
+        _ partition: TopicPartition, since moment: Timestamp?,
+        _ body: (RecordBatch, Int) throws -> Void
+    ) async throws {
         var from: Offset?
         if let moment {
             from = try await offset(of: partition, since: moment)
@@ -19,7 +27,7 @@ extension EventLog {
         }
         let range = try await range(of: partition)
         let start = min(from ?? range.lowerBound, range.upperBound)
-        try await read(partition, in: start..<range.upperBound, body)
+        try await readInPlace(partition, in: start..<range.upperBound, body)
     }
 
     /// Passes on every record of a range of offsets, in order.
@@ -28,6 +36,13 @@ extension EventLog {
     ///   incomplete answer would be wrong.
     package func read(
         _ partition: TopicPartition, in range: Range<Offset>, _ body: (LogRecord) throws -> Void
+    ) async throws {
+        try await readInPlace(partition, in: range) { try body($0.record(at: $1)) }
+    }
+
+    private func readInPlace(
+        _ partition: TopicPartition, in range: Range<Offset>,
+        _ body: (RecordBatch, Int) throws -> Void
     ) async throws {
         if range.isEmpty { return }
         let end = range.upperBound
@@ -49,7 +64,7 @@ extension EventLog {
                 heard = .now
                 for batch in batches {
                     for index in batch.indices where batch[index].offset < end {
-                        try body(batch.record(at: index))
+                        try body(batch, index)
                     }
                     position = batch.next
                 }

@@ -3,7 +3,7 @@ import MusterJournal
 package import MusterLog
 import MusterManager
 package import MusterModel
-package import MusterWire
+import MusterWire
 
 /// Reads the evidence that a manager would have: the recent heartbeats and observations of
 /// clusters.
@@ -23,53 +23,61 @@ package struct EvidenceLoader {
     ///
     /// - Parameter states: clusters with their partition of the journal. Their inputs lie in the
     ///   same partitions, so each of these is read once for all of them.
-    package func load(_ states: [(state: ClusterState, partition: Int32)]) async throws
-        -> [ClusterID: Evidence]
-    {
-        var found: [ClusterID: Evidence] = [:]
+    package func load(
+        _ states: [(state: ClusterState, partition: Int32)], _ depth: HeardMessages.Depth = .whole
+    ) async throws -> [ClusterID: Evidence] {
+        var evidence: [ClusterID: Evidence] = [:]
         let step = Int(try await log.partitionCounts()[.journal] ?? 1)
         for (partition, states) in Dictionary(grouping: states, by: \.partition) {
-            let known = Dictionary(uniqueKeysWithValues: states.map { ($0.state.id, $0.state) })
-            let begins = known.mapValues { $0.evidenceBegin(now) }
-            guard let first = begins.values.min() else { continue }
-            for record in try await records(of: partition, step, since: first) {
-                // Unreadable inputs are in quarantine and are ignored here.
-                guard let incoming = try? inputs.read(record),
-                    case let cluster = incoming.message.cluster,
-                    let state = known[cluster], let begin = begins[cluster],
-                    record.appended >= begin
-                else { continue }
-                let heard = Evidence.Heard(position: record.position, appended: record.appended)
-                state.hear(incoming.message, heard, &found[cluster, default: Evidence()])
+            var (found, first) = ([ClusterID: HeardMessages](), now)
+            for (state, _) in states {
+                let begin = state.evidenceBegin(now)
+                found[state.id] = HeardMessages(of: state, since: begin)
+                first = min(first, begin - state.reportLookBack)
+            }
+            for (message, heard) in try await messages(of: partition, step, since: first) {
+                found[message.cluster]?.messages.append((message, heard))
+            }
+            for (cluster, heard) in found where !heard.messages.isEmpty {
+                evidence[cluster] = heard.evidence(depth)
             }
         }
-        return found
+        return evidence
     }
 
     private let inputs = InputReader()
 
     /// The inputs that belong to a partition of the journal, in the order of their times.
-    private func records(
+    private func messages(
         of partition: Int32, _ step: Int, since moment: Timestamp
-    ) async throws -> [LogRecord] {
-        var records: [LogRecord] = []
+    ) async throws -> [(message: InputMessage, heard: Evidence.Heard)] {
+        var found: [(message: InputMessage, heard: Evidence.Heard)] = []
         for topic in [Topic.events, .heartbeats] {
             let end = try await log.partitions(of: topic).upperBound
             for number in stride(from: partition, to: end, by: step) {
                 let place = TopicPartition(topic, number)
-                try await log.read(place, since: moment) { records.append($0) }
+                try await log.readInPlace(place, since: moment) { batch, index in
+                    // Unreadable inputs are in quarantine and are ignored here.
+                    let message =
+                        inputs.signOfLife(batch, index) ?? (try? inputs.read(batch, index))?.message
+                    let position = Position(place, batch[index].offset)
+                    let heard = Evidence.Heard(position: position, appended: batch[index].appended)
+                    if let message { found.append((message, heard)) }
+                }
             }
         }
         // As in a manager, one writer whose clock is far ahead must not make all others look
         // silent.
-        let heartbeats = records.lazy.filter { $0.position.partition.topic == .heartbeats }
+        let heartbeats = found.lazy.map(\.heard).filter {
+            $0.position.partition.topic == .heartbeats
+        }
         if let newest = heartbeats.map(\.appended).max() {
-            for index in records.indices
-            where records[index].appended - newest > LogClock.leapMin {
-                records[index].appended = newest
+            for index in found.indices where found[index].heard.appended - newest > LogClock.leapMin
+            {
+                found[index].heard.appended = newest
             }
         }
-        return records.sorted { $0.appended < $1.appended }
+        return found.sorted { $0.heard.appended < $1.heard.appended }
     }
 }
 
@@ -86,23 +94,4 @@ extension ClusterState {
         return from
     }
 
-    /// Adds a heartbeat, a report or a start to the evidence.
-    package func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence)
-    {
-        let lease = policy?.lease ?? Policy().lease
-        evidence.apply(breaks)
-        switch message.content {
-        case .heartbeat(let heartbeat):
-            let isCurrent = nodes.isCurrent(heartbeat.identity)
-            evidence.hear(heartbeat, heard, lease: lease, isCurrent: isCurrent)
-        case .report(let report), .fact(.groupObserved(let report)):
-            if let credible = credible(report, said: heard.appended) {
-                evidence.hear(credible, heard, lease: lease)
-            }
-        case .fact(.nodeUp(let up)):
-            let isCurrent = nodes.isCurrent(up.identity)
-            evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
-        case .fact, .request: break
-        }
-    }
 }

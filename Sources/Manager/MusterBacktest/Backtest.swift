@@ -168,8 +168,12 @@ package struct Backtest {
         runs.other.take([batch(record, runs.other)], at: moment)
         switch record.message.content {
         case .report(let report), .fact(.groupObserved(let report)):
-            runs.recorded.look(at: report.groups.map(\.group), moment)
-            runs.other.look(at: report.groups.map(\.group), moment)
+            let repeated =
+                report.repeated.isEmpty
+                ? nil : runs.recorded.state?.groups(of: report.observer.node)
+            let groups = repeated ?? report.groups.map(\.group)
+            runs.recorded.look(at: groups, moment)
+            runs.other.look(at: groups, moment)
         case .heartbeat, .request, .fact: break
         }
         self.runs = runs

@@ -69,6 +69,11 @@ package enum SimulateCommand {
             flag: "placed",
             summary: "simulate clusters whose groups have replicas on some of the nodes"),
         CommandOption(
+            flag: "bad-nodes",
+            summary:
+                "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"
+        ),
+        CommandOption(
             flag: "first",
             summary: "stop at the first failure, and do not reduce its faults"),
         CommandOption(flag: "trace", summary: "print every step"),

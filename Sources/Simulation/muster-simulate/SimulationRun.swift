@@ -31,6 +31,7 @@ final class SimulationRun: Sendable {
             jobs: call.flag("trace") ? 1 : Int(call.number("jobs") ?? 1), isCalm: call.flag("calm"),
             isRough: call.flag("rough"))
         simulation.isPlaced = call.flag("placed")
+        simulation.hasBadNodes = call.flag("bad-nodes")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

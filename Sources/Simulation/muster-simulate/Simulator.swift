@@ -25,7 +25,8 @@ struct Simulator {
         let run = SimulationRun(call)
         let found = try await run.run()
         let view = SimulationView(
-            summary: found.summary, kinds: ["calm", "rough", "placed"].filter { call.flag($0) },
+            summary: found.summary,
+            kinds: ["calm", "rough", "placed", "bad-nodes"].filter { call.flag($0) },
             elapsed: run.elapsed, commit: call.text("commit") ?? "unknown",
             stories: found.stories)
         try call.show(view.value)

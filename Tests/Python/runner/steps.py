@@ -200,6 +200,7 @@ def of_searches() -> list[Step]:
     return [
         search("simulation-long", simulation(100_000), 7200, judge=reach.ordinary),
         search("simulation-placed", f"{simulation(10_000)} --placed", 3600),
+        search("simulation-bad-nodes", f"{simulation(10_000)} --bad-nodes", 3600),
         search("simulation-rough", simulation(10_000, rough=True), 3600, judge=reach.rough),
         search("deliberate-bugs", PYTHON + "manager/test_deliberate_bugs.py {work}/bugs", 1800),
         search("generated-documents", PYTHON + "project/generate.py --seed {seed} {work}/generated {swift_test} "

@@ -23,6 +23,7 @@ extension AgentLoop {
             return hear(record, ofOtherDisk: announced)
         }
         guard record.store == identity.store, record.start == identity.start else { return }
+        repeater.follow(record.listener)
         sayOnce(
             "refusal", .warning,
             record.refusal.map { "the cluster does not accept this node: \($0.sentence)" } ?? "")
@@ -56,9 +57,12 @@ extension AgentLoop {
                 + "wrong agent")
         if !record.isDown {
             otherSuspected = record.isSuspect ? record.livenessSince : nil
-        } else if phase == .working, record.refusal?.code == .identityConflict,
-            let suspected = otherSuspected
-        {
+            hasSeenOtherDiskAlive = true
+        } else if record.refusal?.code != .identityConflict {
+            guard phase == .working, hasSeenOtherDiskAlive else { return }
+            // The two never ran side by side. Its announcement has reached the log after this one.
+            beginAnew("the disk that has taken the place of this one is silent")
+        } else if phase == .working, let suspected = otherSuspected {
             otherSuspected = nil
             let (first, last) = (Policy.suspectLeases, Policy.downLeases)
             let lease = (record.livenessSince - suspected) / (last - first)

@@ -39,8 +39,9 @@ extension AgentLoop {
 
     mutating func acknowledge(_ token: UInt64, _ moment: Timestamp) {
         sayOnce("log", .warning, "")
-        if let sent = soft[token] {
+        if let (sent, mark) = soft[token] {
             soft[token] = nil
+            if let mark { repeater.acknowledge(mark) }
             clock.note(moment, sent: sent)
             return
         }
@@ -79,6 +80,7 @@ extension AgentLoop {
         let isSoft = soft[token] != nil
         soft[token] = nil
         let index = outbox.firstIndex { $0.token == token }
+        if let index, outbox[index].isAnnouncement { isListInDoubt = true }
         switch error {
         case .tooLarge:
             if let index {
@@ -132,17 +134,19 @@ extension AgentLoop {
         let copies = (self.copies.values + snapshots.prefix(Self.snapshotsMax)).sorted {
             $0.group < $1.group
         }
-        sendSoftly(
-            [.heartbeat(Heartbeat(identity: identity, boot: boot, copies: copies))], underWay: 32)
+        guard soft.count < 2 * Self.reportsUnderWayMax else { return }
+        sendSoftly([.heartbeat(Heartbeat(identity: identity, boot: boot, copies: copies))])
     }
 
-    /// Sends messages that are not repeated. If too many are in progress, the log does not answer,
-    /// and no more are sent.
-    private mutating func sendSoftly(_ contents: [InputMessage.Content], underWay: Int) {
-        if soft.count >= underWay { return }
+    /// If so many messages are in progress, the log does not answer, and no more reports are sent.
+    private static let reportsUnderWayMax = 16
+
+    /// Sends messages that are not sent again if they fail.
+    private mutating func sendSoftly(_ contents: [InputMessage.Content]) {
         for content in contents {
             let token = token()
-            soft[token] = now
+            let mark = if case .report(let report) = content { report.mark } else { UInt64?.none }
+            soft[token] = (now, mark)
             effects.append(
                 .append(token: token, InputMessage(settings.cluster, content), causation: nil))
         }
@@ -239,6 +243,7 @@ extension AgentLoop {
     private mutating func announce() {
         guard let facts = announcement?.facts else { return }
         removeAnnouncements()
+        (isListInDoubt, isListRevised) = (false, false)
         for fact in facts.dropLast() { post(fact, .groups) }
         post(facts[facts.count - 1], .announcement)
     }
@@ -258,15 +263,24 @@ extension AgentLoop {
         return up
     }
 
-    /// Announces a changed list of groups again. If the list is long and has only grown, the new
-    /// groups are enough.
+    /// Announces a changed list of groups again. Of a long list, the difference is enough.
     mutating func announceChange(of old: [NodeGroup]) {
         guard let announcement else { return }
-        let known = Dictionary(old.map { ($0.group, $0.capabilities) }, uniquingKeysWith: { $1 })
-        let added = announcement.groups.filter { known[$0.group] != $0.capabilities }
-        let hasOnlyGrown = announcement.groups.count - added.count == old.count
-        if hasOnlyGrown, announcement.facts.count > 1 {
-            for fact in announcement.facts(adding: added) { post(fact, .groups) }
+        let added = announcement.groups.filter {
+            old.entry($0.group)?.capabilities != $0.capabilities
+        }
+        let gone = old.filter { announcement.groups.entry($0.group) == nil }
+        let isLong = announcement.groups.count >= RepeatedReport.groupsMin
+        // Differences have no order of their own, so none may overtake another.
+        let isInOrder = !isListInDoubt && !outbox.contains(where: \.isAnnouncement)
+        let isUnderstood = gone.isEmpty || repeater.listener != nil
+        let revises =
+            isListRevised || !gone.isEmpty || added.contains { old.entry($0.group) != nil }
+        if isLong && isUnderstood && (isInOrder || !revises) {
+            isListRevised = revises
+            for fact in announcement.facts(adding: added) + announcement.facts(removing: gone) {
+                post(fact, .groups)
+            }
             return
         }
         groupsVersion += 1
@@ -299,18 +313,17 @@ extension AgentLoop {
             known = toldLast
             for group in uncertain { known[group] = nil }
         }
-        var soft: [InputMessage.Content] = []
-        for part in Self.parts(of: groups) {
-            let report = GroupsReport(observer: identity, groups: part)
-            if part.contains(where: { known[$0.group] != Told($0) }) {
-                var state = SortedMap<GroupID, Told>()
-                for entry in part { state[entry.group] = Told(entry) }
-                post(.groupObserved(report), .observation(state))
-            } else {
-                soft.append(.report(report))
-            }
+        let isNews = groups.map { known[$0.group] != Told($0) }
+        // A decision contains its input, so a fact has no other groups.
+        let news = zip(groups, isNews).filter(\.1).map(\.0)
+        for report in GroupsReport.parts(of: news, by: identity) {
+            var state = SortedMap<GroupID, Told>()
+            for entry in report.groups { state[entry.group] = Told(entry) }
+            post(.groupObserved(report), .observation(state))
         }
-        sendSoftly(soft, underWay: 16)
+        let rest = zip(groups, isNews).filter { !$0.1 }.map(\.0)
+        guard soft.count < Self.reportsUnderWayMax else { return }
+        sendSoftly(repeater.reports(about: rest, by: identity, now: now).map { .report($0) })
     }
 
     /// The last fact about each group, acknowledged or in progress.
@@ -322,20 +335,6 @@ extension AgentLoop {
         return last
     }
 
-    /// Splits the groups, in order, into parts that fit into an input.
-    private static func parts(of groups: [GroupReport]) -> [[GroupReport]] {
-        var parts: [[GroupReport]] = []
-        var room = 0
-        for entry in groups {
-            if entry.bytesMax > room {
-                parts.append([])
-                room = CloudEvent.inputBytesMax - 4096
-            }
-            parts[parts.count - 1].append(entry)
-            room -= entry.bytesMax
-        }
-        return parts
-    }
 }
 
 extension AgentLoop.Letter {
@@ -356,15 +355,6 @@ extension AgentLoop.Told {
         isAtMost = report.isAtMost
         incarnation = report.incarnation
         provesIncarnation = report.incarnation != nil && report.view?.confirmed == true
-    }
-}
-
-extension GroupReport {
-    /// At least the size of its JSON form, in which each character of a name may be escaped.
-    fileprivate var bytesMax: Int {
-        func size(_ name: some Name) -> Int { 2 * name.text.utf8.count }
-        let own = 400 + size(group) + (leader.map(size) ?? 0) + (incarnation.map(size) ?? 0)
-        return (view?.members ?? []).reduce(own) { $0 + 160 + size($1.member.node) }
     }
 }
 

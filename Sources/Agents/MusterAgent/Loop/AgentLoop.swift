@@ -38,6 +38,10 @@ package struct AgentLoop: Sendable {
     /// Whether the cluster refuses the node because of its data.
     var isRefused = false
     var groupsVersion: UInt64 = 1
+    /// Whether an attempt to publish a part of this version has failed, and may still reach the log.
+    var isListInDoubt = false
+    /// Whether entries of this version were changed or taken out.
+    var isListRevised = false
     var clock = BrokerClock()
     var effects: [AgentEffect] = []
     var now: Duration = .zero
@@ -46,14 +50,17 @@ package struct AgentLoop: Sendable {
     var isObserving = false
     /// When space and sizes are reported again.
     var spaceDue: Duration = .zero
-    /// Records in progress that are not repeated, and when they were sent.
-    var soft = SortedMap<UInt64, Duration>()
+    /// Records in progress that are not sent again, with their times and the marks of reports.
+    var soft = SortedMap<UInt64, (sent: Duration, mark: UInt64?)>()
+    var repeater: ReportRepeater
     var notes = SortedMap<UInt64, AgentNote>()
     /// When the log received the first announcement of this store, by its own clock; nil before.
     var announced: Timestamp?
     /// When the cluster suspected another disk with this node's name, after the announcement of this
     /// one; nil if that disk is heard or unknown.
     var otherSuspected: Timestamp?
+    /// Whether such a disk was not down yet after the announcement of this one.
+    var hasSeenOtherDiskAlive = false
     /// Why another start begins after this one; nil if the agent stops.
     var reasonToBeginAnew: String?
     var failures = 0
@@ -150,6 +157,7 @@ package struct AgentLoop: Sendable {
         self.boot = boot
         self.now = now
         self.tokens = tokens
+        repeater = ReportRepeater(boot: boot)
         recall(memory)
     }
 

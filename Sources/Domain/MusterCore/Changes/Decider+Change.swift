@@ -134,8 +134,10 @@ extension Decider {
     func isBack(_ change: Change) -> Bool {
         let isOfDisk =
             change.kind == .replace || tombstones[change.store] != nil || cluster.isPlaced
-        return groups.hasValue { group in
-            guard let member = group.member(change.node) else { return false }
+        return cluster.groups(of: change.node).contains { group in
+            guard let member = groups.look(group, { $0.member(change.node) }) ?? nil else {
+                return false
+            }
             return change.isInPlace
                 ? member.store == change.store : !isOfDisk || member.isOn(change.store)
         }

@@ -45,7 +45,7 @@ extension Decider {
     private func verdict(onAdmitted known: NodeState) -> Verdict {
         guard let short = known.regressed else { return .settled }
         let node = known.identity.node
-        return groups.hasValue { $0.has(node) }
+        return cluster.isInAnyGroup(node)
             ? .wait(Wait(.replicas(node), until: .others([.placement])))
             : .wait(wait(for: short, since: now))
     }

@@ -115,7 +115,7 @@ extension Decider {
     /// also known for a member that was never heard.
     func storeToRemove(_ node: NodeID, _ old: Change?) -> StoreID {
         if let old, old.kind.isSuperseded { return old.store }
-        let stores = groups.compactMap { $0.value.member(node)?.store }
+        let stores = cluster.groups(of: node).compactMap { groups[$0]?.member(node)?.store }
         // Some groups may already have the new disk. The old one still has to leave the others.
         if let store = stores.first(where: { $0 != nodes[node]?.identity.store }) ?? stores.first {
             return store

@@ -12,11 +12,11 @@ extension ClusterState {
         return known.groups
     }
 
-    /// Adds groups to the list of the node, or remembers them for the announcement that follows.
+    /// Changes the list of the node, or remembers groups for the announcement that follows.
     mutating func note(_ added: ListedGroups, of identity: NodeIdentity, version: UInt64) {
         let node = identity.node
         if let known = nodes[node], known.identity == identity, known.groupsVersion == version {
-            nodes.update(node) { $0.groups.merge(added.entries) }
+            nodes.update(node) { $0.groups.apply(added) }
             return
         }
         let known = announced(by: identity, version: version)
@@ -24,7 +24,7 @@ extension ClusterState {
             announced[announced.keys[0]] = nil
         }
         announced[node] = AnnouncedGroups(identity: identity, version: version, groups: known)
-        announced.update(node) { $0.groups.merge(added.entries) }
+        announced.update(node) { $0.groups.apply(added) }
     }
 
     /// Completes the list of a node that has just announced itself.

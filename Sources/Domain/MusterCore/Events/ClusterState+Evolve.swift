@@ -22,11 +22,23 @@ extension ClusterState {
             break
         }
         if let newest = decision.evidence?.newest { heard = max(heard, newest.appended) }
-        for (index, event) in decision.events.enumerated() {
+        for (place, event) in decision.events.enumerated() {
             let id = CommandID(
-                sequence: head.sequence, index: UInt32(index), prefix: hash.words.0)
-            apply(event, id: id)
+                sequence: head.sequence, index: UInt32(place), prefix: hash.words.0)
+            if index.isKept { applyAndIndex(event, id: id) } else { apply(event, id: id) }
         }
+        if !index.isKept, groups.count > GroupIndex.groupsUnindexed { index = GroupIndex(groups) }
+    }
+
+    /// An event changes the members, the leader or the move of its own group only, unless it is about the
+    /// identity of the cluster.
+    private mutating func applyAndIndex(_ event: Event, id: CommandID) {
+        if case .cluster(.identified) = event { index = GroupIndex() }
+        guard let group = event.subject.group else { return apply(event, id: id) }
+        let old = groups.look(group) { GroupIndex.Entry($0) }
+        apply(event, id: id)
+        let new = groups.look(group) { GroupIndex.Entry($0) }
+        index.replace(old, with: new, of: group)
     }
 
     /// Applies one event.

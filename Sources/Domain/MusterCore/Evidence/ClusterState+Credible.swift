@@ -21,6 +21,11 @@ extension ClusterState {
     /// its leader even later, the incarnation has not ended: a late report has displaced it.
     static let reportDelayMax = Duration.seconds(60)
 
+    /// How long before the first report that it needs a reader has to begin, to understand repetitions.
+    package var reportLookBack: Duration {
+        groups.count < RepeatedReport.groupsMin ? .zero : RepeatedReport.lookBack
+    }
+
     /// The valid part of a report. Reports from another store of the observer, or from another
     /// cluster, do not count.
     ///

@@ -5,6 +5,7 @@ internal import MusterModel
 final class EvidenceReader {
     fileprivate let evidence: Evidence
     private var isUsed = false
+    private var isSearching = false
     private var hasReadGap = false
     private var hasReadBehind = false
     /// Which nodes were read, by position in the evidence; empty before the first one.
@@ -14,6 +15,17 @@ final class EvidenceReader {
 
     init(_ evidence: Evidence) { self.evidence = evidence }
 
+    /// Searches among many groups without noting what is read of them.
+    ///
+    /// The caller reads what it finds again. So a decision stores its reasons, and not every group that has
+    /// none. The search has to come to the same result with that part alone.
+    func searching<Result>(_ body: () -> Result) -> Result {
+        let before = isSearching
+        isSearching = true
+        defer { isSearching = before }
+        return body()
+    }
+
     /// Begins another decision, for which nothing was read yet.
     func forget() {
         if !isUsed { return }
@@ -21,6 +33,9 @@ final class EvidenceReader {
         for place in nodes.indices { nodes[place] = false }
         if !groups.isEmpty { groups = SortedMap() }
     }
+
+    /// The number of groups whose evidence the decision contains so far.
+    var groupsRead: Int { groups.count }
 
     /// The newest heartbeat in the cluster; nil before the first.
     var newest: Evidence.Heard? {
@@ -61,7 +76,7 @@ final class EvidenceReader {
 
     fileprivate func note(_ place: Int?, _ change: (inout GroupReading) -> Void) {
         isUsed = true
-        if let place { groups.update(place, default: GroupReading(), change) }
+        if let place, !isSearching { groups.update(place, default: GroupReading(), change) }
     }
 
     /// The part that was read; nil if nothing was. It always contains the newest heartbeat, which

@@ -50,7 +50,7 @@ extension ClusterState {
 
     /// The refusal if a group has the node as a member with another disk; nil otherwise.
     func boundElsewhere(_ identity: NodeIdentity) -> Refusal? {
-        groups.contains { isBoundElsewhere($0.value, identity) }
+        isOnOtherDisk(identity.node, than: identity.store)
             ? Refusal.storeChanged(identity.node) : nil
     }
 }

@@ -30,6 +30,11 @@ extension ClusterState {
         found.expectOrder(tombstones.keys, "tombstones")
         found.expectOrder(next.keys, "input partitions")
         check(trail, of: "the cluster", &found)
+        if index.isKept, case let fresh = GroupIndex(groups), fresh.isKept {
+            found.expect(
+                index.nodes == fresh.nodes && index.unusual == fresh.unusual,
+                "the index differs from the groups")
+        }
         if let freeze {
             found.expect(!freeze.silent.isEmpty, "frozen, and nobody is silent")
             found.expectOrder(freeze.silent, "silent nodes")

@@ -43,28 +43,23 @@ extension ClusterState {
 
     /// Whether the node is a member of any group, or may get replicas of groups.
     package func isMember(_ node: NodeID) -> Bool {
-        nodes.look(node) { $0.isAdmitted } ?? false || groups.hasValue { $0.has(node) }
+        nodes.look(node) { $0.isAdmitted } ?? false || isInAnyGroup(node)
     }
 
     /// Whether the node is a member of any group with that store.
     func isMemberAnywhere(_ identity: NodeIdentity) -> Bool {
-        groups.keys.contains { isMember(identity, of: $0) }
+        groups(of: identity.node).contains { isMember(identity, of: $0) }
     }
 
     private func isMemberEverywhere(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.isAdmitted } ?? false
-            || groups.allSatisfy { $0.value.member(node) != nil }
+            || tally(of: node).seats == groups.count
     }
 
     /// Whether the node is a voter of the group.
     package func isVoter(_ node: NodeID, in group: GroupID?) -> Bool {
         guard let group else { return false }
-        return groups[group]?.member(node)?.role == .voter
-    }
-
-    /// The groups that have the node as a member, in order.
-    package func groups(of node: NodeID) -> [GroupID] {
-        groups.filter { $0.value.member(node) != nil }.map(\.key)
+        return groups.look(group) { $0.member(node)?.role == .voter } ?? false
     }
 
     /// The groups that the node lists, and whose members nobody has reported.
@@ -142,6 +137,6 @@ extension GroupState {
 
     /// The voters of the committed configuration, in node order.
     package var voters: [NodeID] {
-        configuration?.members.filter { $0.role == .voter }.map(\.node) ?? []
+        configuration?.members.compactMap { $0.role == .voter ? $0.node : nil } ?? []
     }
 }

@@ -10,7 +10,7 @@ extension ClusterState {
         if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
         // Every decision asks, and reading `policy` would copy the state.
         return storedPolicy.wrappedValue?.replicas ?? 0 > 0
-            && groups.hasValue { $0.move?.change.oldSteps.isEmpty == false }
+            && !unusualGroups { $0.move?.change.oldSteps.isEmpty == false }.isEmpty
     }
 
     /// The state with seats instead of old steps.

@@ -16,9 +16,13 @@ extension ClusterState {
         let asked = Int(min(own, policy.votersMax))
         guard group.isAtMost, asked > replicas else { return asked }
         // A voter whose agent has not been heard yet keeps its replica.
-        let unheard = group.voters.count { nodes[$0] == nil }
-        let able = nodes.count { $0.key != leaving && keeps($0.key, $0.value) && isMember($0.key) }
-        return min(asked, max(replicas, able + unheard))
+        let unheard = group.voters.count { nodes.place(holding: $0) == nil }
+        var able = unheard
+        for (place, node) in nodes.keys.enumerated() where node != leaving {
+            if able >= asked { break }
+            if nodes.look(at: place, { keeps(node, $0) }) && isMember(node) { able += 1 }
+        }
+        return min(asked, max(replicas, able))
     }
 
     /// The same by the name of the group.
@@ -30,14 +34,20 @@ extension ClusterState {
     package func placement(at moment: Timestamp) -> Placement {
         if hasOldSteps { return seated.placement(at: moment) }
         var hosts = SortedMap<NodeID, Placement.Host>()
-        for (node, known) in nodes where isMember(node) {
-            _ = hosts.append(node, host(node, known, at: moment))
+        let policy = policy ?? Policy()
+        for (place, node) in nodes.keys.enumerated() where isMember(node) {
+            _ = hosts.append(node, nodes.look(at: place) { host(node, $0, policy, at: moment) })
         }
-        var placement = Placement(hosts: hosts, copiesPerNode: (policy ?? Policy()).copiesPerNode)
-        groups.eachValue { group in
-            for node in group.voters { placement.count(node, 1) }
-            placement.countLeader(group.leader)
+        // A member that was never heard keeps its replicas, until somebody removes it.
+        for (node, change) in changes
+        where change.kind.isRemoval && nodes.place(holding: node) == nil {
+            var host = Placement.Host(
+                store: change.store, zone: "", keeps: false, takes: false, isUp: false)
+            host.isGivenUp = change.overrides.contains(.belowFloor)
+            host.replicas = tally(of: node).votes
+            hosts[node] = host
         }
+        var placement = Placement(hosts: hosts, copiesPerNode: policy.copiesPerNode)
         for seat in seats.all {
             guard let group = seat.group, isOpen(seat) else { continue }
             placement.count(seat.node, gain(of: seat))
@@ -61,7 +71,9 @@ extension ClusterState {
         return nodes.look(old) { $0.identity.store } == move.change.store ? old : nil
     }
 
-    private func host(_ node: NodeID, _ known: NodeState, at moment: Timestamp) -> Placement.Host {
+    private func host(_ node: NodeID, _ known: NodeState, _ policy: Policy, at moment: Timestamp)
+        -> Placement.Host
+    {
         let leaving = changes[node].flatMap { $0.kind.isRemoval ? $0 : nil }
         let keeps = keeps(node, known)
         let isUp = known.liveness != .down && known.conflict == nil && !isBad(known)
@@ -74,7 +86,8 @@ extension ClusterState {
             isUp: isUp)
         host.isGivenUp = leaving?.overrides.contains(.belowFloor) ?? false
         host.keepsLearners = known.role != .voter && leaving == nil
-        let policy = policy ?? Policy()
+        let tally = tally(of: node)
+        (host.replicas, host.leads) = (tally.votes, tally.leads)
         host.disk = known.space.map { Placement.Disk($0, policy) }
         host.trust = known.failedCopies?.trust(at: moment, policy) ?? .full
         host.trustToLead = known.failedLeads?.trust(at: moment, policy) ?? .full

@@ -13,7 +13,8 @@ extension Decider {
         let relief = relief(atMost: min(places - urgent, most), starter)
         let limit = min(places - moving.count, most)
         if !relief.moves.isEmpty || limit <= 0 || balanceObstacle != nil { return relief }
-        let replicas = plan(atMost: limit, starter) { _, state, placement in
+        let isEven = placement.isEven && !placement.hasZones
+        let replicas = plan(atMost: isEven ? 0 : limit, starter) { _, state, placement in
             placement.balance(state.voters, of: cluster.replicas(of: state), demand(of: state))
                 .map(Need.choice) ?? .nothing
         }
@@ -44,6 +45,7 @@ extension Decider {
     }
 
     private func leaders(atMost limit: Int, _ starter: Starter) -> Plan {
+        if placement.areLeadersEven { return Plan() }
         var leaders = plan(atMost: limit, starter) { group, state, placement in
             guard let old = state.leader, demand(of: state).failed == nil,
                 let new = placement.leader(of: state.voters, insteadOf: old),
@@ -76,8 +78,9 @@ extension Decider {
         if let change = changes.values.first(where: { !$0.isStalled }) {
             return waitForChange(of: change.node)?.wait
         }
-        if groups.hasValue({ $0.configuration == nil }) {
-            let names = groups.filter { $0.value.configuration == nil }.map(\.key)
+        if case let names = cluster.unusualGroups(where: { $0.configuration == nil }),
+            !names.isEmpty
+        {
             return Wait(.unreported(names), until: .evidence(overdueAt: overdue(cluster.at)))
         }
         return waitForMoves(

@@ -41,7 +41,7 @@ extension Decider {
     func verdict(onDrainOf node: NodeID) -> Verdict {
         let isEmpty = isEmpty(node)
         if !isEmpty && nodes[node]?.drained != nil {
-            if groups.hasValue({ $0.has(node) }) || cluster.unreportedGroups(of: node).isEmpty {
+            if cluster.isInAnyGroup(node) || cluster.unreportedGroups(of: node).isEmpty {
                 return .wait(Wait(.replicas(node), until: .others([.placement])))
             }
             let overdueAt = overdue(nodes[node]?.drained ?? now)
@@ -57,7 +57,7 @@ extension Decider {
 
     /// Whether no group has the node as a member or may have it, and no command that may add it is in progress.
     private func isEmpty(_ node: NodeID) -> Bool {
-        !groups.hasValue { $0.has(node) } && cluster.unreportedGroups(of: node).isEmpty
+        !cluster.isInAnyGroup(node) && cluster.unreportedGroups(of: node).isEmpty
             && !seats.all.contains {
                 $0.node == node && $0.step.outstanding?.command.require != nil
             }

@@ -33,9 +33,11 @@ extension Decider {
         atMost limit: Int, in order: [Int]? = nil, _ starter: Starter,
         _ needed: (GroupID, borrowing GroupState, Placement) -> Need
     ) -> Plan {
+        if limit <= 0 || order?.isEmpty == true { return Plan() }
         var (placement, plan) = (placement, Plan())
         if starter == .person { placement.endPauses() }
-        for index in order ?? Array(0..<groups.count) where plan.moves.count < limit {
+        for index in order ?? Array(0..<groups.count) {
+            if plan.moves.count == limit { break }
             let group = groups.keys[index]
             let need = groups.look(at: index) {
                 $0.move == nil && $0.configuration != nil ? needed(group, $0, placement) : .nothing

@@ -6,21 +6,36 @@ extension Decider {
     /// A move in each such group, the weakest first. Groups whose moves have failed come last, so that
     /// the fault of one group does not take all trials of a node.
     func repairs(atMost limit: Int, _ starter: Starter) -> Plan {
-        let due = (0..<groups.count).compactMap { index in
+        let (doubtful, usual) = (groupsWithUnwantedMembers, cluster.replicas)
+        func isDue(_ state: borrowing GroupState, _ index: Int) -> Bool {
+            let wanted = state.ownReplicas == nil ? usual : cluster.replicas(of: state)
+            if !doubtful[index] && state.hasVoters(wanted) { return false }
+            return state.move == nil && !state.has(wanted, as: placement)
+        }
+        let due = (0..<groups.count).filter { index in groups.look(at: index) { isDue($0, index) } }
+        let ranked = due.map { index in
             groups.look(at: index) {
-                $0.move != nil || $0.has(cluster.replicas(of: $0), as: placement)
-                    ? nil
-                    : (
-                        tried(by: $0).isEmpty ? 0 : $0.repetition?.count ?? 0, spare(in: $0.voters),
-                        index
-                    )
+                (tried(by: $0).isEmpty ? 0 : $0.repetition?.count ?? 0, spare(in: $0.voters), index)
             }
         }
-        return plan(atMost: limit, in: due.sorted(by: <).map(\.2), starter) {
+        return plan(atMost: limit, in: ranked.sorted(by: <).map(\.2), starter) {
             group, state, placement in
             repair(of: state, placement, retries: starter == .person).map(Need.choice)
                 ?? .wait(waitForTarget(in: group, placement))
         }
+    }
+
+    /// For each group, whether one of its members may not belong there. Few nodes can be the cause.
+    private var groupsWithUnwantedMembers: [Bool] {
+        var marks = Array(repeating: !cluster.index.isKept, count: groups.count)
+        guard cluster.index.isKept else { return marks }
+        for (node, host) in placement.hosts
+        where !host.keeps || cluster.isOnOtherDisk(node, than: host.store) {
+            for place in cluster.groups(of: node).compactMap(groups.place(holding:)) {
+                marks[place] = true
+            }
+        }
+        return marks
     }
 
     /// The nodes that could not take the group's replica in its present series of moves.
@@ -135,6 +150,12 @@ extension GroupState {
         (configuration?.members ?? []).filter { member in
             member.role == .learner && member.node != move?.newNode && !placement.isWanted(member)
         }
+    }
+
+    /// Whether it has so many voters, and no learner.
+    fileprivate borrowing func hasVoters(_ count: Int) -> Bool {
+        guard let members = configuration?.members else { return false }
+        return members.count == count && members.allSatisfy { $0.role == .voter }
     }
 
     /// Whether it has the wanted number of replicas, all on nodes that keep them.

@@ -49,6 +49,12 @@ extension Placement {
         return zones.indices.allSatisfy { !zones[..<$0].contains(zones[$0]) }
     }
 
+    /// Whether no leadership should move, whichever nodes share groups.
+    var areLeadersEven: Bool {
+        let most = hosts.values.map(\.leads).max() ?? 0
+        return !hosts.hasValue { [slack] in $0.takes && most - $0.leads > max(1, slack) }
+    }
+
     /// The voter that should lead the group instead; nil if there is none. It leads fewer groups than
     /// the leader, even after it has taken over this one.
     package func leader(of group: [NodeID], insteadOf leader: NodeID) -> NodeID? {

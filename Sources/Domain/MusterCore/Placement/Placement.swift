@@ -74,11 +74,6 @@ package struct Placement: Sendable {
         settle()
     }
 
-    /// Counts a group that the node leads.
-    package mutating func countLeader(_ node: NodeID?) {
-        if let node { hosts.update(node) { $0.leads += 1 } }
-    }
-
     /// Counts a leadership that moves.
     package mutating func moveLeader(from old: NodeID, to new: NodeID) {
         hosts.update(old) { $0.leads -= 1 }

@@ -264,7 +264,7 @@ extension GroupContext {
     func transferTargets(from leaving: NodeID) -> [NodeID] {
         let able = healthyVoters.filter { $0 != leaving && refuseTransfer(to: $0) == nil }
         let loads = able.map { node in
-            (node: node, load: decider.groups.values.count { $0.leader == node })
+            (node: node, load: cluster.tally(of: node).leads)
         }
         return loads.sorted { ($0.load, $0.node) < ($1.load, $1.node) }.map(\.node)
     }

@@ -10,16 +10,17 @@ extension ClusterState {
     package func subjects(heardOf heard: [GroupID]?) -> [Subject] {
         if hasOldSteps { return [.liveness] }
         var result: [Subject] = heard == nil ? [.liveness] : []
-        result += (heard ?? groups.keys).filter(isDisputed).map(Subject.seats)
+        let disputed = unusualGroups { $0.disputed != nil }
+        result += disputed.filter { heard?.contains($0) ?? true }.map(Subject.seats)
         if policy == nil { return result }
-        let wanted = wantedChanges(heard)
+
         var ofNodes: [Subject] = []
         for index in nodes.keys.indices {
             let node = nodes.keys[index]
             let isDue = nodes.look(at: index) { $0.removal != nil }
             if isDue && (heard == nil || isMember(node)) { result.append(.removal(node)) }
             if changes.place(holding: node) != nil
-                || isCandidate(at: index, isWanted: wanted[index])
+                || isCandidate(at: index, heard)
             {
                 ofNodes.append(.change(node))
             }
@@ -31,10 +32,6 @@ extension ClusterState {
         result += busyGroups(heard) + ofNodes
         if heard == nil && (isPlaced || !drains.isEmpty) { result.append(.placement) }
         return result
-    }
-
-    private func isDisputed(_ group: GroupID) -> Bool {
-        groups.look(group) { $0.disputed != nil } ?? false
     }
 
     /// The groups with a seat that is not reality yet, or with a move.
@@ -53,8 +50,8 @@ extension ClusterState {
     /// store was removed, or its store lost acknowledged entries. Automation promotes a member that
     /// should vote. It adds no member to another group.
     ///
-    /// - Parameter isWanted: whether a group needs a change of it as a member.
-    private func isCandidate(at index: Int, isWanted: Bool) -> Bool {
+    /// - Parameter heard: the groups that may need a change of it as a member; nil: all.
+    private func isCandidate(at index: Int, _ heard: [GroupID]?) -> Bool {
         // Read in place: node states are large.
         let known = nodes.look(at: index) {
             $0.liveness == .up && $0.conflict == nil
@@ -64,32 +61,25 @@ extension ClusterState {
         let identity = known.identity
         if known.leaves || tombstones.look(identity.store, { !$0.stopped }) ?? false { return true }
         if known.lacks && isMember(identity.node) { return true }
-        return isWanted || !groups.isEmpty && !isMember(identity.node)
+        return !groups.isEmpty && !isMember(identity.node) || isChangeWanted(at: index, heard)
     }
 
-    /// For each node, whether it is a member of a group with another store, or a learner that
-    /// should vote. One pass over the groups: there may be many nodes and groups.
+    /// Whether the node is a member of a group with another store, or a learner that should vote.
     ///
     /// - Parameter heard: the groups to consider; nil: all.
-    private func wantedChanges(_ heard: [GroupID]?) -> [Bool] {
-        var wanted = Array(repeating: false, count: nodes.count)
-        func consider(_ group: borrowing GroupState) {
-            for member in group.configuration?.members ?? [] {
-                guard let place = nodes.place(holding: member.node) else { continue }
-                wanted[place] =
-                    wanted[place]
-                    || nodes.look(at: place) {
-                        !member.isOn($0.identity.store)
-                            || member.role == .learner && $0.role == .voter
-                    }
-            }
+    private func isChangeWanted(at place: Int, _ heard: [GroupID]?) -> Bool {
+        let node = nodes.keys[place]
+        let (store, role) = nodes.look(at: place) { ($0.identity.store, $0.role) }
+        if index.isKept {
+            let isWanted =
+                role == .voter && tally(of: node).learns > 0 || isOnOtherDisk(node, than: store)
+            if !isWanted || heard == nil { return isWanted }
         }
-        if let heard {
-            for group in heard { groups.look(group, consider) }
-        } else {
-            groups.eachValue(consider)
+        func wants(_ group: borrowing GroupState) -> Bool {
+            group.member(node).map { !$0.isOn(store) || $0.role == .learner && role == .voter }
+                ?? false
         }
-        return wanted
+        return heard?.contains { groups.look($0, wants) ?? false } ?? groups.hasValue(wants)
     }
 }
 

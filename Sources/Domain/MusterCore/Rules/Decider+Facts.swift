@@ -180,7 +180,9 @@ extension Decider {
         news.groups = zip(listed.groups, listed.entries).compactMap { entry, group in
             known.entry(entry.group) == group ? nil : entry
         }
-        return news.groups.isEmpty ? [] : [.node(.groupsAdded(identity, version: version, news))]
+        news.gone.removeAll { known.entry($0) == nil }
+        if news.groups.isEmpty && news.gone.isEmpty { return [] }
+        return [.node(.groupsAdded(identity, version: version, news))]
     }
 
     private func started(_ up: NodeUp, replaced: StoreID?, said: Timestamp) -> [Event] {

@@ -24,18 +24,45 @@ extension Decider {
     ///
     /// - Parameter silent: consider only groups with one of these nodes.
     func noteMatches(_ node: NodeID, _ known: NodeState, silent: [NodeID]) -> [Event] {
-        let old = known.matches
-        var matches = SortedMap<GroupID, LogMatch>()
-        for match in old { matches[match.group] = match }
-        for group in cluster.groups(of: node) {
-            guard let state = groups[group], silent.contains(where: { state.has($0) }),
-                let found = committedMatch(known.identity, group)
-            else { continue }
-            matches.update(group, default: found) { if $0.index < found.index { $0 = found } }
+        noteMatches(node, known) { group in
+            groups.look(group) { state in silent.contains { state.has($0) } } ?? false
         }
-        if matches.values == old { return [] }
+    }
+
+    /// Goes on if the last decision was full. A server whose agent is silent may get more entries all the
+    /// time, so no group has two turns.
+    func noteMoreMatches(_ node: NodeID, _ known: NodeState) -> [Event] {
+        guard known.liveness != .up, known.notes.count >= Self.matchesMax else { return [] }
+        let recent = known.notes.filter { $0.noted >= known.livenessSince }
+        guard !recent.isEmpty, recent.count.isMultiple(of: Self.matchesMax) else { return [] }
+        var done = SortedMap<GroupID, Bool>()
+        for note in recent { done[note.match.group] = true }
+        return noteMatches(node, known) { done[$0] == nil }
+    }
+
+    private func noteMatches(_ node: NodeID, _ known: NodeState, in isMeant: (GroupID) -> Bool)
+        -> [Event]
+    {
+        var matches = SortedMap<GroupID, LogMatch>()
+        for match in known.matches { _ = matches.append(match.group, match) }
+        func isNews(_ group: GroupID) -> Bool {
+            guard isMeant(group), let found = committedMatch(known.identity, group) else {
+                return false
+            }
+            return matches[group].map { $0.index < found.index } ?? true
+        }
+        let news = evidence.searching { cluster.groups(of: node).filter(isNews) }
+        if news.isEmpty { return [] }
+        // Earlier matches stay without being repeated.
+        if matches.count + news.count > Self.matchesMax { matches = SortedMap() }
+        for group in news.prefix(Self.matchesMax) {
+            matches[group] = committedMatch(known.identity, group)
+        }
         return [.node(.matchNoted(node, store: known.identity.store, matches: matches.values))]
     }
+
+    /// So many matches fit into a decision with their evidence, whatever the names are.
+    static let matchesMax = 2048
 
     /// The nodes that are silent while others are heard. If all are silent, the manager may be the
     /// cause.

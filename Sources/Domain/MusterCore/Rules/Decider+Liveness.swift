@@ -26,6 +26,7 @@ extension Decider {
             events += changes
             switch changes.first {
             case .node(.suspected), .node(.down): events += noteMatches(node, known, silent: silent)
+            case nil: events += noteMoreMatches(node, known)
             default: break
             }
             events += identityChange(of: node, known, policy)
@@ -33,6 +34,7 @@ extension Decider {
             if events.isEmpty, case let own = strayChange(of: known, policy), !own.isEmpty {
                 return own
             }
+            if !events.isEmpty, evidence.groupsRead >= Self.matchesMax { break }
         }
         return events
     }

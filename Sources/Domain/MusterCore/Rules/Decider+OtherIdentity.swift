@@ -88,11 +88,11 @@ extension ClusterState {
     /// Whether the members of a group are not known again since the cluster accepted the identity of
     /// other data.
     var isUnseenSinceAcceptance: Bool {
-        engineSince != nil && groups.hasValue { $0.isUnseen }
+        engineSince != nil && !unseenGroups.isEmpty
     }
 
     /// The groups that nobody has reported since then.
-    var unseenGroups: [GroupID] { groups.filter { $0.value.isUnseen }.map(\.key) }
+    var unseenGroups: [GroupID] { unusualGroups { $0.isUnseen } }
 
     /// Whether the node left its groups because the cluster accepted the identity of other data. It
     /// still has the earlier data, so it is neither stopped nor cleared.

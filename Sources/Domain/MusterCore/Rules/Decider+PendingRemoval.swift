@@ -50,14 +50,15 @@ extension Decider {
 
     /// The refusal if a leader has contact with the node: then only its agent is down.
     private func contact(with node: NodeID, _ policy: Policy) -> Refusal? {
-        for group in cluster.groups(of: node) {
+        func contact(in group: GroupID) -> Refusal? {
             guard let seen = evidence.group(group).view(of: node), seen.view.confirmed,
                 now - seen.heard.appended <= policy.lease, seen.leader.node != node,
                 let age = seen.view.members.first?.contactAge, age <= policy.lease
-            else { continue }
+            else { return nil }
             return .stillInContact(in: group, node, seen.leader.node, silence(of: node), age)
         }
-        return nil
+        return evidence.searching { cluster.groups(of: node).first { contact(in: $0) != nil } }
+            .flatMap(contact)
     }
 
     /// The refusal if a group's leader has not reported during the whole delay that it cannot reach
@@ -68,21 +69,47 @@ extension Decider {
     private func missingEvidence(_ node: NodeID, _ removal: PendingRemoval, _ policy: Policy)
         -> Refusal?
     {
-        var (unusable, isReported): (Refusal?, Bool) = (nil, false)
-        for group in cluster.groups(of: node) {
+        func testimony(of group: GroupID) -> Testimony {
             let context = GroupContext(self, group, mover: node)
-            if let refusal = context.unusable {
-                if !cluster.isPlaced { return refusal }
-                unusable = unusable ?? refusal
-                continue
-            }
+            if let refusal = context.unusable { return .unusable(refusal) }
             let since = context.seen.member(node)?.outOfContactSince
             let proved = since.map { now - $0 } ?? .zero
-            if since == nil || proved < policy.removalDelay {
-                return .evidenceTooShort(in: group, node, proved, policy.removalDelay)
-            }
-            isReported = true
+            if since != nil && proved >= policy.removalDelay { return .outOfContact }
+            return .tooShort(.evidenceTooShort(in: group, node, proved, policy.removalDelay))
         }
-        return isReported ? nil : unusable
+        let own = cluster.groups(of: node)
+        guard cluster.isPlaced else {
+            return own.lazy.compactMap { testimony(of: $0).refusal }.first
+        }
+        var witnesses: [GroupID] = []
+        let objection = evidence.searching {
+            own.first { group in
+                let said = testimony(of: group)
+                if said == .outOfContact { witnesses.append(group) }
+                return if case .tooShort = said { true } else { false }
+            }
+        }
+        if let reason = objection ?? (witnesses.isEmpty ? own.first : nil) {
+            return testimony(of: reason).refusal
+        }
+        for witness in witnesses.prefix(Self.witnessesMax) { _ = testimony(of: witness) }
+        return nil
+    }
+
+    /// The decision to remove a node with replicas contains the views of so many of its groups.
+    private static let witnessesMax = 64
+
+    /// What the leader of a group says about a silent member.
+    private enum Testimony: Equatable {
+        case outOfContact
+        case tooShort(Refusal)
+        case unusable(Refusal)
+
+        var refusal: Refusal? {
+            switch self {
+            case .outOfContact: nil
+            case .tooShort(let refusal), .unusable(let refusal): refusal
+            }
+        }
     }
 }

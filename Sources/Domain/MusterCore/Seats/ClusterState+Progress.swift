@@ -13,9 +13,8 @@ extension ClusterState {
 
     /// The moves, in group order.
     package var movesByGroup: [(group: GroupID, move: Move)] {
-        groups.keys.enumerated().compactMap { index, group in
-            guard let move = groups.look(at: index, { $0.move }) else { return nil }
-            return (group, move)
+        unusualGroups { $0.move != nil }.compactMap { group in
+            groups.look(group) { $0.move.map { (group, $0) } } ?? nil
         }
     }
 

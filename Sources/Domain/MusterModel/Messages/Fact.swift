@@ -84,6 +84,8 @@ package struct ListedGroups: Hashable, Sendable {
     package var capabilities: Capabilities
     /// In order.
     package var groups: [Entry]
+    /// Groups that leave the list.
+    package var gone: [GroupID] = []
 
     /// A group, as in `NodeGroup`.
     package struct Entry: Hashable, Sendable {

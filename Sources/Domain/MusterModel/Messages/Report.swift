@@ -12,6 +12,10 @@ package struct GroupsReport: Hashable, Sendable {
     package var space: DiskSpace?
     /// The sizes of groups that the node leads, on the topic `events`, in order.
     package var sizes: [ReplicaSize] = []
+    /// The number by which later reports repeat `groups`, on the topic `heartbeats`; nil if none will.
+    package var mark: UInt64?
+    /// Further groups, on the topic `heartbeats`, in the order of their marks.
+    package var repeated: [RepeatedReport] = []
 
     package init(observer: NodeIdentity, groups: [GroupReport], problems: [NodeProblem]? = nil) {
         self.observer = observer

@@ -18,8 +18,17 @@ package struct AnnouncedGroups: Hashable, Sendable {
 extension [NodeGroup] {
     /// Adds groups to a list. Both are in order. An entry replaces the one with the same group.
     package mutating func merge(_ added: [NodeGroup]) {
+        if added.isEmpty { return }
         let rest = filter { added.entry($0.group) == nil }
         self = (rest + added).sorted { $0.group < $1.group }
+    }
+
+    /// Adds the listed groups, and removes those that are gone.
+    package mutating func apply(_ listed: ListedGroups) {
+        merge(listed.entries)
+        var gone = SortedMap<GroupID, Bool>()
+        for group in listed.gone { gone[group] = true }
+        if !gone.isEmpty { removeAll { gone[$0.group] != nil } }
     }
 
     /// The group in a list in order; nil if it is not there.

@@ -27,6 +27,8 @@ package struct ClusterState: Equatable, Sendable {
     /// Groups of announcements that were not made yet.
     package var announced = SortedMap<NodeID, AnnouncedGroups>()
     package var groups = SortedMap<GroupID, GroupState>()
+    /// Follows from `groups`. `evolve` keeps it.
+    package var index = GroupIndex()
     /// At most one for each node.
     package var changes = SortedMap<NodeID, Change>()
     /// Where the groups and the nodes should be other than they are.

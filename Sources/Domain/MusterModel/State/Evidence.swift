@@ -18,6 +18,8 @@ package struct Evidence: Hashable, Sendable {
     package var behind: Heard?
     /// The time of the newest `GroupBreak` that was applied. It is not stored.
     package var breaksApplied = Timestamp.zero
+    /// What later reports may repeat. It is not stored.
+    package var marked = MarkedReports()
 
     /// The position and append time of a record.
     package struct Heard: Hashable, Sendable {

@@ -47,11 +47,20 @@ extension NodeState {
 
     /// Notes what the store has, at the moment when the node became silent.
     package mutating func note(_ matches: [LogMatch], at moment: Timestamp) {
-        let known = self.matches
-        for match in matches where !known.contains(match) {
+        var known = SortedMap<GroupID, (newest: LogMatch, count: Int)>()
+        for match in self.matches { _ = known.append(match.group, (match, 0)) }
+        for note in notes { known.update(note.match.group) { $0.count += 1 } }
+        var full = SortedMap<GroupID, Bool>()
+        for match in matches where known[match.group]?.newest != match {
             notes.append(NotedMatch(match, noted: moment))
-            let places = notes.indices.filter { notes[$0].match.group == match.group }
-            if places.count > NotedMatch.most { notes.remove(at: places[0]) }
+            if known[match.group]?.count ?? 0 >= NotedMatch.most { full[match.group] = true }
+        }
+        // Each of these groups loses its oldest note.
+        notes = notes.filter { note in
+            full.update(note.match.group) { isDue in
+                defer { isDue = false }
+                return !isDue
+            } ?? true
         }
     }
 }

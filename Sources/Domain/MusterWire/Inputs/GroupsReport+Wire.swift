@@ -18,6 +18,28 @@ extension GroupsReport: WireObject {
         try field(
             "sizes", &sizes, since: 5, default: [],
             "The sizes of groups that the node leads, on the topic events.")
+        try field(
+            "mark", &mark, since: 5,
+            "On the topic heartbeats: the number by which reports of the next 60 seconds repeat these groups."
+        )
+        try field(
+            "repeated", &repeated, since: 5, default: [],
+            "On the topic heartbeats: earlier reports of this start that hold again, by rising marks."
+        )
+    }
+}
+
+extension RepeatedReport: WireObject {
+    package static let shape = SchemaShape(
+        "repeatedReport", "An earlier report, said again with the present numbers.")
+    package static var zero: Self { Self(mark: 0, changes: "") }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("mark", &mark, "The mark of the earlier report.")
+        try field(
+            "changes", &changes,
+            "For each of its groups, separated by commas: how its numbers differ now, or x if it is left out."
+        )
     }
 }
 

@@ -23,6 +23,16 @@ extension NodeUp {
         }
     }
 
+    /// Facts that take groups out of the list of this announcement.
+    package func facts(removing gone: [NodeGroup]) -> [Fact] {
+        guard let capabilities = gone.first?.capabilities else { return [] }
+        return ListedGroups.parts(of: gone).map { part in
+            var list = ListedGroups(capabilities: capabilities, groups: [])
+            list.gone = part.groups.map(\.group)
+            return .nodeGroups(identity, version: groupsVersion, list)
+        }
+    }
+
     /// What an input has room for beside its attributes.
     fileprivate static let bytesMax = CloudEvent.inputBytesMax - 4096
 }

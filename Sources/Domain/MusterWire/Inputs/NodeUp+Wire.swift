@@ -77,6 +77,8 @@ extension ListedGroups: WireObject {
         try field(
             "capabilities", keeping: &capabilities, "The capabilities of the engine of all groups.")
         try field("groups", &groups, "The groups.")
+        try field(
+            "gone", &gone, since: 5, default: [], "Groups that leave the list of this version.")
     }
 }
 

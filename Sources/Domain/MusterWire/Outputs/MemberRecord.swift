@@ -25,6 +25,9 @@ package struct MemberRecord: Hashable, Sendable {
     package var refusal: Refusal?
     /// What its agent reports as wrong, the most important first.
     package var problems: [NodeProblem] = []
+    /// Set if its agent may say only what has changed. Another value means that the manager knows no
+    /// earlier report.
+    package var listener: UInt64?
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -126,6 +129,10 @@ extension MemberRecord: WireObject {
         try field(
             "problems", &problems, since: 3, default: [],
             "What its agent reports as wrong, the most important first.")
+        try field(
+            "listener", &listener, since: 5,
+            "Present if its agent may repeat reports and name the groups that are gone. With another value, reports from before must not be repeated."
+        )
     }
 }
 

@@ -53,7 +53,7 @@ extension Messages {
         case .groupsChanged(let node, _, let groups):
             "\(node.text) has " + (groups.isEmpty ? "no group" : counted(groups.count, "group"))
         case .groupsAdded(let identity, _, let added):
-            "\(identity.node.text) lists \(counted(added.groups.count, "more group"))"
+            "\(identity.node.text) lists \(added.difference)"
         case .problemsChanged(let node, let problems): words(problems, of: node)
         case .spaceObserved(let node, let space): words(space, of: node)
         case .stopAnnounced(let node): "\(node.text) reports that it stops"

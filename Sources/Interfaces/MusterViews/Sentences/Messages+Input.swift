@@ -8,7 +8,7 @@ extension Messages {
         switch fact {
         case .nodeUp(let up): "\(up.identity.node.text) reports that it is up"
         case .nodeGroups(let who, _, let listed):
-            "\(who.node.text) lists \(counted(listed.groups.count, "more group"))"
+            "\(who.node.text) lists \(listed.difference)"
         case .nodeStopping(let who): "\(who.node.text) reports that it stops"
         case .nodeReportedDown(let opinion):
             "\(opinion.observer.text) reports that \(opinion.node.text) is down"
@@ -71,5 +71,15 @@ extension Messages {
                 + (node.map { ", and the identity of the data of \($0.text)" } ?? "")
         case .forget(let node): "forget " + (node?.text ?? "the cluster")
         }
+    }
+}
+
+extension ListedGroups {
+    /// How it changes a list, in words.
+    var difference: String {
+        let (more, fewer) = (
+            counted(groups.count, "more group"), counted(gone.count, "group") + " less"
+        )
+        return gone.isEmpty ? more : groups.isEmpty ? fewer : "\(more) and \(fewer)"
     }
 }

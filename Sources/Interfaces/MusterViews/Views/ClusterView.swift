@@ -81,8 +81,7 @@ extension ClusterState {
 
     /// The known nodes, and members that were never heard, by name.
     package var allNodes: [NodeID] {
-        let members = groups.values.flatMap { $0.configuration?.members.map(\.node) ?? [] }
-        return Set(nodes.keys + members).sorted()
+        Set(nodes.keys + nodesInGroups).sorted()
     }
 }
 

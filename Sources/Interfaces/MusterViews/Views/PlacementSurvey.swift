@@ -38,7 +38,8 @@ package struct PlacementSurvey {
         self.named = named
         placement = state.placement(at: now)
         moves = state.movesByGroup
-        zoneNames = Set(placement.hosts.values.map(\.zone)).sorted()
+        zoneNames = Set(placement.hosts.keys.compactMap { state.nodes.look($0) { $0.zone } })
+            .sorted()
         for (group, move) in moves {
             if let node = move.newNode { traffic[node, default: Traffic()].coming += 1 }
             if let node = move.oldNode { traffic[node, default: Traffic()].going += 1 }

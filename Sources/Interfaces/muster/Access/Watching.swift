@@ -17,12 +17,13 @@ enum Watching {
     /// A table on a terminal is redrawn in place. A pipe receives the result again when it changes;
     /// a change of relative times alone does not count.
     static func list<Row: ResultObject>(
-        _ call: Invocation, withEvidence: Bool = true,
+        _ call: Invocation, evidence depth: HeardMessages.Depth? = .whole,
         _ rows: @escaping (ClusterSnapshot) -> [Row]
     ) async throws -> ExitCode {
         try await Query.run(call) { query in
             let state = try query.cluster()
-            let evidence = withEvidence ? try await query.evidence(of: state) : Evidence()
+            let evidence =
+                if let depth { try await query.evidence(of: state, depth) } else { Evidence() }
             var shown = rows(ClusterSnapshot(state, evidence, now: query.now))
             guard call.flag(option.name) else {
                 try call.show(list: shown)
@@ -33,7 +34,7 @@ enum Watching {
                 while !Task.isCancelled {
                     _ = try await follower.next(waitingUpTo: .seconds(1))
                     let snapshot = try await query.snapshot(
-                        of: state.id, follower, withEvidence: withEvidence)
+                        of: state.id, follower, evidence: depth)
                     guard let next = snapshot.map(rows) else { continue }
                     if isScreen(call) || next.resultValue?.lasting != shown.resultValue?.lasting {
                         try redraw(next, call)

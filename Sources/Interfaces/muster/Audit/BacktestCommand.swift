@@ -129,7 +129,8 @@ struct BacktestRun {
                 "cluster \(recording.state.id) had no policy at that time, so nothing was decided",
                 advice: "use a later --to, or a --from at which the cluster has a policy")
         }
-        let lead = (patch.applied(to: policy).lease + policy.lease) * 2
+        let lead =
+            (patch.applied(to: policy).lease + policy.lease) * 2 + recording.state.reportLookBack
         let kept = try await kept(recording, lead: lead)
         let test = try Backtest(recording, patch: patch, starts: kept.starts)
         let feed = try await feed(test, recording, kept, policy, lead: lead)

@@ -76,7 +76,7 @@ enum WaitCommand {
                 var snapshot: ClusterSnapshot?
                 if let cluster = condition.cluster ?? chosen ?? states.first?.id {
                     snapshot = try await query.snapshot(
-                        of: cluster, follower, withEvidence: condition.needsEvidence)
+                        of: cluster, follower, evidence: condition.needsEvidence ? .whole : nil)
                 }
                 result.rows.append(
                     .init(condition: condition.text, outcome: condition.outcome(snapshot)))

@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterCore
 import MusterModel
+import MusterReading
 import MusterViews
 import MusterWire
 
@@ -50,7 +51,7 @@ enum ListCommands {
         let withEvidence = call.flag("lag")
         let status = call.text("status")
         let membership = call.text("membership")
-        return try await Watching.list(call, withEvidence: withEvidence) { snapshot in
+        return try await Watching.list(call, evidence: withEvidence ? .whole : nil) { snapshot in
             let heard = withEvidence ? HeardGroups(snapshot) : nil
             return NodeView.all(snapshot.state, heard).filter {
                 [nil, $0.record.liveness.rawValue].contains(status)
@@ -76,7 +77,7 @@ enum ListCommands {
         result: .list(
             "groups", of: GroupView.self, "the groups, by name", name: "group", empty: "no groups")
     ) { call in
-        try await Watching.list(call) { GroupView.all($0) }
+        try await Watching.list(call, evidence: .present) { GroupView.all($0) }
     }
 
     static let changes = Command(

@@ -12,30 +12,36 @@ extension Query {
     }
 
     /// The evidence that a manager would have now.
-    func evidence(of state: ClusterState) async throws -> Evidence {
-        try await evidence(of: [state])[state.id] ?? Evidence()
+    func evidence(of state: ClusterState, _ depth: HeardMessages.Depth = .whole) async throws
+        -> Evidence
+    {
+        try await evidence(of: [state], depth)[state.id] ?? Evidence()
     }
 
     /// The same for several clusters, whose inputs are read together.
     ///
     /// - Parameter moment: nil: the time of the query.
     func evidence(
-        of states: [ClusterState], at moment: Timestamp? = nil
+        of states: [ClusterState], _ depth: HeardMessages.Depth = .whole,
+        at moment: Timestamp? = nil
     ) async throws -> [ClusterID: Evidence] {
         if let shared = SharedLog.current { return await shared.evidence(of: states.map(\.id)) }
         let known = states.compactMap { state in
             projection.reader.partition(of: state.id).map { (state, $0) }
         }
-        return try await EvidenceLoader(log: log, now: moment ?? now).load(known)
+        return try await EvidenceLoader(log: log, now: moment ?? now).load(known, depth)
     }
 
     /// The state that `follower` has read since the query; nil for an unknown cluster.
+    ///
+    /// - Parameter depth: of its evidence; nil: it has none.
     func snapshot(
-        of cluster: ClusterID, _ follower: JournalFollower, withEvidence: Bool
+        of cluster: ClusterID, _ follower: JournalFollower, evidence depth: HeardMessages.Depth?
     ) async throws -> ClusterSnapshot? {
         guard let state = follower.state(of: cluster) else { return nil }
         let now = max(state.at, Timestamp(milliseconds: call.context.now()))
-        let evidence = withEvidence ? try await evidence(of: [state], at: now)[cluster] : nil
+        guard let depth else { return ClusterSnapshot(state, Evidence(), now: now) }
+        let evidence = try await evidence(of: [state], depth, at: now)[cluster]
         return ClusterSnapshot(state, evidence ?? Evidence(), now: now)
     }
 }

@@ -79,7 +79,7 @@ enum StatusCommand {
         // A server with many clusters keeps their problems.
         let survey = states.count >= HealthSurvey.clustersMin ? SharedLog.current?.survey : nil
         let known = await survey?.problems(of: states) ?? [:]
-        let evidence = try await query.evidence(of: states.filter { known[$0.id] == nil })
+        let evidence = try await query.evidence(of: states.filter { known[$0.id] == nil }, .present)
         let logTime = query.now
         for state in states {
             var found = known[state.id]

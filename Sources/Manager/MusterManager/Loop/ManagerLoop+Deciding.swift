@@ -248,8 +248,8 @@ extension ManagerLoop {
 
     /// Notes whether no group needs an evaluation.
     private mutating func noteRest(_ index: Int, _ subjects: [Subject]) {
-        pipelines[index].restingAt =
-            subjects == [.liveness] ? newest(index).head.hash : nil
+        let isResting = subjects == [.liveness] || subjects == [.liveness, .placement]
+        pipelines[index].restingAt = isResting ? newest(index).head.hash : nil
     }
 
     // MARK: Appending

@@ -30,7 +30,8 @@ extension ManagerLoop {
             effects.append(
                 .begin(
                     ask: ask, partition: partition, since: oldestDeadline(partition),
-                    lookBack: longestLease(partition) * (Policy.downLeases + 1)))
+                    lookBack: longestLease(partition) * (Policy.downLeases + 1)
+                        + reportLookBack(partition)))
             say(.info, "this manager works on partition \(partition)")
         }
     }
@@ -69,6 +70,11 @@ extension ManagerLoop {
         }
     }
 
+    private func reportLookBack(_ partition: Int32) -> Duration {
+        reader.clusters.lazy.filter { $0.partition == partition }.map(\.state.reportLookBack).max()
+            ?? .zero
+    }
+
     /// From when heartbeats are needed: the start of the oldest running deadline.
     private func oldestDeadline(_ partition: Int32) -> Timestamp? {
         var oldest: Timestamp?
@@ -76,7 +82,8 @@ extension ManagerLoop {
             let lease = cluster.state.policy?.lease ?? Policy().lease
             for node in cluster.state.nodes.values {
                 guard let removal = node.removal else { continue }
-                let since = removal.since - lease * (Policy.downLeases + 1)
+                let since =
+                    removal.since - lease * (Policy.downLeases + 1) - cluster.state.reportLookBack
                 oldest = min(oldest ?? since, since)
             }
         }

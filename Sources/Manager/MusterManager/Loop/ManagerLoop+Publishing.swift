@@ -33,7 +33,10 @@ extension ManagerLoop {
             guard owned[partition] != nil, let checkpoint = checkpoints[partition] else { return }
             record = NewRecord(checkpoint.outgoing(), partition)
         case .view(let index, let node, let correlation):
-            guard let view = MemberRecord(reader.clusters.span[index].state, node) else { return }
+            guard var view = MemberRecord(reader.clusters.span[index].state, node) else { return }
+            if view.groups.count(where: { $0.role != nil }) >= RepeatedReport.groupsMin {
+                view.listener = owned[reader.clusters.span[index].partition]?.listener
+            }
             changedViews.published(index, node, groups: view.groups.count, at: now)
             record = NewRecord(
                 view.outgoing(correlation: correlation), reader.clusters.span[index].partition)
@@ -101,7 +104,8 @@ extension ManagerLoop {
         guard let part = owned[partition], !part.publishes, let end = part.journalEnd,
             (reader.positions[partition] ?? .zero) >= end
         else { return }
-        owned.update(partition) { $0.publishes = true }
+        let listener = settings.identity.id.low &+ token()
+        owned.update(partition) { ($0.publishes, $0.listener) = (true, listener) }
         addPipelines()
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
             let state = reader.clusters.span[index].state

@@ -129,6 +129,7 @@ extension ManagerLoop {
         _ batch: RecordBatch, _ index: Int
     ) {
         guard let place = listener(cluster, heard, batch, index) else { return }
+        let report = pipelines[place].evidence.marked.complete(report, at: heard.appended)
         let credible =
             pipelines[place].inFlight.isEmpty
             ? reader.clusters.span[place].state.credible(report, said: heard.appended)

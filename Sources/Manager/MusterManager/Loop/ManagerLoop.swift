@@ -89,6 +89,8 @@ package struct ManagerLoop {
         var journalEnd: Offset?
         /// Whether this manager publishes commands and views of the partition.
         var publishes = false
+        /// Tells this period of work from all others. It knows no report from before.
+        var listener: UInt64?
 
         var isLive: Bool { journalEnd == nil ? false : backlog.isEmpty && publishes }
     }

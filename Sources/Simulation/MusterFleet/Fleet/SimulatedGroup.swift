@@ -166,6 +166,8 @@ package struct SimulatedGroup: Sendable {
         package var catchUp: UInt64 = 20_000
         /// How many bytes per second a copy or a snapshot transfers.
         package var copyRate: UInt64 = 20_000_000
+        /// The entries per second that the learners of some nodes receive instead. They get no snapshot.
+        package var slowLearners = SortedMap<NodeID, UInt64>()
 
         package init() {}
     }
@@ -193,9 +195,11 @@ package struct SimulatedGroup: Sendable {
         for (node, seat) in latest {
             guard var disk = disks[node], disk.store == seat.store else { continue }
             var known = progress[node] ?? Progress(contact: now, match: 0)
-            if node != leader {
+            if seat.role == .learner, let slow = speed.slowLearners[node] {
+                replicate(&disk, &known, to: own, entries: slow * milliseconds / 1000, bytes: 0)
+            } else if node != leader {
                 replicate(
-                    &disk, &known, to: own, entries: speed.catchUp * milliseconds / 1000,
+                    &disk, &known, to: own, entries: max(1, speed.catchUp * milliseconds / 1000),
                     bytes: speed.copyRate * milliseconds / 1000)
             }
             disks[node] = disk
@@ -216,7 +220,7 @@ package struct SimulatedGroup: Sendable {
         disk.last = min(agreement(disk, with: term), own.last)
         disk.term = term
         if disk.last + 1 >= firstIndex {
-            disk.last = min(own.last, disk.last + max(1, entries))
+            disk.last = min(own.last, disk.last + entries)
         } else if !isOutOfReach(disk.last) {
             known.sent += bytes
             if known.sent < self.bytes { return }

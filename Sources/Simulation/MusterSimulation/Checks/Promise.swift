@@ -69,6 +69,10 @@ package enum Promise: String, CaseIterable, Sendable {
     case problemsHaveCauses = "ProblemsHaveCauses"
     /// What `muster status` tells a person to do costs no group its majority.
     case adviceHarmsNothing = "AdviceHarmsNothing"
+    /// A dead node's replicas are elsewhere within a bound, if each group has one good target.
+    case repairsEnd = "RepairsEnd"
+    /// Each of them is copied once, and tried at most once on each bad node.
+    case repairsAreFew = "RepairsAreFew"
     /// No more decisions are made when everything is as wanted.
     case journalComesToRest = "JournalComesToRest"
     /// After the faults have stopped, the projection matches the Raft groups and the policy.

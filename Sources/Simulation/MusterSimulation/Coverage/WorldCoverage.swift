@@ -23,6 +23,8 @@ package struct WorldCoverage: Sendable {
     package var persons: [String: Int] = [:]
     /// By "fault × situation", how often the fault was applied in the situation.
     package var met: [String: Int] = [:]
+    /// The moves that repaired dead nodes beside bad ones, and the fewest that could have.
+    package var repairs = (begun: 0, least: 0)
     var active: [WorldFault.Kind] = []
 
     package init() {}
@@ -60,5 +62,6 @@ package struct WorldCoverage: Sendable {
             self[keyPath: count].merge(other[keyPath: count], uniquingKeysWith: +)
         }
         snapshots += other.snapshots
+        repairs = (repairs.begun + other.repairs.begun, repairs.least + other.repairs.least)
     }
 }

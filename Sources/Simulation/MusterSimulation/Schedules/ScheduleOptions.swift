@@ -46,6 +46,7 @@ package struct ScheduleOptions: Sendable {
     package var statesIncarnations = false
     /// The settings of rough schedules; without effect in others.
     package var rough = Roughness()
+    package var bad = BadNodes()
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])
@@ -113,6 +114,7 @@ package struct ScheduleOptions: Sendable {
         if capabilities.configurationVersion == .readPoint { parts.append("read points") }
         if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
+        if !bad.defects.isEmpty { parts.append(bad.told) }
         if replicas > 0 {
             parts += [
                 "replicas \(replicas)", "zones \(zones)" + (zonesChange ? " change" : ""),
@@ -241,6 +243,7 @@ package struct ScheduleOptions: Sendable {
     /// Removes all faults.
     package mutating func makeCalm() {
         faults = []
+        bad = BadNodes()
         planned = []
         policyChanges = []
         outage = nil

@@ -13,6 +13,8 @@ package struct Simulation: Sendable {
     package var isRough: Bool
     /// Whether the groups have their replicas on some of the nodes.
     package var isPlaced = false
+    /// Whether they have, and some nodes are half broken.
+    package var hasBadNodes = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -89,7 +91,8 @@ package struct Simulation: Sendable {
     ) async -> Outcome {
         var world = World(seed: seed) {
             if isRough { $0.makeRough(seed) }
-            if isPlaced { $0.makePlaced(seed) }
+            if isPlaced || hasBadNodes { $0.makePlaced(seed) }
+            if hasBadNodes { $0.addBadNodes(seed) }
             if isCalm { $0.makeCalm() }
             $0.only = only
         }

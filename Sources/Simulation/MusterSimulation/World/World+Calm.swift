@@ -14,6 +14,10 @@ extension World {
     mutating func becomeCalm() {
         isCalm = true
         tell("calm")
+        options.calmAfter = min(options.calmAfter, sinceDawn)
+        if !options.bad.defects.isEmpty {
+            movesBesideBadNodes = coverage.events["moveStarted"] ?? 0
+        }
         coverage.active = []
         logAwayUntil = now
         // No deadline passes before the log's clock is right, so somebody corrects it.
@@ -48,7 +52,9 @@ extension World {
 
     /// Regularly checks whether the final state has been reached.
     mutating func look() throws {
-        if let moves = coverage.events["moveStarted"], moves > 15 * groups.count {
+        if let moves = coverage.events["moveStarted"],
+            moves - movesBesideBadNodes > 15 * groups.count
+        {
             throw violation(.everythingConverges, "\(moves) moves were started")
         }
         let isLate = sinceDawn > options.calmAfter + Self.patience

@@ -95,6 +95,7 @@ extension World: SimulatedEngine {
         var speed = SimulatedGroup.Speed()
         speed.electionTimeout = .milliseconds(600)
         speed.catchUp = 5000
+        speed.slowLearners = slowLearners
         let (now, elapsed) = (now, now - raftAt)
         raftAt = now
         for group in groups.keys {
@@ -102,6 +103,7 @@ extension World: SimulatedEngine {
             let isShort = hasShortVoter(group)
             keepLed(group)
             _ = with(group) { $0.step(to: now, after: elapsed, speed, &$1) }
+            shakeLeader(of: group)
             noteLeader(group, before: leader)
             guard let losses = groups[group]?.losses, losses != before else { continue }
             if !isShort { throw violation(.noWriteIsLost, "\(group) lost a committed write") }
@@ -110,6 +112,7 @@ extension World: SimulatedEngine {
         }
         coverage.snapshots = groups.values.reduce(0) { $0 + $1.snapshots }
         add(.raft, in: .milliseconds(250))
+        try judgeRepair()
     }
 
     // MARK: What is seen
@@ -123,6 +126,7 @@ extension World: SimulatedEngine {
         var seen = observe(nodes[index].identity.node)
         if !seen.blank { seen.engine = Self.engine }
         seen.deleted = deletedGroups(of: nodes[index].identity.node)
+        addSpace(of: index, to: &seen)
         return seen
     }
 
@@ -171,7 +175,9 @@ extension World: SimulatedEngine {
             throw violation(.noCommandTwice, "\(work.id) is for another start")
         }
         coverage.commands[command.action.name, default: 0] += 1
-        if let outcome = outcomeOnStray(work, index) { return end(work, index, outcome) }
+        if let outcome = outcomeOnStray(work, index) ?? rejection(of: command) {
+            return end(work, index, outcome)
+        }
         switch try begin(work) {
         case .ended(let outcome): end(work, index, outcome)
         case .copying(let copy):

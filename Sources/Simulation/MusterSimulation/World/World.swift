@@ -26,7 +26,7 @@ package struct World {
     /// How long everything may take to converge after the faults have stopped.
     static let patience: Duration = .seconds(150)
 
-    package let options: ScheduleOptions
+    package internal(set) var options: ScheduleOptions
     var dice: SeededGenerator
     var now = World.dawn
     /// How far the clock of the log is ahead of the world's time.
@@ -61,6 +61,9 @@ package struct World {
     var committed = SortedMap<GroupID, UInt64>()
     /// Whether a group lost acknowledged writes by the vote of a short log, or a disk that it needs.
     var hasLostWrites = false
+    var repair = RepairCount()
+    /// How many moves were started until the faults stopped, if there were bad nodes.
+    var movesBesideBadNodes = 0
     var faults = 0
     /// The applied faults with their numbers, for failure reports.
     package internal(set) var story: [String] = []
@@ -246,7 +249,10 @@ package struct World {
         case .wish: wishOfLeader()
         case .planned(let fault): make(fault)
         case .policy: changePolicy()
-        case .calm: becomeCalm()
+        case .calm where isCalm: break
+        case .calm:
+            try demandRepair()
+            becomeCalm()
         case .look: try look()
         }
     }
@@ -275,6 +281,7 @@ package struct World {
             for event in reference.newest {
                 narrate(EventNotation.line(event))
                 noteGivenUp(event, before: reference.states[sequence])
+                noteRepair(event, before: reference.states[sequence])
             }
         }
         _ = neighbour?.note(found, in: log)

@@ -1,0 +1,123 @@
+import MusterCore
+package import MusterModel
+package import MusterWire
+
+/// The recent heartbeats and facts of one cluster, in the order of their times.
+package struct HeardMessages {
+    package var messages: [(message: InputMessage, heard: Evidence.Heard)] = []
+    private let state: ClusterState
+    /// Earlier reports count only if later ones repeat them.
+    private let begin: Timestamp
+
+    /// How much of the past the evidence has.
+    package enum Depth: Sendable {
+        /// All that a manager would have.
+        case whole
+        /// Enough for the health of groups and for problems. Of a group in which nothing is wrong or in
+        /// progress, it does not tell for how long that has been so.
+        case present
+    }
+
+    package init(of state: ClusterState, since begin: Timestamp) {
+        self.state = state
+        self.begin = begin
+    }
+
+    package func evidence(_ depth: Depth) -> Evidence {
+        guard depth == .present, state.index.isKept, let newest = messages.last?.heard.appended
+        else {
+            return evidence(since: begin)
+        }
+        // Two views show which members keep up.
+        let recent = max(begin, newest - (state.policy ?? Policy()).observationInterval * 5 / 2)
+        let latest = evidence(since: recent)
+        var needed: [GroupID: [NodeID]?] = [:]
+        for (place, group) in state.groups.keys.enumerated() {
+            let unheard = state.groups.look(at: place) { unheardMembers(of: group, $0, latest) }
+            if unheard != [] { needed[group] = .some(unheard) }
+        }
+        if needed.isEmpty { return latest }
+        return evidence(since: recent) { group, observer in
+            needed[group].map { $0?.contains(observer) ?? true } ?? false
+        }
+    }
+
+    /// - Parameters:
+    ///   - recent: from then on, all reports count.
+    ///   - isNeeded: whether an earlier report of a node about a group counts; nil: none does.
+    private func evidence(since recent: Timestamp, isNeeded: ((GroupID, NodeID) -> Bool)? = nil)
+        -> Evidence
+    {
+        var evidence = Evidence()
+        for (message, heard) in messages {
+            let isEarly = heard.appended < recent
+            var report: GroupsReport
+            switch message.content {
+            case .report(let soft) where isEarly && (isNeeded == nil || heard.appended < begin):
+                evidence.marked.note(soft, at: heard.appended)
+                continue
+            case _ where heard.appended < begin: continue
+            case .report(let soft) where isEarly:
+                report = evidence.marked.complete(soft, at: heard.appended)
+            case .fact(.groupObserved(let told)) where isEarly: report = told
+            default:
+                state.hear(message, heard, &evidence)
+                continue
+            }
+            let observer = report.observer.node
+            report.groups.removeAll { isNeeded?($0.group, observer) != true }
+            evidence.apply(state.breaks)
+            state.hear(complete: report, heard, &evidence)
+        }
+        return evidence
+    }
+
+    /// The members of a calm group whose own agents have not spoken of it; nil if the group is not calm.
+    private func unheardMembers(of group: GroupID, _ known: GroupState, _ latest: Evidence)
+        -> [NodeID]?
+    {
+        guard known.isPlain, state.seats.of(group).isEmpty, let seen = latest.groups[group],
+            let observation = seen.view, observation.view.confirmed, observation.commitBefore != nil
+        else { return nil }
+        var unheard: [NodeID] = []
+        for member in observation.view.members {
+            let node = member.member.node
+            guard state.nodes.look(node, { $0.liveness == .up }) == true,
+                let own = seen.members[node],
+                own.outOfContactSince == nil, own.caughtUpSince != nil
+            else { return nil }
+            if own.own == nil { unheard.append(node) }
+        }
+        return unheard
+    }
+}
+
+extension ClusterState {
+    /// Adds a heartbeat, a report or a start to the evidence.
+    package func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence)
+    {
+        evidence.apply(breaks)
+        switch message.content {
+        case .heartbeat(let heartbeat):
+            let isCurrent = nodes.isCurrent(heartbeat.identity)
+            evidence.hear(heartbeat, heard, lease: lease, isCurrent: isCurrent)
+        case .report(let report):
+            hear(complete: evidence.marked.complete(report, at: heard.appended), heard, &evidence)
+        case .fact(.groupObserved(let report)): hear(complete: report, heard, &evidence)
+        case .fact(.nodeUp(let up)):
+            let isCurrent = nodes.isCurrent(up.identity)
+            evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
+        case .fact, .request: break
+        }
+    }
+
+    fileprivate func hear(
+        complete report: GroupsReport, _ heard: Evidence.Heard, _ evidence: inout Evidence
+    ) {
+        if let credible = credible(report, said: heard.appended) {
+            evidence.hear(credible, heard, lease: lease)
+        }
+    }
+
+    private var lease: Duration { policy?.lease ?? Policy().lease }
+}
