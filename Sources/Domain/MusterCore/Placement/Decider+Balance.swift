@@ -13,7 +13,7 @@ extension Decider {
         let relief = relief(atMost: min(places - urgent, most), starter)
         let limit = min(places - moving.count, most)
         if !relief.moves.isEmpty || limit <= 0 || balanceObstacle != nil { return relief }
-        let isEven = placement.isEven && !placement.hasZones
+        let isEven = placement(for: starter).isEven && !placement.hasZones
         let replicas = plan(atMost: isEven ? 0 : limit, starter) { _, state, placement in
             placement.balance(state.voters, of: cluster.replicas(of: state), demand(of: state))
                 .map(Need.choice) ?? .nothing
@@ -45,7 +45,7 @@ extension Decider {
     }
 
     private func leaders(atMost limit: Int, _ starter: Starter) -> Plan {
-        if placement.areLeadersEven { return Plan() }
+        if placement(for: starter).areLeadersEven { return Plan() }
         var leaders = plan(atMost: limit, starter) { group, state, placement in
             guard let old = state.leader, demand(of: state).failed == nil,
                 let new = placement.leader(of: state.voters, insteadOf: old),

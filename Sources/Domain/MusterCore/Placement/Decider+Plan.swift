@@ -26,6 +26,13 @@ extension Decider {
         case person
     }
 
+    /// The nodes as the starter of moves sees them.
+    func placement(for starter: Starter) -> Placement {
+        var seen = placement
+        if starter == .person { seen.endPauses() }
+        return seen
+    }
+
     /// A move in each group that needs a change, and that nobody else changes. Each sees those before it.
     ///
     /// - Parameter order: the places of the groups; nil: all.
@@ -34,8 +41,7 @@ extension Decider {
         _ needed: (GroupID, borrowing GroupState, Placement) -> Need
     ) -> Plan {
         if limit <= 0 || order?.isEmpty == true { return Plan() }
-        var (placement, plan) = (placement, Plan())
-        if starter == .person { placement.endPauses() }
+        var (placement, plan) = (self.placement(for: starter), Plan())
         for index in order ?? Array(0..<groups.count) {
             if plan.moves.count == limit { break }
             let group = groups.keys[index]
