@@ -1,5 +1,6 @@
 import Foundation
 import MusterRabbit
+import MusterTesting
 import MusterTools
 
 /// An Erlang with small stand-ins for those modules of RabbitMQ that the agent's functions call.
@@ -32,7 +33,7 @@ struct FakeBroker {
         try files.createDirectory(
             at: place, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o755])
         defer { try? files.removeItem(at: place) }  // it may be gone already
-        let broker = FakeBroker(folder: place.path(), port: try freePort())
+        let broker = FakeBroker(folder: place.path(), port: ClosedPort(isForServer: true).number)
         try Data("secret".utf8).write(to: place.appending(path: "cookie"))
         for (name, text) in modules(isStarted: isStarted, queues: queues).merging(
             more, uniquingKeysWith: { $1 })
@@ -54,7 +55,6 @@ struct FakeBroker {
 
     private enum Problem: Error {
         case ended(String)
-        case noPort
     }
 
     private func start() throws -> Tool {
@@ -94,20 +94,4 @@ struct FakeBroker {
         ]
     }
 
-    /// A port that was free a moment ago.
-    private static func freePort() throws -> UInt16 {
-        let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-        defer { close(listener) }
-        var address = sockaddr_in()
-        address.sin_family = sa_family_t(AF_INET)
-        address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-        let isBound = withUnsafeMutablePointer(to: &address) { place in
-            place.withMemoryRebound(to: sockaddr.self, capacity: 1) { place in
-                bind(listener, place, length) == 0 && getsockname(listener, place, &length) == 0
-            }
-        }
-        guard isBound else { throw Problem.noPort }
-        return UInt16(bigEndian: address.sin_port)
-    }
 }

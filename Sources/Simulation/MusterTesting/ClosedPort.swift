@@ -7,7 +7,10 @@ package struct ClosedPort: Sendable {
     package let number: UInt16
 
     /// Reserves a free port until the process ends.
-    package init() {
+    ///
+    /// - Parameter isForServer: lets a server with `SO_REUSEADDR` listen there. The system still
+    ///   gives the port to no client.
+    package init(isForServer: Bool = false) {
         let socket = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         var address = sockaddr_in()
         address.sin_family = sa_family_t(AF_INET)
@@ -20,6 +23,8 @@ package struct ClosedPort: Sendable {
         }
         precondition(socket >= 0 && isBound, "no free port: \(errno)")
         number = UInt16(bigEndian: address.sin_port)
+        var isShared: Int32 = isForServer ? 1 : 0
+        setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &isShared, socklen_t(MemoryLayout<Int32>.size))
     }
 
     /// Some HTTP URLs with different closed ports.
