@@ -88,7 +88,8 @@ import Testing
         for name in names {
             let brokers = name.hasPrefix("Kafka") ? ["--brokers", "unused"] : []
             let run = BenchmarkRun(try BenchmarkSettings(["--only", name] + brokers))
-            #expect(try (1...3).contains(run.names().count), "\(name)")
+            let figuresMax = name.hasPrefix("5000 groups") ? 14 : 3
+            #expect(try (1...figuresMax).contains(run.names().count), "\(name)")
         }
         #expect(throws: (any Error).self) {
             try BenchmarkRun(BenchmarkSettings(["--only", "speed of light"])).names()

@@ -31,6 +31,19 @@ import Testing
         #expect(tried > 30_000)
     }
 
+    @Test func `a group with too many replicas gives up that of a suspect node first`() {
+        let nodes = PlacedCluster.names(4)
+        for suspect in nodes {
+            var hosts = SortedMap<NodeID, Placement.Host>()
+            for node in nodes {
+                hosts[node] = Placement.Host(
+                    store: Identifier(high: 0, low: 1), zone: "", keeps: true,
+                    takes: node != suspect, isUp: true)
+            }
+            #expect(Placement(hosts: hosts).repair(nodes, to: 3)?.old == suspect)
+        }
+    }
+
     @Test func `a death moves only what was lost, and a new node gets no more than its share`() {
         var random = SeededGenerator(seed: 7)
         for _ in 0..<12 {

@@ -55,12 +55,13 @@ extension Placement {
         }
     }
 
+    /// The replica that a group can spare best. One that may not vote comes before all others.
     private func fullest(_ group: [NodeID]) -> NodeID? {
         let zones = group.map(zone)
         func rank(_ node: NodeID) -> (Int, Int, Int, NodeID) {
             let zone = zone(of: node)
-            let isUp = hosts.look(node) { $0.isUp } ?? false
-            return (isUp ? 0 : 1, zones.count { $0 == zone }, excess(of: node), node)
+            let doubt = hosts.look(node) { $0.takes ? 0 : $0.isUp ? 1 : 2 } ?? 2
+            return (doubt, zones.count { $0 == zone }, excess(of: node), node)
         }
         return group.max { rank($0) < rank($1) }
     }
