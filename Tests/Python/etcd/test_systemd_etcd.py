@@ -204,6 +204,9 @@ class SystemdTests(unittest.TestCase):
         self.certify(new)
         self.install(new, "e4")
         self.plant(new, "/var/lib/etcd/default", "etcd")
+        # Only the leader's agent reports the group, so e3 must not lead when its agent stops.
+        self.muster.request("transfer", "etcd", "e1")
+        self.muster.wait("kv", "change/e1=ended")
         # etcd adds nobody beside a voter that is not healthy. Without its agent e3 counts as such, so it has to leave first.
         self.old[2].run("systemctl stop muster-agent@e3")
         self.muster.wait("kv", "node/e3=down")
