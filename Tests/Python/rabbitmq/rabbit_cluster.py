@@ -142,7 +142,8 @@ class Broker:
     def evaluate(self, expression):
         """Evaluates an Erlang expression in the broker. Returns its value, which must be one that JSON has."""
         # erl_call succeeds if the expression is wrong. The marks show that there is a value.
-        text = f'io:format("@@~ts@@", [rabbit_json:encode({expression})]).\n'
+        text = (f'try io:format("@@~ts@@", [rabbit_json:encode({expression})]) '
+                'catch ThrownKind:ThrownReason -> io:format("~p", [{ThrownKind, ThrownReason}]) end.\n')
         # A broker refuses a name whose last connection it has not yet seen end, so each call has its own.
         words = [program("erl_call"), "-address", f"127.0.0.1:{self.distribution}", "-h", f"test{secrets.token_hex(8)}",
                  "-c", self.cluster.cookie.read_text(), "-fetch_stdout", "-no_result_term", "-timeout", str(PATIENCE), "-e"]

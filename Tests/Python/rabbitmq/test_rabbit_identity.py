@@ -26,6 +26,11 @@ ARGUMENTS = '[{<<"x-queue-type">>, longstr, <<"quorum">>}, {<<"x-quorum-initial-
 DECLARE = f'{{new, _}} = rabbit_amqqueue:declare({QUEUE}, true, false, {ARGUMENTS}, none, <<"test">>)'
 
 
+def attempt(expression):
+    """Whether the expression succeeds. RabbitMQ may refuse a change of a queue while its members start, stop or elect."""
+    return f"try {expression}, true catch _:_ -> false end"
+
+
 def members(broker):
     """The members of the queue `orders`, as RabbitMQ has them."""
     found = f"{FIND}, {{ok, All, _}} = ra:members(amqqueue:get_pid(Q)), lists:sort([atom_to_binary(Node) || {{_, Node}} <- All])"
@@ -95,9 +100,9 @@ class QueueTests(unittest.TestCase):
             keeps(muster, brokers)
             self.ignores_backups(muster, brokers, earlier)
             self.ages(muster, brokers)
-            first.evaluate(f"begin {DELETE}, ok end")
+            until("the queue is deleted", lambda: first.evaluate(attempt(DELETE)))
             until("its group is gone", lambda: not muster.voters())
-            first.evaluate(f"begin {DECLARE}, ok end")
+            until("the queue is declared", lambda: first.evaluate(attempt(DECLARE)))
             self.is_repaired(muster, brokers)
             self.ages(muster, brokers)
             self.is_declared_at_once(muster, first)
@@ -134,7 +139,7 @@ class QueueTests(unittest.TestCase):
     def is_declared_at_once(self, muster, broker):
         """No agent sees the queue missing. A change of the old queue is refused, although its condition fits the new one."""
         old = broker.evaluate(f'begin {FIND}, maps:get(muster_incarnation, amqqueue:get_options(Q), <<"none">>) end')
-        broker.evaluate(f"begin {DELETE}, {DECLARE}, ok end")
+        until("the queue is declared again", lambda: broker.evaluate(f"begin {attempt(DELETE)}, {attempt(DECLARE)} end"))
         change = f"""try {MODULE},
             {FIND}, {{ok, All, {{_, Leader}} = Id}} = ra:members(amqqueue:get_pid(Q)), [{{_, Other}} | _] = All -- [Id],
             Remove = fun(Of, If) -> rpc:call(Leader, Module, change, [[{{0, <<"/">>, <<"orders">>, Of, remove, atom_to_binary(Other), If}}]]) end,
