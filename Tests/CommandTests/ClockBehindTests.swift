@@ -1,9 +1,21 @@
 import Foundation
 import Testing
 
-/// The warning of `status` after the log's clock was set back.
+/// Answers of commands when the times of records differ from the clock.
 @Suite(.timeLimit(.minutes(30)))
 struct ClockBehindTests {
+    @Test func `a report counts although the newest heartbeat is a minute older`() async throws {
+        try await Scene.withManager { scene in
+            try scene.sqlite("UPDATE records SET time = time - 60000 WHERE topic = 'heartbeats'")
+            let report = Scene.event("groupObserved", Scene.report(learners: [4: 40], index: 8))
+            try await scene.publish([Scene.nodeUp(4), report])
+            try await scene.waitUntilDecided()
+            try await scene.publish([report])
+            let page = try await scene.muster("node", "n4").out
+            #expect(page.contains(/\ng1 +learner +no +- +- +60 +0 ms/), "\(page)")
+        }
+    }
+
     @Test func `status shows how far the log's clock is behind until it has caught up`()
         async throws
     {

@@ -72,8 +72,8 @@ package struct EvidenceLoader {
             $0.position.partition.topic == .heartbeats
         }
         if let newest = heartbeats.map(\.appended).max() {
-            for index in found.indices where found[index].heard.appended - newest > LogClock.leapMin
-            {
+            let latest = max(newest, now) + LogClock.leapMin
+            for index in found.indices where found[index].heard.appended > latest {
                 found[index].heard.appended = newest
             }
         }
