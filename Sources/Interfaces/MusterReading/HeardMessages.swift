@@ -23,6 +23,7 @@ package struct HeardMessages {
         self.begin = begin
     }
 
+    /// What the messages show, as far back as the depth says.
     package func evidence(_ depth: Depth) -> Evidence {
         guard depth == .present, state.index.isKept, let newest = messages.last?.heard.appended
         else {

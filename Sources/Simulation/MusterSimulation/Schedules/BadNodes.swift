@@ -3,6 +3,7 @@ internal import MusterTesting
 
 /// The nodes of a schedule that are half broken until the faults stop.
 package struct BadNodes: Sendable {
+    /// How a node is half broken.
     package enum Defect: String, CaseIterable, Sendable {
         /// Every command that would give it a replica fails.
         case rejects
