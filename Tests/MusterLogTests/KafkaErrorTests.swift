@@ -88,6 +88,27 @@ struct KafkaErrorTests {
         }
     }
 
+    @Test(arguments: [Topic.events, .journal])
+    func `the ends of a partition are found after its leader has died`(topic: Topic) async throws {
+        let brokers = try MockBrokers(2)
+        for topic in Topic.allCases { brokers.create("m.\(topic.name)", 1) }
+        brokers.setLeader(of: "m.\(topic.name)", 0, to: 1)
+        var options = try KafkaOptions(url: "kafka://\(brokers.servers)/m")
+        options.timeout = .seconds(60)
+        let log = try await KafkaLog.open(options)
+        let partition = TopicPartition(topic, 0)
+        let before = try await log.range(of: partition)
+
+        // The brokers name the dead leader until they have elected another one.
+        brokers.setDown(1, true)
+        async let during = log.range(of: partition)
+        try await Task.sleep(for: .milliseconds(500))
+        brokers.setLeader(of: "m.\(topic.name)", 0, to: 2)
+        #expect(try await during == before)
+        #expect(try await log.range(of: partition) == before)
+        await log.close()
+    }
+
     @Test func `the newer protocol of consumer groups is refused with the reason`() throws {
         var options = try KafkaOptions(url: "kafka://localhost/m")
         let error = #expect(throws: LogError.self) { try options.set("group.protocol", "consumer") }

@@ -48,6 +48,10 @@ final class MockBrokers: @unchecked Sendable {
             cluster, request.rawValue, versions.lowerBound, versions.upperBound)
     }
 
+    func setLeader(of topic: String, _ partition: Int32, to broker: Int32) {
+        _ = rd_kafka_mock_partition_set_leader(cluster, topic, partition, broker)
+    }
+
     func setDown(_ broker: Int32, _ isDown: Bool) {
         _ =
             isDown

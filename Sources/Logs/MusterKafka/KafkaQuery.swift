@@ -29,13 +29,12 @@ final class KafkaQuery: Sendable {
 
     init(_ options: KafkaOptions) throws(LogError) {
         client = try Self.client(options, isolation: "read_uncommitted")
-        for topic in Topic.allCases { client.handle(of: topic) }
     }
 
     private static func client(
         _ options: KafkaOptions, isolation: String
     ) throws(LogError) -> KafkaClient {
-        try KafkaClient(
+        let client = try KafkaClient(
             RD_KAFKA_CONSUMER, options,
             [
                 ("isolation.level", isolation), ("auto.offset.reset", "error"),
@@ -43,6 +42,9 @@ final class KafkaQuery: Sendable {
                 // protocol.
                 ("log.connection.close", "true"),
             ])
+        // librdkafka follows the leaders of a topic only if the client has a handle of it.
+        for topic in Topic.allCases { client.handle(of: topic) }
+        return client
     }
 
     /// Runs a request on a queue, without blocking the caller's thread.
@@ -279,20 +281,25 @@ final class KafkaQuery: Sendable {
 
     /// Repeats a request while the partition has no leader, or the client knows only the previous
     /// one. Ends with the time-out.
+    ///
+    /// A request to a dead leader gets no answer, so the first attempt is short. The next ones have
+    /// more time, because the leader may be slow.
     private func retry(
         _ partition: TopicPartition, _ asked: KafkaClient,
         _ request: (Int32) -> rd_kafka_resp_err_t
     ) throws(LogError) {
         let began = ContinuousClock.now
         let deadline = began + options.timeout
+        var turn = Duration.seconds(1)
         while true {
             if isEnding.withLock({ $0 }) { throw .closed(log: options.url) }
-            let left = (deadline - ContinuousClock.now).milliseconds
+            let left = min(turn, deadline - ContinuousClock.now).milliseconds
             let code = request(Int32(clamping: max(1, left)))
+            if code == RD_KAFKA_RESP_ERR__TIMED_OUT { turn *= 3 }
             switch code {
             case RD_KAFKA_RESP_ERR_NO_ERROR:
                 return
-            case RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION,
+            case RD_KAFKA_RESP_ERR__TIMED_OUT, RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION,
                 RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE,
                 RD_KAFKA_RESP_ERR_FENCED_LEADER_EPOCH, RD_KAFKA_RESP_ERR_UNKNOWN_LEADER_EPOCH,
                 RD_KAFKA_RESP_ERR__TRANSPORT, RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR:
