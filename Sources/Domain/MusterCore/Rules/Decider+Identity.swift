@@ -24,9 +24,14 @@ extension Decider {
     ///
     /// - Parameter silent: consider only groups with one of these nodes.
     func noteMatches(_ node: NodeID, _ known: NodeState, silent: [NodeID]) -> [Event] {
-        noteMatches(node, known) { group in
+        func isMeant(_ group: GroupID) -> Bool {
             groups.look(group) { state in silent.contains { state.has($0) } } ?? false
         }
+        // The leaders' views explain the silence, also if they have no new entry.
+        for group in cluster.groups(of: node).prefix(Self.witnessesMax) where isMeant(group) {
+            _ = committedMatch(known.identity, group)
+        }
+        return noteMatches(node, known, in: isMeant)
     }
 
     /// Goes on if the last decision was full. A server whose agent is silent may get more entries all the

@@ -97,7 +97,7 @@ extension Decider {
     }
 
     /// The decision to remove a node with replicas contains the views of so many of its groups.
-    private static let witnessesMax = 64
+    static let witnessesMax = 64
 
     /// What the leader of a group says about a silent member.
     private enum Testimony: Equatable {
