@@ -86,6 +86,23 @@ import Testing
         #expect((4...7).contains(Self.told(in: world).count))
     }
 
+    @Test func `a group that a deletion has taken from the list is listed again, once`() {
+        var world = Self.leading(Self.second)
+        var record = MemberRecord.zero
+        (record.cluster, record.node) = (AgentWorld.cluster, AgentWorld.node)
+        (record.store, record.start) = (world.identity.store, world.identity.start)
+        record.groups = [.init(group: Self.group, role: .voter, leader: true, sync: nil)]
+        record.groups[0].isUnlisted = true
+        world.give(.member(record))
+        world.wait(.seconds(3))
+        // This view was decided before the list reached the log.
+        #expect(Self.announcements(in: world) == 0)
+        record.at = world.broker
+        world.give(.member(record))
+        for _ in 0..<30 { world.wait(.seconds(2)) }
+        #expect(Self.announcements(in: world) == 1)
+    }
+
     @Test(arguments: [
         Command.Action.removeMember, .syncGroup(source: AgentWorld.node, scope: .full),
     ])

@@ -295,6 +295,16 @@ enum GoldenMessages {
         }
     }
 
+    private static let unlistedMembers = [MemberRecord(Sample.state, Sample.n1)].compactMap {
+        view in
+        view.map { view in
+            var record = view
+            record.groups[0].isUnlisted = true
+            return GoldenMessage(
+                name: "member.unlisted", type: .member, record: record.outgoing(correlation: "c-1"))
+        }
+    }
+
     private static let views: [GoldenMessage] =
         commands.map {
             GoldenMessage(name: $0.type.shortName, type: $0.type, record: $0.outgoing())
@@ -306,7 +316,7 @@ enum GoldenMessages {
                     record: $0.outgoing(correlation: "c-1"))
             }
         }
-        + laterMembers + listenedMembers
+        + laterMembers + listenedMembers + unlistedMembers
         + snapshots.compactMap { name, snapshot in
             snapshot.outgoing().map { GoldenMessage(name: name, type: .snapshot, record: $0) }
         }

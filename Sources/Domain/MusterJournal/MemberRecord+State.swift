@@ -22,7 +22,7 @@ extension MemberRecord {
         address = known.address
         zone = known.zone
         var entries = SortedMap<GroupID, GroupEntry>()
-        let present = store
+        let (present, listed) = (store, known.groups)
 
         for group in state.groups(of: node) {
             let entry = state.groups.look(group) { known -> GroupEntry? in
@@ -30,6 +30,7 @@ extension MemberRecord {
                 var entry = GroupEntry(
                     group: group, role: member.role, leader: known.leader == node, sync: nil)
                 if member.store != present { entry.store = member.store }
+                entry.isUnlisted = entry.store == nil && listed.entry(group) == nil
                 return entry
             }
             if let entry = entry ?? nil { _ = entries.append(group, entry) }

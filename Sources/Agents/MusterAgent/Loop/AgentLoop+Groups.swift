@@ -49,13 +49,29 @@ extension AgentLoop {
         return ended
     }
 
+    /// Lists the groups again that the cluster has taken from this node's list. The deletion of a
+    /// group does that for all nodes, also for those that have seen only its successor.
+    mutating func listAgain(_ observation: NodeObservation) {
+        guard let record = ownRecord, record.at > listed,
+            !outbox.contains(where: \.isAnnouncement)
+        else { return }
+        let unlisted = Set(record.groups.lazy.filter(\.isUnlisted).map(\.group))
+        guard unlisted.contains(where: { observation.list.entry($0) != nil }) else { return }
+        announceChange(of: observation.list.filter { !unlisted.contains($0.group) })
+    }
+
+    /// The members view of this start of the node.
+    private var ownRecord: MemberRecord? {
+        roster[identity.node].flatMap {
+            $0.store == identity.store && $0.start == identity.start ? $0 : nil
+        }
+    }
+
     /// Reports a group again if a majority confirms this node as its leader, and the cluster still does
     /// not know that. A late deletion or a late report may have displaced it. The pauses double,
     /// because the cluster may have a reason.
     mutating func repeatLeaderships(_ observation: NodeObservation) {
-        guard now >= doubt.due, let record = roster[identity.node],
-            record.store == identity.store, record.start == identity.start
-        else { return }
+        guard now >= doubt.due, let record = ownRecord else { return }
         let known = Set(record.groups.filter(\.leader).map(\.group))
         let earlier = doubt.rounds
         doubt = LeadershipDoubt(due: now + Self.lateMax)

@@ -50,6 +50,7 @@ extension AgentLoop {
         clock.note(moment, sent: letter.sent)
         failures = 0
         retryAt = .zero
+        if letter.isAnnouncement { listed = max(listed, moment) }
         switch letter.meaning {
         case .announcement:
             if announced == nil { announced = moment }
@@ -194,6 +195,7 @@ extension AgentLoop {
         publishSpace(observation)
         if phase == .looking || phase == .announcing { return }
         publish(observation.problems)
+        listAgain(observation)
         repeatLeaderships(observation)
         if !observation.groups.isEmpty { publish(observation.groups) }
     }

@@ -40,6 +40,8 @@ package struct AgentLoop: Sendable {
     var groupsVersion: UInt64 = 1
     /// Whether an attempt to publish a part of this version has failed, and may still reach the log.
     var isListInDoubt = false
+    /// When the log received the latest part of the list, by its own clock.
+    var listed = Timestamp.zero
     /// Whether entries of this version were changed or taken out.
     var isListRevised = false
     var clock = BrokerClock()

@@ -31,7 +31,7 @@ extension Placement {
             return Choice(old: lost, new: nil, why: .lost)
         }
         if let lost { return Choice(old: lost, new: nil, why: .lost) }
-        guard group.count > replicas, let worst = fullest(group) else { return nil }
+        guard group.count > replicas, let worst = mostDispensable(group) else { return nil }
         return Choice(old: worst, new: nil, why: .surplus)
     }
 
@@ -56,7 +56,7 @@ extension Placement {
     }
 
     /// The replica that a group can spare best. One that may not vote comes before all others.
-    private func fullest(_ group: [NodeID]) -> NodeID? {
+    private func mostDispensable(_ group: [NodeID]) -> NodeID? {
         let zones = group.map(zone)
         func rank(_ node: NodeID) -> (Int, Int, Int, NodeID) {
             let zone = zone(of: node)

@@ -39,6 +39,8 @@ package struct MemberRecord: Hashable, Sendable {
         package var sync: SyncStatus?
         /// The store of the member, if the node has another one by now.
         package var store: StoreID?
+        /// Whether its present store is a member, but its list of groups lacks this one.
+        package var isUnlisted = false
 
         package init(group: GroupID, role: MemberRole?, leader: Bool, sync: SyncStatus?) {
             self.group = group
@@ -147,5 +149,8 @@ extension MemberRecord.GroupEntry: WireObject {
         try field(
             "store", &store, since: 5,
             "The store of the member, if the node has another one by now.")
+        try field(
+            "unlisted", &isUnlisted, since: 5, default: false,
+            "Whether it is a member, but has not listed the group, or not since a deletion.")
     }
 }
