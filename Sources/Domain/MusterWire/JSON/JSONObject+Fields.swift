@@ -4,6 +4,13 @@
 extension JSONObject: FieldVisitor {
     package typealias Failure = JSONReadError
 
+    /// An optional member. Many libraries write null for one that is not set, so inputs may.
+    @inline(__always)
+    private mutating func optional(_ name: StaticString) -> JSONValue? {
+        guard let member = member(name) else { return nil }
+        return member.isNull && value.strictness != .exact ? nil : member
+    }
+
     @inline(never)
     package mutating func callAsFunction<Value: WireForm>(
         _ name: StaticString, _ value: inout Value, _ about: StaticString
@@ -15,7 +22,7 @@ extension JSONObject: FieldVisitor {
     package mutating func callAsFunction<Value: WireForm>(
         _ name: StaticString, _ value: inout Value?, since release: Int, _ about: StaticString
     ) throws(JSONReadError) {
-        value = try member(name).map(Value.init(reading:))
+        value = try optional(name).map(Value.init(reading:))
     }
 
     @inline(never)
@@ -23,14 +30,14 @@ extension JSONObject: FieldVisitor {
         _ name: StaticString, _ value: inout Value, since release: Int, default initial: Value,
         _ about: StaticString
     ) throws(JSONReadError) {
-        value = try member(name).map(Value.init(reading:)) ?? initial
+        value = try optional(name).map(Value.init(reading:)) ?? initial
     }
 
     @inline(never)
     package mutating func callAsFunction<Value: WireForm>(
         _ name: StaticString, keeping value: inout Value, _ about: StaticString
     ) throws(JSONReadError) {
-        if let member = member(name) { value = try Value(reading: member) }
+        if let member = optional(name) { value = try Value(reading: member) }
     }
 
     package mutating func constant(

@@ -18,7 +18,8 @@ package enum RFC3339 {
 
     /// Returns the milliseconds since 1970 of a time such as `2026-03-01T14:03:00Z` or
     /// `…00.25+02:00`; nil if the text is not a valid time. Digits after the milliseconds are
-    /// ignored. A leap second (`:60` in minute 59) is read as the second before it.
+    /// ignored. A leap second (`:60` in minute 59) is read as the second before it. As many programs
+    /// write it, a space may stand for `T`, and an offset may lack its colon.
     package static func milliseconds(_ text: String) -> Int64? {
         var text = text
         return text.withUTF8 { milliseconds(UnsafeRawBufferPointer($0)) }
@@ -28,7 +29,8 @@ package enum RFC3339 {
     package static func milliseconds(_ text: UnsafeRawBufferPointer) -> Int64? {
         var scan = Scan(bytes: text)
         guard let year = scan.number(4), scan.take("-"), let month = scan.number(2),
-            scan.take("-"), let day = scan.number(2), scan.take("T") || scan.take("t"),
+            scan.take("-"), let day = scan.number(2),
+            scan.take("T") || scan.take("t") || scan.take(" "),
             let hour = scan.number(2), scan.take(":"), let minute = scan.number(2),
             scan.take(":"), let second = scan.number(2), let fraction = scan.fraction(),
             let offset = scan.offset(), scan.place == text.count,
@@ -86,13 +88,13 @@ package enum RFC3339 {
             return first * 100 + (second ?? 0) * 10 + (third ?? 0)
         }
 
-        /// `Z` or `+hh:mm`, as minutes.
+        /// `Z`, `+hh:mm` or `+hhmm`, as minutes.
         mutating func offset() -> Int64? {
             if take("Z") || take("z") { return 0 }
             let isEast = take("+")
-            guard isEast || take("-"), let hours = number(2), take(":"),
-                let minutes = number(2), hours < 24, minutes < 60
-            else { return nil }
+            guard isEast || take("-"), let hours = number(2) else { return nil }
+            _ = take(":")
+            guard let minutes = number(2), hours < 24, minutes < 60 else { return nil }
             return (isEast ? 1 : -1) * (hours * 60 + minutes)
         }
     }
