@@ -29,6 +29,7 @@ let logs = [
 let manager = [
     module("Manager/MusterManager", rules, ["MusterLogChoice"]),
     module("Manager/MusterBacktest", rules, ["MusterManager"]),
+    module("Manager/MusterBackup", rules, ["CZstd"]),
 ]
 
 let agents = [
@@ -53,7 +54,7 @@ let interfaces = [
         ["MusterReading", "MusterHTTP", "MusterConsole"]),
     program(
         "muster", in: "Sources/Interfaces/muster", results, services,
-        ["MusterBacktest", "MusterEtcd", "MusterKraft", "MusterRabbit"],
+        ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
         ["MusterReading", "MusterHTTP", "MusterAPI"],
         ["MusterFleet", "MusterDemos", "MusterSimulateCommand"], usesJemalloc: true),
 ]
@@ -83,6 +84,7 @@ let support = [
     systemLibrary("CLibcrypto", pkgConfig: "libcrypto", apt: "libssl-dev"),
     systemLibrary("CLibcurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
     systemLibrary("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+    systemLibrary("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
     systemLibrary("CLibmicrohttpd", pkgConfig: "libmicrohttpd", apt: "libmicrohttpd-dev"),
 ]
 

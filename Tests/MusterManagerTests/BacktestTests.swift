@@ -207,10 +207,10 @@ import Testing
     /// The recording from a later time on.
     private func rest(of recording: Backtest.Recording, from: Timestamp) -> Backtest.Recording {
         var recording = recording
-        for each in recording.decisions where each.appended < from {
+        for each in recording.decisions where each.decision.at < from {
             recording.state.evolve(each.decision, hash: each.hash)
         }
-        recording.decisions.removeAll { $0.appended < from }
+        recording.decisions.removeAll { $0.decision.at < from }
         recording.from = from
         return recording
     }

@@ -181,17 +181,17 @@ extension JournalWorld {
         case .end(let ask, let partition):
             return .journalEnd(ask: ask, end(of: TopicPartition(.journal, partition)))
         case .begin(let ask, let partition, let lookBack):
-            let kept = [Topic.events, .requests, .heartbeats].map { topic in
-                let place = TopicPartition(topic, partition)
-                return (partition: place, range: Offset.zero..<end(of: place))
-            }
-            let place = TopicPartition(.heartbeats, partition)
+            let heartbeats = (0..<Int32(Self.partitions)).map { TopicPartition(.heartbeats, $0) }
+            let places =
+                [Topic.events, .requests].map { TopicPartition($0, partition) } + heartbeats
+            let kept = places.map { (partition: $0, range: Offset.zero..<end(of: $0)) }
             var first = SortedMap<TopicPartition, Offset>()
             var from: Timestamp?
-            if readsOnlyRecent, let all = records[place], let newest = all.last {
+            for place in heartbeats where readsOnlyRecent {
+                guard let all = records[place], let newest = all.last else { continue }
                 let recent = newest.appended - lookBack
                 first[place] = all.first { $0.appended >= recent }?.position.offset
-                from = recent
+                if place.partition == partition { from = recent }
             }
             return .began(
                 Beginning(

@@ -44,6 +44,7 @@ struct JournalWorld {
     var leaderless: Set<TopicPartition> = []
     /// Whether managers begin with the latest heartbeats only, as with a real log.
     var readsOnlyRecent = false
+    var getsHeartbeatEnds = false
     var windowMax = 4
     var queueMax = 20_000
     var recordBytesMax = JournalRecord.bytesMax
@@ -110,6 +111,7 @@ struct JournalWorld {
         var settings = ManagerSettings(identity: identity)
         settings.windowMax = windowMax
         settings.queueMax = queueMax
+        settings.getsHeartbeatEnds = getsHeartbeatEnds
         settings.recordBytesMax = recordBytesMax
         settings.turnMax = turnMax
         settings.snapshotEvery = 8

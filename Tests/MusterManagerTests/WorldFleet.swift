@@ -192,11 +192,8 @@ extension JournalWorld {
             EventOrigin(id: "e\(step)", source: "/world"))
         let home = Partitioner.partition(of: cluster, count: Self.partitions)
         let place = TopicPartition(message.topic, chance(120) ? 1 - home : home)
-        let isHeard = message.topic == .heartbeats
-        let isBroken = chance(40) || isHeard && place.partition != home
-        if isBroken && !(isHeard && place.partition != home) {
-            message.value = Array("{\"cluster\":".utf8)
-        }
+        let isBroken = chance(40)
+        if isBroken { message.value = Array("{\"cluster\":".utf8) }
         let position = Position(place, end(of: place))
         inputs[position] = WorldInput(
             cluster: isBroken ? nil : cluster, content: isBroken ? nil : content,

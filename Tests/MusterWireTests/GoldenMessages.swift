@@ -173,6 +173,7 @@ enum GoldenMessages {
                 "decision.skipped",
                 .manager(.skipped(SequenceNumber(1843), Sample.hash(3), reason: "bad disk"))
             ),
+            ("decision.restored", .manager(.restored(taken: Sample.time(-9), reason: "a move"))),
             (
                 "decision.inputsLost",
                 .manager(

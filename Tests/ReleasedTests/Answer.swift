@@ -170,6 +170,8 @@ struct Answer {
                     found.append("\(place)/\(name) is missing")
                     continue
                 }
+                // It was the append time of the record, which no hash covers.
+                let member = name == "appended" ? earlier["at"] ?? member : member
                 compare(now, member, at: "\(place)/\(name)", &found)
             }
         case (let value as [Any], let earlier as [Any]):

@@ -21,6 +21,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot read the log."
           runbook_url: file:///usr/share/muster/alerts.md#musterlogunreadable
+      - alert: MusterLogUnsafe
+        expr: muster_log_unsafe_settings > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "A setting of Muster's topics puts its records at risk."
+          runbook_url: file:///usr/share/muster/alerts.md#musterlogunsafe
       - alert: MusterNoManager
         expr: muster_managers == 0 or muster_inputs_waiting_seconds > 30
         for: 1m

@@ -37,6 +37,8 @@ package struct AuditFinding: Hashable, Sendable {
         case inputMissing
         /// An input has no record although it would have led to a decision.
         case inputSkipped
+        /// Inputs are younger than their decisions, as in the copy of a mirror.
+        case inputsCopied
     }
 
     package var kind: Kind
@@ -56,7 +58,7 @@ package struct AuditFinding: Hashable, Sendable {
     /// Whether the history can be relied on nevertheless: later versions have better rules.
     package var isHarmless: Bool {
         switch kind {
-        case .repeated, .unread, .openEnd: true
+        case .repeated, .unread, .openEnd, .inputsCopied: true
         case .decidedOtherwise: manager.map { Release.isAfter($0.version) } ?? false
         default: false
         }
@@ -71,6 +73,18 @@ package struct AuditFinding: Hashable, Sendable {
         self.cluster = cluster
         self.sequence = sequence
         self.sentence = sentence
+    }
+}
+
+extension AuditFinding {
+    /// The finding about the first input of a partition that is younger than its decision.
+    static func copy(at position: Position?, _ cluster: ClusterID?, _ sequence: SequenceNumber?)
+        -> Self
+    {
+        AuditFinding(
+            .inputsCopied, position, cluster, sequence,
+            "this input was written after the decision that answers it: the topic is a copy or was "
+                + "created again, so such inputs prove nothing")
     }
 }
 

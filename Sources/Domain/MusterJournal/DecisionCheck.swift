@@ -53,7 +53,7 @@ struct DecisionCheck {
             if position.offset < state.next[position.partition] ?? .zero {
                 find("its input at \(position) was passed before: it takes effect twice, or late")
             }
-        case .timer, .manager(.skipped), .manager(.inputsLost): break
+        case .timer, .manager(.skipped), .manager(.inputsLost), .manager(.restored): break
         }
     }
 

@@ -8,15 +8,20 @@ extension EventLog {
     ///
     /// - Returns: nil if the partition has neither a header nor a decision.
     /// - Throws: `JournalReader.Failure.noHeader` if there is a decision before it, or if earlier
-    ///   records were deleted.
+    ///   records were deleted. `halfRestored` if a restore has not ended.
     package func journalHeader(
         of partition: Int32, in range: Range<Offset>
-    ) async throws -> [UInt8]? {
+    ) async throws -> LogRecord? {
         var offset = range.lowerBound
         while offset < range.upperBound {
             let position = Position(TopicPartition(.journal, partition), offset)
-            if let value = try await readOne(position)?.value {
-                if JournalHeader.begins(value) { return value }
+            if let record = try await readOne(position), let value = record.value {
+                if JournalHeader.begins(value) {
+                    guard
+                        RestoreMark(of: record)?.isFulfilled(by: offset..<range.upperBound) ?? true
+                    else { throw JournalReader.Failure.halfRestored(partition) }
+                    return record
+                }
                 if JournalEnvelope(of: value) != nil {
                     throw JournalReader.Failure.noHeader(partition)
                 }

@@ -4,13 +4,14 @@ package import MusterModel
 internal import MusterWire
 
 /// An accepted decision and its position in the journal.
+///
+/// It has no append time, because no hash covers that, and a copy of the journal has other ones.
 package struct HistoryEntry: Sendable {
     package let cluster: ClusterID
     package let sequence: SequenceNumber
     package let hash: Hash
     package var decision: Decision
     package let position: Position
-    package let appended: Timestamp
 
     package var commands: [CommandID] { decision.commands(at: sequence, hash: hash).map(\.id) }
 }
@@ -24,7 +25,7 @@ extension HistoryEntry {
         self.init(
             cluster: envelope.cluster, sequence: envelope.sequence, hash: hash,
             decision: try reader.decision(of: record.value ?? [], withEvent: true),
-            position: record.position, appended: record.appended)
+            position: record.position)
     }
 
     /// The wanted decisions among the records of a partition, oldest first. Moves the heads of the

@@ -1,6 +1,6 @@
 internal import MusterCore
 internal import MusterLog
-package import MusterModel
+internal import MusterModel
 internal import MusterWire
 
 /// Checks that no input was skipped. Each input in the topics must have a record, or must lead to
@@ -37,6 +37,8 @@ struct InputCheck {
     /// A decision with its input, as the journal has it.
     private struct Answer {
         let appended: Timestamp
+        /// The time of the decision.
+        let at: Timestamp
         let event: [UInt8]
         let cluster: ClusterID
         let sequence: SequenceNumber
@@ -56,6 +58,10 @@ struct InputCheck {
     /// The decisions that record the new creation of a topic, by cluster. Earlier decisions refer
     /// to other inputs with the same offsets.
     private var renumbered: [ClusterID: SortedMap<TopicPartition, SequenceNumber>] = [:]
+    /// The newest decision of each cluster that records a restore. It renumbers all partitions.
+    private var restored: [ClusterID: SequenceNumber] = [:]
+    /// The partitions and clusters for which a copied input was reported.
+    private var copied: [ClusterID: Set<TopicPartition>] = [:]
     /// Inputs that a decision covered before they were read here, and when they were appended.
     private var passedOver: [Position: Timestamp] = [:]
     /// The managers that made the newest decisions.
@@ -86,11 +92,7 @@ struct InputCheck {
             position: position, appended: appended, cluster: input.cluster, input: input,
             event: .bytes(event))
         if let decision = awaited.removeValue(forKey: position) {
-            counts.decided += 1
             compare(pending, with: decision)
-            if decision.event != event && decision.appended != appended {
-                passedOver[position] = appended
-            }
             return
         }
         if isPassed {
@@ -122,7 +124,7 @@ struct InputCheck {
         case .input(let position, let appended, let event):
             cause = position
             answer = Answer(
-                appended: appended, event: event, cluster: state.id,
+                appended: appended, at: decision.at, event: event, cluster: state.id,
                 sequence: state.head.sequence.next)
             // Remembered until the input is read, if it still exists.
             if kept[position.partition]?.contains(position.offset) ?? false {
@@ -131,6 +133,7 @@ struct InputCheck {
         case .manager(.unreadable(let position, _)): cause = position
         case .manager(.inputsLost(let place, let from, let next, _)) where next < from:
             renumbered[state.id, default: SortedMap()][place] = state.head.sequence.next
+        case .manager(.restored): noteRestore(of: state)
         case .timer, .manager(.skipped), .manager(.inputsLost): break
         }
         defer { managers[state.id] = decision.manager }
@@ -156,6 +159,13 @@ struct InputCheck {
         queues[state.id] = queue
     }
 
+    /// The inputs of the cluster's earlier decisions are not in these topics.
+    private mutating func noteRestore(of state: ClusterState) {
+        restored[state.id] = state.head.sequence.next
+        copied[state.id] = nil
+        awaited = awaited.filter { $0.value.cluster != state.id }
+    }
+
     /// Removes the inputs that the decision covers, and marks those that lead to no decision now.
     private mutating func settle(
         _ queue: inout Queue, before decision: Decision, on state: ClusterState,
@@ -166,9 +176,12 @@ struct InputCheck {
             let front = queue.inputs[taken]
             taken += 1
             if front.position == cause {
-                counts.decided += 1
                 awaited[front.position] = nil
-                if let answer { compare(front, with: answer) }
+                if let answer { compare(front, with: answer) } else { counts.decided += 1 }
+            } else if front.appended - decision.at > LogClock.leapMin {
+                // The decision is about an earlier record with this offset.
+                counts.unproved += 1
+                passedOver[front.position] = front.appended
             } else {
                 leave(front, on: state, coveredBy: decision)
             }
@@ -207,6 +220,13 @@ struct InputCheck {
             case .hash(let hash): hash == SHA256.hash(of: answer.event)
             }
         let isOther = pending.cluster != answer.cluster
+        if pending.appended != answer.appended { passedOver[pending.position] = pending.appended }
+        if pending.appended > answer.at && pending.appended != answer.appended {
+            counts.unproved += 1
+            if isSame && !isOther { return noteCopy(of: answer, at: pending.position) }
+        } else {
+            counts.decided += 1
+        }
         if isSame && pending.appended == answer.appended && !isOther { return }
         var text = "decision \(answer.sequence) holds this input in other words"
         if isOther {
@@ -220,6 +240,13 @@ struct InputCheck {
         }
         findings.append(
             AuditFinding(.inputDiffers, pending.position, answer.cluster, answer.sequence, text))
+    }
+
+    /// A record that is younger than its decision is not the one that was decided.
+    private mutating func noteCopy(of answer: Answer, at position: Position) {
+        if copied[answer.cluster, default: []].insert(position.partition).inserted {
+            findings.append(.copy(at: position, answer.cluster, answer.sequence))
+        }
     }
 
     /// The first difference between two texts, with its surroundings.
@@ -253,9 +280,7 @@ struct InputCheck {
         }
         queues = [:]
         for (position, decision) in awaited.sorted(by: { $0.key < $1.key })
-        where renumbered[decision.cluster]?[position.partition] == nil
-            || passedOver[position] != decision.appended
-        {
+        where passedOver[position] != decision.appended {
             let isDeleted =
                 compacted.contains(position.partition)
                 || position.offset < starts[position.partition] ?? .zero
@@ -269,13 +294,20 @@ struct InputCheck {
                     "decision \(decision.sequence) answers this input, and it is not there"))
         }
         awaited = [:]
+        // A mirror may also change the offsets. Then no input at all is the one that was decided.
+        if counts.decided == 0, let first = findings.first(where: { $0.kind == .inputDiffers }) {
+            findings.removeAll { $0.kind == .inputDiffers }
+            findings.append(.copy(at: first.position, first.cluster, first.sequence))
+        }
         // Decisions from before a topic was created again refer to other inputs with these offsets.
         let found = findings
         findings = found.filter { finding in
             guard let cluster = finding.cluster, let place = finding.position?.partition,
-                let sequence = finding.sequence, let since = renumbered[cluster]?[place]
+                let sequence = finding.sequence
             else { return true }
-            return sequence > since
+            return [renumbered[cluster]?[place], restored[cluster]].allSatisfy {
+                sequence > $0 ?? SequenceNumber(0)
+            }
         }
     }
 
@@ -315,7 +347,7 @@ struct InputCheck {
             pending.position.offset >= passed[pending.position.partition] ?? .zero
         {
             counts.pending += 1
-        } else if !isCertain || isOlder(manager, pending) {
+        } else if !isCertain || isOlder(manager, pending) || isCopy(pending, after: decision) {
             counts.unproved += 1
         } else {
             counts.skipped += 1
@@ -332,31 +364,15 @@ struct InputCheck {
         }
     }
 
+    /// Whether a decision covers an input that a mirror has written shortly after the original.
+    private func isCopy(_ pending: Pending, after decision: Decision?) -> Bool {
+        copied[pending.cluster]?.contains(pending.position.partition) == true
+            && pending.appended > decision?.at ?? pending.appended
+    }
+
     /// Whether an earlier version considered the input. For it, the fact may have meant nothing.
     private func isOlder(_ manager: ManagerIdentity?, _ pending: Pending) -> Bool {
         if case .request = pending.input?.content { return false }
         return manager.map { Release.isAfter($0.version) } ?? false
     }
-}
-
-/// The results for all inputs that are still in their topics.
-package struct InputCounts: Hashable, Sendable {
-    /// Records of input topics that were read.
-    package var seen: UInt64 = 0
-    /// Inputs with a decision of their own.
-    package var decided: UInt64 = 0
-    /// Inputs that led to no decision on a valid state.
-    package var silent: UInt64 = 0
-    /// Inputs that cannot be checked, because they depend on evidence or because clocks differ.
-    package var unproved: UInt64 = 0
-    /// Unreadable inputs, which are in quarantine.
-    package var unreadable: UInt64 = 0
-    /// Inputs that no manager has considered yet.
-    package var pending: UInt64 = 0
-    /// Inputs that should have a record but have none.
-    package var skipped: UInt64 = 0
-    /// Inputs that retention has deleted.
-    package var gone: UInt64 = 0
-    /// The input partitions that were not read.
-    package var leftOut: [TopicPartition] = []
 }

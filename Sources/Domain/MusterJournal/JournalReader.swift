@@ -71,6 +71,8 @@ package struct JournalReader {
         case badHeader(Int32, String)
         /// A partition is empty although other topics contain results of its decisions.
         case lost(Int32)
+        /// A restore has not written all records of a partition.
+        case halfRestored(Int32)
         /// Two partitions say different things.
         case headersDiffer(Int32)
     }
@@ -362,8 +364,11 @@ extension JournalReader.Failure: CustomStringConvertible {
                 + "it is no journal; restore the topic, or use another log"
         case .lost(let partition):
             "journal partition \(partition) is empty, but the topics beside it hold what was decided "
-                + "from it: it was deleted or made anew; restore it from a copy, or begin another log "
-                + "and adopt the clusters"
+                + "from it: it was deleted or made anew; restore it from a copy with `muster restore FILE`, or "
+                + "begin another log and adopt the clusters"
+        case .halfRestored(let partition):
+            "journal partition \(partition) is half restored; wait until the restore has ended, "
+                + "or run it again"
         case .badHeader(let partition, let reason):
             "the header of journal partition \(partition) cannot be read: \(reason); use the "
                 + "version of Muster that made this log"

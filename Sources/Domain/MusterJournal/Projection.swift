@@ -49,8 +49,7 @@ package struct Projection {
                 let state = reader.clusters[accepted.index].state
                 let entry = HistoryEntry(
                     cluster: state.id, sequence: accepted.sequence, hash: accepted.hash,
-                    decision: accepted.decision, position: Position(batch.partition, view.offset),
-                    appended: view.appended)
+                    decision: accepted.decision, position: Position(batch.partition, view.offset))
                 try onAccepted(entry, state)
             }
             reader.finish(batch)
@@ -90,22 +89,34 @@ package struct ProjectionLoader {
 
     /// Reads the journal of a log up to the end that it has now, or a little further.
     package func load(_ log: any EventLog) async throws -> Projection {
-        var projection = Projection()
-        projection.reader.withEvents = withEvents
-        guard let count = try await log.partitionCounts()[.journal] else {
-            // Fails if the topic may only not be seen.
+        guard let count = try await log.journalPartitionCount() else {
+            // These fail if the topic may only not be seen, or if it was lost.
             _ = try await log.partitions(of: .journal)
+            _ = try await JournalHeaders(of: log)
             throw ProjectionError.empty(log: log.url)
         }
+        return try await load(log, partitions: count)
+    }
+
+    /// - Parameter count: the number of partitions, as far as it is known without their headers.
+    private func load(_ log: any EventLog, partitions count: Int32) async throws -> Projection {
+        var projection = Projection()
+        projection.reader.withEvents = withEvents
         let only = cluster.map { Partitioner.partition(of: $0, count: UInt32(count)) }
         let partitions = (0..<count).filter { $0 == only ?? $0 }
         var ranges = SortedMap<Int32, Range<Offset>>()
         for partition in partitions {
             let range = try await log.range(of: TopicPartition(.journal, partition))
             ranges[partition] = range
-            if let header = try await log.journalHeader(of: partition, in: range) {
+            if let header = try await log.journalHeader(of: partition, in: range)?.value {
                 try projection.reader.take(header: header, of: partition)
             }
+        }
+        // Reading all headers fails if a partition was lost.
+        if projection.reader.headers.count < partitions.count,
+            let header = try await JournalHeaders(of: log).header, header.partitions < count
+        {
+            return try await load(log, partitions: Int32(header.partitions))
         }
         if projection.reader.header == nil { throw ProjectionError.empty(log: log.url) }
         if usesSnapshots { try await readSnapshots(log, partitions, &projection) }

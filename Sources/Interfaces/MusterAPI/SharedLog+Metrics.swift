@@ -46,6 +46,9 @@ extension SharedLog {
         page.add(
             "muster_problems", .gauge, "The problems that `muster status` lists.",
             Double(status["problems"]?.elements.count ?? 0))
+        page.add(
+            "muster_log_unsafe_settings", .gauge, "Settings of topics that put records at risk.",
+            status["unsafeSettings"].amount)
         // If the log does not answer, the metric is omitted.
         let now = Timestamp(milliseconds: SystemClock.wallMilliseconds())
         guard let reader = try? log(for: .read) else { return }

@@ -106,7 +106,7 @@ public struct Cluster: Sendable {
         _ content: InputMessage.Content, id eventID: String, correlation: String? = nil
     ) async throws {
         try await ClientError.translating {
-            guard let count = try await log.partitionCounts()[.journal] else {
+            guard let partition = try await log.partition(of: id) else {
                 throw ProjectionError.empty(log: log.url)
             }
             let origin = EventOrigin(
@@ -114,8 +114,7 @@ public struct Cluster: Sendable {
                 time: Timestamp(milliseconds: SystemClock.wallMilliseconds()),
                 correlation: correlation)
             let record = NewRecord(
-                InputMessage(id, content).outgoing(origin),
-                Partitioner.partition(of: id, count: UInt32(count)))
+                InputMessage(id, content).outgoing(origin), partition)
             // Managers do not read larger messages.
             guard record.bytes <= CloudEvent.inputBytesMax else {
                 throw ClientError.invalid(

@@ -1,4 +1,5 @@
 internal import MusterModel
+internal import MusterWire
 
 /// A request for a change, with its author and conditions.
 public struct Request: Hashable, Sendable {
@@ -28,10 +29,12 @@ public struct Request: Hashable, Sendable {
     }
 
     func core() throws(ClientError) -> MusterModel.Request {
-        MusterModel.Request(
+        var request = MusterModel.Request(
             id: try ClientError.name(id, "request"),
             principal: try ClientError.name(principal, "principal"), reason: reason,
             validFor: validity, onlyAt: onlyAtVersion.map { MembershipVersion($0) },
             overrides: overrides.map(\.core), action: try wish.core())
+        request.sender = .here()
+        return request
     }
 }

@@ -27,6 +27,7 @@ extension CommandError {
             case .permission: .notPermitted
             case .badURL, .badProperty: .usage
             case .topicDiffers, .topicUnsafe: .conflict
+            case .badCopy: .altered
             case .readOnly: .failed
             }
         self.init(code, "\(error.description)")

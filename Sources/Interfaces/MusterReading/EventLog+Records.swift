@@ -1,9 +1,6 @@
 package import MusterLog
 package import MusterModel
 
-/// After this time without records the log counts as unreachable.
-private let silenceMax: Duration = .seconds(10)
-
 extension EventLog {
     /// Passes on every record of a partition, in order.
     ///
@@ -44,30 +41,9 @@ extension EventLog {
         _ partition: TopicPartition, in range: Range<Offset>,
         _ body: (RecordBatch, Int) throws -> Void
     ) async throws {
-        if range.isEmpty { return }
-        let end = range.upperBound
-        try await withReader { reader in
-            reader.assign(partition, from: range.lowerBound)
-            var position = range.lowerBound
-            var heard = ContinuousClock.now
-            while position < end {
-                let batches = try await reader.next(max: 4096, waitingUpTo: .milliseconds(200))
-                if batches.isEmpty {
-                    // The records were deleted meanwhile.
-                    if try await self.range(of: partition).lowerBound >= end { break }
-                    guard ContinuousClock.now - heard < silenceMax else {
-                        throw LogError.unavailable(
-                            log: url, reason: "\(partition) has no records after \(position)")
-                    }
-                    continue
-                }
-                heard = .now
-                for batch in batches {
-                    for index in batch.indices where batch[index].offset < end {
-                        try body(batch, index)
-                    }
-                    position = batch.next
-                }
+        try await eachBatch(of: partition, in: range) { batch in
+            for index in batch.indices where batch[index].offset < range.upperBound {
+                try body(batch, index)
             }
         }
     }

@@ -21,40 +21,32 @@ package struct EvidenceLoader {
 
     /// The evidence about each cluster.
     ///
-    /// - Parameter states: clusters with their partition of the journal. Their inputs lie in the
-    ///   same partitions, so each of these is read once for all of them.
+    /// Publishers choose their own partitions, so all are read, once for all clusters.
     package func load(
-        _ states: [(state: ClusterState, partition: Int32)], _ depth: HeardMessages.Depth = .whole
+        _ states: [ClusterState], _ depth: HeardMessages.Depth = .whole
     ) async throws -> [ClusterID: Evidence] {
-        var evidence: [ClusterID: Evidence] = [:]
-        let step = Int(try await log.partitionCounts()[.journal] ?? 1)
-        for (partition, states) in Dictionary(grouping: states, by: \.partition) {
-            var (found, first) = ([ClusterID: HeardMessages](), now)
-            for (state, _) in states {
-                let begin = state.evidenceBegin(now)
-                found[state.id] = HeardMessages(of: state, since: begin)
-                first = min(first, begin - state.reportLookBack)
-            }
-            for (message, heard) in try await messages(of: partition, step, since: first) {
-                found[message.cluster]?.messages.append((message, heard))
-            }
-            for (cluster, heard) in found where !heard.messages.isEmpty {
-                evidence[cluster] = heard.evidence(depth)
-            }
+        if states.isEmpty { return [:] }
+        var (found, first) = ([ClusterID: HeardMessages](), now)
+        for state in states {
+            let begin = state.evidenceBegin(now)
+            found[state.id] = HeardMessages(of: state, since: begin)
+            first = min(first, begin - state.reportLookBack)
         }
-        return evidence
+        for (message, heard) in try await messages(of: Set(found.keys), since: first) {
+            found[message.cluster]?.messages.append((message, heard))
+        }
+        return found.compactMapValues { $0.messages.isEmpty ? nil : $0.evidence(depth) }
     }
 
     private let inputs = InputReader()
 
-    /// The inputs that belong to a partition of the journal, in the order of their times.
+    /// The facts and heartbeats of some clusters, in the order of their times.
     private func messages(
-        of partition: Int32, _ step: Int, since moment: Timestamp
+        of clusters: Set<ClusterID>, since moment: Timestamp
     ) async throws -> [(message: InputMessage, heard: Evidence.Heard)] {
         var found: [(message: InputMessage, heard: Evidence.Heard)] = []
         for topic in [Topic.events, .heartbeats] {
-            let end = try await log.partitions(of: topic).upperBound
-            for number in stride(from: partition, to: end, by: step) {
+            for number in try await log.partitions(of: topic) {
                 let place = TopicPartition(topic, number)
                 try await log.readInPlace(place, since: moment) { batch, index in
                     // Unreadable inputs are in quarantine and are ignored here.
@@ -62,7 +54,9 @@ package struct EvidenceLoader {
                         inputs.signOfLife(batch, index) ?? (try? inputs.read(batch, index))?.message
                     let position = Position(place, batch[index].offset)
                     let heard = Evidence.Heard(position: position, appended: batch[index].appended)
-                    if let message { found.append((message, heard)) }
+                    if let message, clusters.contains(message.cluster) {
+                        found.append((message, heard))
+                    }
                 }
             }
         }

@@ -52,6 +52,7 @@ package enum Table {
                 "Check and repair",
                 [
                     DoctorCommand.command, QuarantineCommands.command, TopicCommands.command,
+                    BackupCommands.backup, BackupCommands.restore,
                     RebaseCommand.command,
                 ]),
         ], glossary: Glossary.terms)

@@ -13,7 +13,6 @@ extension KafkaQuery {
         let known = Topic.allCases.filter { places[$0] != nil }
         var details: [LogReport.Detail] = []
         var findings: [LogReport.Finding] = []
-        let journal = places[.journal]?.partitions ?? 0
         let configurations = try visibleConfigurations(of: known)
         for topic in known {
             guard let place = places[topic] else { continue }
@@ -25,7 +24,6 @@ extension KafkaQuery {
                     settings: Self.shown.compactMap { name in
                         values?[name].map { (name, $0) }
                     }))
-            findings += Self.findings(topic, partitions: place.partitions, journal: journal)
             findings += Self.findings(topic, values, place)
             findings += values.map { Self.findings(topic, $0) } ?? [Self.hidden(topic)]
             findings += omissions(of: topic, values ?? [:])
@@ -183,31 +181,7 @@ extension KafkaQuery {
             wanted: "\(least) or more", cost: cost, severity: .advice)
     }
 
-    // MARK: Partitions and replicas
-
-    private static func findings(_ topic: Topic, partitions: Int32, journal: Int32)
-        -> [LogReport.Finding]
-    {
-        if journal == 0 || partitions == journal { return [] }
-        let asMany = "\(journal), as many as the journal has"
-        let (severity, wanted, cost): (LogReport.Severity, String, String) =
-            if !topic.isInput {
-                (.blocking, asMany, "readers expect a cluster in the same partition as its journal")
-            } else if partitions < journal {
-                (.blocking, "at least \(asMany)", "inputs of some clusters have no partition")
-            } else if partitions % journal == 0 {
-                (.advice, asMany, "nothing is lost: managers read all partitions")
-            } else {
-                (
-                    .advice, "\(journal) or a multiple of it",
-                    "managers read all partitions, but ignore heartbeats that a client's own "
-                        + "partitioner puts into another partition"
-                )
-            }
-        return [
-            .init(topic, severity, found: "\(partitions) partitions", wanted: wanted, cost: cost)
-        ]
-    }
+    // MARK: Replicas
 
     /// - Parameter values: the settings; nil if the user may not see them.
     private static func findings(_ topic: Topic, _ values: [String: String]?, _ place: Place)

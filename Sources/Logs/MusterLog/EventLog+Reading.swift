@@ -57,6 +57,39 @@ extension EventLog {
         }
     }
 
+    /// Passes on the records of a range of offsets, in order. The last batch may have later ones too.
+    ///
+    /// - Throws: errors of the log, and `unavailable` if expected records do not arrive for ten
+    ///   seconds, because an incomplete answer would be wrong.
+    package func eachBatch(
+        of partition: TopicPartition, in range: Range<Offset>,
+        _ body: (RecordBatch) async throws -> Void
+    ) async throws {
+        if range.isEmpty { return }
+        try await withReader { reader in
+            reader.assign(partition, from: range.lowerBound)
+            var position = range.lowerBound
+            var heard = ContinuousClock.now
+            while position < range.upperBound {
+                let batches = try await reader.next(max: 4096, waitingUpTo: .milliseconds(200))
+                if batches.isEmpty {
+                    // The records were deleted meanwhile.
+                    if try await self.range(of: partition).lowerBound >= range.upperBound { break }
+                    guard ContinuousClock.now - heard < .seconds(10) else {
+                        throw LogError.unavailable(
+                            log: url, reason: "\(partition) has no records after \(position)")
+                    }
+                    continue
+                }
+                for batch in batches {
+                    try await body(batch)
+                    position = batch.next
+                }
+                heard = .now
+            }
+        }
+    }
+
     /// Whether there is a record at one of the offsets. Gaps at the end of a partition are short, so
     /// the search begins there.
     private func hasRecord(

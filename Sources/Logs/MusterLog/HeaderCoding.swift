@@ -66,6 +66,22 @@ package enum HeaderCoding {
         return out
     }
 
+    /// Encodes the headers of a record in the second form, without a copy of each; nil if it has none.
+    package static func frames(of batch: RecordBatch, at index: Int) -> [UInt8]? {
+        var out: [UInt8] = [0]
+        out.reserveCapacity(512)
+        func frame(_ bytes: UnsafeRawBufferPointer?) {
+            let length = bytes.map { UInt32($0.count) } ?? .max
+            withUnsafeBytes(of: length.bigEndian) { out += $0 }
+            if let bytes { out += bytes }
+        }
+        batch.eachHeader(at: index) { name, value in
+            frame(name)
+            frame(value)
+        }
+        return out.count > 1 ? out : nil
+    }
+
     private static func encodeText(_ headers: [Header]) -> [UInt8] {
         var out: [UInt8] = []
         out.reserveCapacity(512)

@@ -32,6 +32,8 @@ package enum LogError: Error, Hashable, Sendable {
     /// The stored data is inconsistent, for example a bad page or a malformed row. Stop, and never
     /// skip the data.
     case damaged(log: String, reason: String)
+    /// A file that is read as a log, such as a backup, is unusable. The text is complete. Stop.
+    case badCopy(String)
     /// The process lacks the permission to read or write the log. Stop.
     case permission(log: String, reason: String)
     /// The backend cannot keep its promises on this file system (no shared memory for WAL, no full
@@ -91,11 +93,9 @@ extension LogError: CustomStringConvertible {
         case .damaged(let log, let reason):
             "the log \(log) is damaged: \(reason); stop all programs that use it, keep a copy, and "
                 + "restore it from a backup"
+        case .badCopy(let sentence): sentence
         case .permission(let log, let reason):
-            "the log \(log) is not accessible: \(reason); "
-                + (log.hasPrefix("kafka:")
-                    ? "check the user and its permissions on the brokers"
-                    : "check the owner and the mode of the file and its directory")
+            "the log \(log) is not accessible: \(reason); check \(Self.permissions(of: log))"
         case .unsafePlace(let log, let reason):
             "the log \(log) is not safe on its file system: \(reason); use a local file system"
         case .refused(let log, let reason):
@@ -111,10 +111,18 @@ extension LogError: CustomStringConvertible {
         }
     }
 
+    private static func permissions(of log: String) -> String {
+        log.hasPrefix("kafka:")
+            ? "the user and its permissions on the brokers"
+            : "the owner and the mode of the file and its directory"
+    }
+
     /// Creating a new journal does not replace one that existed before.
     private static func remedy(for topic: Topic) -> String {
         topic == .journal
-            ? "if it existed before, restore it" : "create the topics with `muster topics create`"
+            ? "if it existed before, restore it"
+            : "create the topics with `muster topics create`. If a client has created this one with "
+                + "fewer partitions, delete it first"
     }
 
     private static let limitOfTopic =

@@ -46,6 +46,8 @@ package struct RecordedWorld {
     /// How long a learner must stay caught up, by the policy at that time.
     private var stabilization: Duration
     private var tick: Timestamp
+    /// Offsets begin anew with each restore. A replayed manager needs rising ones.
+    private var shift: UInt64 = 0
     private var queue: [RecordedInput] = []
 
     /// - Parameters:
@@ -140,11 +142,13 @@ package struct RecordedWorld {
         _ each: HistoryEntry, _ kept: SortedMap<TopicPartition, Range<Offset>>,
         _ reader: InputReader
     ) {
-        guard case .input(let position, let appended, let bytes) = each.decision.cause,
+        if each.decision.isRestore { shift += 1 << 48 }
+        guard case .input(var position, let appended, let bytes) = each.decision.cause,
             position.offset < kept[position.partition]?.lowerBound ?? Offset(.max),
             // An input that this version cannot read cannot be applied either.
             let incoming = try? reader.read(position.partition.topic, causeEvent: bytes)
         else { return }
+        position.offset = Offset(position.offset.value &+ shift)
         inputs.append(RecordedInput(incoming, at: position, appended: appended))
     }
 

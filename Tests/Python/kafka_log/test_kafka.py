@@ -275,13 +275,12 @@ class TopicTests(KafkaCase):
             while (found := self.admin.list_topics(timeout=PATIENCE).topics.get(name)) is None or len(found.partitions) != partitions:
                 self.assertLess(time.monotonic(), limit, f"{name} has not {partitions} partitions")
 
-        for topic, number, needed in (("events", 1, "at least 2, as many as the journal has"),
-                                      ("commands", 3, "2, as many as the journal has")):
-            make(topic, number)
+        for topic in ("events", "commands"):
+            make(topic, 1)
             done = world.run("manager", check=False)
             self.assertNotEqual(done.returncode, 0)
             self.assertIn(f"the topic {topic} of the log", done.stderr)
-            self.assertIn(f"{number} partitions, and Muster needs {needed}", done.stderr)
+            self.assertIn("1 partition, and Muster needs at least 2, as many as the journal has", done.stderr)
             make(topic, 2)
         # More partitions are also allowed if clients use their own partitioner.
         make("events", 4)

@@ -129,10 +129,10 @@ class PublishingTests(unittest.TestCase):
                 self.addCleanup(process.kill)
             self.assertEqual(process.stdout.readline(), f"{name} is now known\n")
 
-    def test_what_is_malformed_or_misplaced_lies_in_quarantine_with_its_reason(self):
+    def test_what_is_malformed_lies_in_quarantine_with_its_reason(self):
         text = self.snippet("python", "publish.py").read_text()
         lame = self.world.folder / "lame.py"
-        lame.write_text(text.replace('"blank": True, ', "").replace("murmur2_random", "consistent"))
+        lame.write_text(text.replace('"blank": True, ', ""))
         environment = self.surroundings("lame-1")
         # A cluster is known after one correct message.
         self.world.run("publish", "node-reported-up", "--cluster", "orders", "--node", "n1")
@@ -141,7 +141,7 @@ class PublishingTests(unittest.TestCase):
             limit = time.monotonic() + TIMEOUT
             while True:
                 done = self.world.run("quarantine", "list", "-o", "json", check=False)
-                if 'the member \\"blank\\" is missing' in done.stdout and "belongs in partition" in done.stdout:
+                if 'the member \\"blank\\" is missing' in done.stdout:
                     break
                 self.assertLess(time.monotonic(), limit, done.stdout[-1000:])
                 time.sleep(0.2)

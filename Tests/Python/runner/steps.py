@@ -163,6 +163,8 @@ def of_kafka() -> list[Step]:
         Step("kafka-commands", "{swift_test} --experimental-maximum-parallelization-width 4 --filter "
              r"'^CommandTests[.](Health|History|HoldingBack|JoinStory|Keeping|Looking|Request|Sentence)Tests'",
              needs=KAFKA, environment={"MUSTER_TEST_LOG": "kafka"}, judge=ran_tests),
+        Step("kafka-moving", PYTHON + "kafka_log/test_moving.py {muster}", needs=KAFKA),
+        Step("kafka-neighbours", PYTHON + "kafka_log/test_neighbours.py {muster}", needs=KAFKA),
         Step("kafka-serving", PYTHON + "kafka_log/test_serve_kafka.py {muster}", needs=KAFKA),
         Step("kafka-topics", PYTHON + "kafka_log/test_kafka.py {muster} TopicTests", needs=KAFKA),
         Step("kafka-sharing", PYTHON + "kafka_log/test_sharing.py {muster}", needs=KAFKA, without="killed"),

@@ -60,12 +60,12 @@ extension Agent {
         // At least once: messages that the service sent before the stop must be published.
         repeat {
             do {
-                let count = try await log.partitions(of: .journal).count
+                let journal = try await log.partitions(of: .journal)
                 let commands = try await log.partitions(of: .commands)
                 let members = try await log.partitions(of: .members)
-                if count > 0, !commands.isEmpty, !members.isEmpty {
-                    let partition = Partitioner.partition(
-                        of: settings.cluster, count: UInt32(count))
+                if !journal.isEmpty, !commands.isEmpty, !members.isEmpty,
+                    let partition = try await log.partition(of: settings.cluster)
+                {
                     return (try await read(partition), partition)
                 }
                 if !isSaid { logger.notice("the log has no topics yet; a manager creates them") }
@@ -306,11 +306,12 @@ extension Agent {
             } catch LogError.closed {
                 return
             } catch LogError.offsetOutOfRange(let position, let kept) {
-                // Old commands are void, and the members view is written again.
-                reader.assign(position.partition, from: min(position.offset, kept.upperBound))
-                if position.offset < kept.lowerBound {
-                    reader.assign(position.partition, from: kept.lowerBound)
+                guard position.offset <= kept.upperBound else {
+                    // What the agent knows of its cluster may never have happened in this log.
+                    return mailbox.send(.failed(.begunAnew("the log was replaced or restored")))
                 }
+                // Old commands are void, and the members view is written again.
+                reader.assign(position.partition, from: max(position.offset, kept.lowerBound))
             } catch  where error.isTransient {
                 logger.warning("reading failed and will be repeated: \(error)")
                 // A cancellation ends the loop.

@@ -14,6 +14,8 @@ package final class RosterReader: Sendable {
         var members = SortedMap<NodeID, MemberRecord>()
         /// What was read.
         var end: Offset?
+        /// The partition of the cluster.
+        var home: Int32?
     }
 
     package init(_ log: any EventLog, of cluster: ClusterID) {
@@ -21,13 +23,18 @@ package final class RosterReader: Sendable {
         self.cluster = cluster
     }
 
+    private func home() async throws -> Int32 {
+        if let known = state.withLock({ $0.home }) { return known }
+        let found = try await log.partition(of: cluster)
+        state.withLock { $0.home = found }
+        return found ?? 0
+    }
+
     /// The newest record of each node, as the log has them at the time of the call.
     ///
     /// - Throws: errors of the log; `unavailable` if the end was not reached in time.
     package func members() async throws -> SortedMap<NodeID, MemberRecord> {
-        let count = try await log.partitions(of: .journal).count
-        let partition = TopicPartition(
-            .members, Partitioner.partition(of: cluster, count: UInt32(max(1, count))))
+        let partition = TopicPartition(.members, try await home())
         let range = try await log.range(of: partition)
         let start = max(range.lowerBound, state.withLock { $0.end } ?? range.lowerBound)
         if start >= range.upperBound { return state.withLock { $0.members } }

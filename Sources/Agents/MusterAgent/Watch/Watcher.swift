@@ -64,14 +64,13 @@ package struct Watcher: Sendable {
     }
 
     private func publish(_ fact: Fact, _ number: Int) async throws {
-        guard let count = try await log.partitionCounts()[.journal] else {
+        guard let partition = try await log.partition(of: cluster) else {
             throw LogError.unavailable(log: log.url, reason: "it has no topics yet")
         }
         let moment = SystemClock.wallMilliseconds()
         let origin = EventOrigin(
             id: "\(observer)-\(moment)-\(number)", source: "/muster/watch",
             time: Timestamp(milliseconds: moment))
-        let partition = Partitioner.partition(of: cluster, count: UInt32(count))
         let message = InputMessage(cluster, .fact(fact))
         _ = try await log.append(NewRecord(message.outgoing(origin), partition))
     }

@@ -18,6 +18,7 @@ extension ClusterState {
             // A new topic counts from its beginning again.
             if offset < from { next[place] = offset }
             next.update(place, default: offset) { $0 = max($0, offset) }
+        case .manager(.restored): continueAfterRestore()
         case .timer, .manager(.skipped):
             break
         }
@@ -28,6 +29,19 @@ extension ClusterState {
             if index.isKept { applyAndIndex(event, id: id) } else { apply(event, id: id) }
         }
         if !index.isKept, groups.count > GroupIndex.groupsUnindexed { index = GroupIndex(groups) }
+    }
+
+    /// Nothing is known about the time since the backup, so silence and delays count from now on.
+    private mutating func continueAfterRestore() {
+        next = SortedMap()
+        (restoredAt, gapHandled) = (at, max(gapHandled, at))
+        guard let delay = policy?.removalDelay else { return }
+        nodes.updateAll { [at] known in
+            guard let due = known.removal?.due else { return }
+            let again = RemovalEvent.rescheduled(
+                known.identity.node, due: max(due, at + delay), why: .gap)
+            known.apply(again, at: at)
+        }
     }
 
     /// An event changes the members, the leader or the move of its own group only, unless it is about the

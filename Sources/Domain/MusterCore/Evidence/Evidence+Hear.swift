@@ -98,7 +98,12 @@ extension Evidence {
             newest = heard
             return
         }
-        if isHeartbeat {
+        // Records of different partitions, and those that are read again, come in another order.
+        let isElsewhere =
+            last.position.partition.topic == .heartbeats
+            && (last.position.partition != heard.position.partition
+                || heard.position.offset < last.position.offset)
+        if isHeartbeat, !isElsewhere || heard.appended >= last.appended {
             let isEarlier = heard.appended < last.appended
             behind = isEarlier && last.appended - heard.appended > lease ? heard : nil
         }

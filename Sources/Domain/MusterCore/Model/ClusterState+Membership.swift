@@ -111,6 +111,13 @@ extension ClusterState {
         outstanding.map { (id: $0.id, command: $0.command) }
     }
 
+    /// Those that a manager publishes again when it takes over. One from before a restore may have
+    /// been carried out long ago, so it only runs out, and its group is observed.
+    package var commandsToRepeat: [(id: CommandID, command: Command)] {
+        outstanding.filter { command in restoredAt.map { command.issued > $0 } ?? true }
+            .map { (id: $0.id, command: $0.command) }
+    }
+
     var outstanding: [Outstanding] {
         seated.seats.all.compactMap(\.step.outstanding).sorted { $0.id < $1.id }
     }

@@ -64,10 +64,10 @@ extension Decider {
         return now - (evidence.node(node) == nil ? max(heard, known.livenessSince) : heard)
     }
 
-    /// The start of a node's silence: not before the end of the last gap. If no node was heard
+    /// The start of a node's silence: not before the last gap or restore. If no node was heard
     /// since the freeze, not before the freeze, because the log's clock may have jumped.
     private func silentFrom(_ heard: Timestamp) -> Timestamp {
-        let from = max(heard, evidence.gap?.to ?? heard)
+        let from = max(heard, evidence.gap?.to ?? heard, cluster.restoredAt ?? heard)
         guard let freeze = cluster.freeze, let newest = evidence.newest,
             newest.appended <= freeze.since
         else { return from }

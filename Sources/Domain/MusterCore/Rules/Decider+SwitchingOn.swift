@@ -74,7 +74,7 @@ extension ClusterState {
         let silent = nodes.compactMap { node, known -> Prospect? in
             guard policy.removesSilentNodes, isMember(node), !known.isHeld(at: at),
                 !known.staysByRequest,
-                let due = known.removal?.due ?? known.dueAfterSuspicion(policy)
+                let due = known.removal?.due ?? known.dueAfterSuspicion(policy, restoredAt)
             else { return nil }
             return Prospect(node: node, rule: .removal, due: due)
         }
@@ -88,9 +88,11 @@ extension ClusterState {
 
 extension NodeState {
     /// The end of the removal delay if a suspect node stays silent; nil for other nodes.
-    fileprivate func dueAfterSuspicion(_ policy: Policy) -> Timestamp? {
+    fileprivate func dueAfterSuspicion(_ policy: Policy, _ restored: Timestamp?) -> Timestamp? {
         guard liveness == .suspect else { return nil }
         let leases = Policy.downLeases - Policy.suspectLeases
-        return livenessSince + policy.lease * leases + policy.removalDelay
+        let since = max(
+            livenessSince, restored.map { $0 + policy.lease * Policy.suspectLeases } ?? .zero)
+        return since + policy.lease * leases + policy.removalDelay
     }
 }

@@ -36,6 +36,8 @@ package struct Decision: Hashable, Sendable {
         /// Inputs were lost from the log and are given up by request. Reading continues at `next`:
         /// after the gap or, if `next` is before `from`, in a new topic.
         case inputsLost(TopicPartition, from: Offset, next: Offset, reason: String)
+        /// The journal was restored from a backup of that time. Its input topics are new.
+        case restored(taken: Timestamp, reason: String)
     }
 
     package init(
@@ -54,6 +56,11 @@ package struct Decision: Hashable, Sendable {
 }
 
 extension Decision {
+    /// Whether it records a restore. The offsets of inputs begin anew after it.
+    package var isRestore: Bool {
+        if case .manager(.restored) = cause { true } else { false }
+    }
+
     /// The commands that the decision holds, with their ids.
     ///
     /// - Parameters:

@@ -11,6 +11,22 @@ package struct Request: Hashable, Sendable {
     /// The policies that the request overrides.
     package var overrides: [Override]
     package var action: Action
+    /// Nil if its program does not say.
+    package var sender: Sender?
+
+    /// The process that writes a request to the log, as it describes itself.
+    package struct Sender: Hashable, Sendable {
+        package var account: String
+        package var machine: String
+        /// Whether the process has checked that the principal asks. Otherwise the name is claimed.
+        package var isAuthenticated: Bool
+
+        package init(account: String, machine: String, isAuthenticated: Bool) {
+            self.account = account
+            self.machine = machine
+            self.isAuthenticated = isAuthenticated
+        }
+    }
 
     /// The kind of request.
     package enum Action: Hashable, Sendable {

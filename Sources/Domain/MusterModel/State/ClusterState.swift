@@ -57,6 +57,8 @@ package struct ClusterState: Equatable, Sendable {
     package var heard = Timestamp.zero
     /// The end of the newest gap that was handled.
     package var gapHandled = Timestamp.zero
+    /// When the journal was last restored from a backup; nil if it never was.
+    package var restoredAt: Timestamp?
     /// The newest decisions about the whole cluster.
     package var trail = Trail()
 

@@ -1,4 +1,5 @@
 package import MusterModel
+internal import MusterRuntime
 
 extension Request {
     /// A request to start reading with.
@@ -18,6 +19,25 @@ extension Request {
             "membershipVersion", &onlyAt, "The required version of the membership; absent: any.")
         try field("overrides", &overrides.distinct, default: .zero, "The policies to override.")
         try action.visitCase(&field)
+        try field("sender", &sender, since: 5, "The process that writes the request to the log.")
+    }
+}
+
+extension Request.Sender: WireObject {
+    package static var zero: Self { Self(account: "", machine: "", isAuthenticated: false) }
+    package static let shape = SchemaShape("sender", "A process, as it describes itself.")
+
+    /// This process.
+    package static func here(isAuthenticated: Bool = false) -> Self {
+        Self(account: SystemName.user, machine: SystemName.host, isAuthenticated: isAuthenticated)
+    }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("account", &account, "Its user in the operating system.")
+        try field("machine", &machine, "The name of its host.")
+        try field(
+            "authenticated", &isAuthenticated, default: false,
+            "Whether it has checked that the principal asks.")
     }
 }
 

@@ -91,6 +91,7 @@ extension Decision.ManagerCause: WireUnion {
     package static let cases = JSONWords<Self>(cases: [
         .unreadable(.zero, appended: .zero), .skipped(.zero, .zero, reason: ""),
         .inputsLost(.zero, from: .zero, next: .zero, reason: ""),
+        .restored(taken: .zero, reason: ""),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -118,6 +119,11 @@ extension Decision.ManagerCause: WireUnion {
             )
             try field("reason", &reason, default: "", "The reason in the operator's words.")
             field.set(&self, to: .inputsLost(partition, from: from, next: next, reason: reason))
+        case .restored(var taken, var reason):
+            field.kind("restored", "The journal was restored from a backup. Its inputs begin anew.")
+            try field("taken", &taken, "The time of the backup.")
+            try field("reason", &reason, default: "", "The reason in the operator's words.")
+            field.set(&self, to: .restored(taken: taken, reason: reason))
         }
     }
 }

@@ -42,6 +42,7 @@ extension ClusterState: WireObject {
         try field(
             "drains", &drains, since: 5, default: [],
             "The requests that wait until a node has no replica.")
+        try field("restoredAt", &restoredAt, since: 5, "When the journal was last restored.")
     }
 }
 

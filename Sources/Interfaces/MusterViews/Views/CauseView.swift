@@ -17,6 +17,8 @@ package struct CauseView {
     /// The node that the input concerns; nil: the cluster.
     package private(set) var node: NodeID?
     package private(set) var eventID: String?
+    /// Who sent a request, and whether its name was checked; nil if the request does not say.
+    package private(set) var sender: String?
     /// The kind of a change to the journal itself.
     package private(set) var managerWord: String?
 
@@ -33,6 +35,9 @@ package struct CauseView {
             // The manager could read the input, but this version may be older.
             let incoming = try? inputs.read(position.partition.topic, causeEvent: event)
             eventID = incoming?.event.id
+            if case .request(let request)? = incoming?.message.content {
+                sender = Self.sender(of: request)
+            }
             kind = position.partition.topic == .requests ? .request : .fact
             node = incoming.flatMap { Self.node(of: $0.message) }
             sentence = (incoming.map { Self.words($0.message) } ?? "an input") + " (\(position))"
@@ -67,6 +72,19 @@ package struct CauseView {
             "inputs of \(place) from offset \(from) on were lost and skipped; reading continues at "
                 + "offset \(next)"
                 + (reason.isEmpty ? "" : ": \(reason)")
+        case .restored(let taken, let reason):
+            "the journal was restored from a backup of \(Messages.moment(taken)); all removal delays "
+                + "start again" + (reason.isEmpty ? "" : ": \(reason)")
+        }
+    }
+
+    private static func sender(of request: Request) -> String? {
+        request.sender.map { sender in
+            let name = request.principal.text
+            let check = sender.isAuthenticated ? "has authenticated" : "claims the name"
+            let process = "\(sender.account) on \(sender.machine)"
+            return name == sender.account && !sender.isAuthenticated
+                ? process : "\(process), which \(check) \(name)"
         }
     }
 

@@ -42,7 +42,7 @@ enum CommonOptions {
 
     static let copies = CommandOption(
         "file", value: "FILE", .text,
-        "read an exported copy of the journal instead of the log", repeats: true)
+        "read a backup or an exported copy of the journal instead of the log", repeats: true)
 
     static let node = CommandArgument("NODE", .listed(by: ["nodes"]), "the name of the node")
     static let nodes = CommandArgument(

@@ -4,7 +4,6 @@ import MusterLog
 import MusterModel
 import MusterRuntime
 import MusterWire
-import Synchronization
 
 /// Loads exported copies of the journal into a log in memory, so that every history command can
 /// read them.
@@ -13,9 +12,7 @@ import Synchronization
 /// partition.
 struct ExportedJournal {
     private let log: MemoryLog
-    private let clock: Clock
     private let json = JSONReader()
-    private let records = JournalRecordReader()
     private var header: (value: JournalHeader, bytes: [UInt8])?
     /// The partitions that have their header.
     private var begun: Set<Int32> = []
@@ -25,11 +22,6 @@ struct ExportedJournal {
     private var strange: (count: Int, first: EscapedText) = (0, "")
     /// The first byte that is not a space.
     private var start: UInt8?
-
-    /// The append time of the next record.
-    private final class Clock: Sendable {
-        let now = Mutex(Timestamp.zero)
-    }
 
     /// Reads the files. The caller must close the log.
     ///
@@ -79,9 +71,8 @@ struct ExportedJournal {
     }
 
     private init(_ name: String) {
-        let clock = Clock()
-        self.clock = clock
-        log = MemoryLog(MemoryStore { clock.now.withLock { $0 } }, url: name)
+        // Answers have the times of the decisions.
+        log = MemoryLog(MemoryStore { .zero }, url: name)
     }
 
     private mutating func take(_ line: [UInt8], _ number: Int, of file: String) async throws {
@@ -100,9 +91,6 @@ struct ExportedJournal {
         }
         let partition = Partitioner.partition(of: envelope.cluster, count: header.value.partitions)
         if begun.insert(partition).inserted { append(header.bytes, partition) }
-        // An unreadable record gets the time of the one before it.
-        let decided = line.appended ?? (try? records.decision(of: line.value))?.at
-        if let decided { clock.now.withLock { $0 = decided } }
         append(line.value, partition)
     }
 

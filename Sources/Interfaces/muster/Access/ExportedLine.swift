@@ -1,4 +1,3 @@
-import MusterModel
 import MusterRuntime
 import MusterWire
 
@@ -9,8 +8,6 @@ import MusterWire
 struct ExportedLine {
     /// The value, byte for byte. If the line contains none, the line itself.
     let value: [UInt8]
-    /// The append time, if the tool exports it.
-    let appended: Timestamp?
     /// The number of the partition, if the tool exports it.
     let partition: Int32?
 
@@ -39,9 +36,8 @@ struct ExportedLine {
             + "on auditing describes this"
     }
 
-    private init(value: [UInt8], appended: Timestamp? = nil, partition: Int32? = nil) {
+    private init(value: [UInt8], partition: Int32? = nil) {
         self.value = value
-        self.appended = appended
         self.partition = partition
     }
 
@@ -82,9 +78,6 @@ struct ExportedLine {
         text.starts(with: #"{"journal":"#.utf8) || text.starts(with: #"{"cluster":"#.utf8)
     }
 
-    /// A smaller number is a time in seconds, not in milliseconds.
-    private static let secondsMax: Int64 = 100_000_000_000
-
     /// A JSON row: kcat names the value `payload`, sqlite3 uses the name of the query.
     private static func row(_ text: ArraySlice<UInt8>, _ json: JSONReader) -> ExportedLine? {
         var text = text
@@ -100,12 +93,10 @@ struct ExportedLine {
                 return nil
             }
             let value = Array(try member.string().utf8)
-            // The time may be missing or have another unit, because the decision contains a time.
-            let time: Int64? = try? (object.member("ts") ?? object.member("time"))?.integer()
+            // Without a valid number, the cluster of the record names the partition.
             let partition: Int64? = try? object.member("partition")?.integer()
             return ExportedLine(
                 value: value,
-                appended: time.flatMap { $0 < secondsMax ? nil : Timestamp(milliseconds: $0) },
                 partition: partition.flatMap { $0 < 0 ? nil : Int32(exactly: $0) })
         }
     }

@@ -1,4 +1,5 @@
 import MusterAPI
+import MusterBackup
 import MusterCommandLine
 import MusterLog
 import MusterLogChoice
@@ -46,12 +47,31 @@ extension Invocation {
     func withHistory<Result>(_ body: (any EventLog) async throws -> Result) async throws -> Result {
         let copies = configuration[CommonOptions.copies.name].values
         if copies.isEmpty { return try await withLog(for: .read, body) }
+        // Neither kind of copy has to be closed.
+        if let backup = try await backup(among: copies) {
+            return try await translating { try await body(backup) }
+        }
+        return try await translating { try await body(ExportedJournal.open(copies, self)) }
+    }
+
+    /// Turns the errors of logs and backups into those for an operator.
+    func translating<Result>(_ body: () async throws -> Result) async throws -> Result {
         do {
-            // The log is in memory and need not be closed.
-            return try await body(try await ExportedJournal.open(copies, self))
+            return try await body()
+        } catch let error as BackupError {
+            throw CommandError(error)
         } catch {
             throw CommandError.of(error)
         }
+    }
+
+    /// The backup that `--file` names; nil if the files are exports.
+    func backup(among files: [String]) async throws -> BackupLog? {
+        guard let path = files.first(where: BackupLog.isBackup) else { return nil }
+        guard files.count == 1 else {
+            throw CommandError.usage("\(path) is a complete backup", advice: "name no other file")
+        }
+        return try await translating { try await BackupLog.open(path) }
     }
 
     /// How many brokers store each record; nil leaves this to the brokers.

@@ -7,6 +7,7 @@ import MusterModel
 import MusterReading
 import MusterRuntime
 import MusterViews
+import MusterWire
 
 /// A query of the projection. It is read directly from the log, so that it also works without a
 /// manager.
@@ -53,10 +54,10 @@ extension Query {
 
     /// The partition of the cluster that `--cluster` names; nil: all partitions.
     static func partition(_ call: Invocation, _ log: any EventLog) async throws -> Int32? {
-        guard let name: ClusterID = try call.name(option: CommonOptions.cluster.name),
-            let count = try await log.partitionCounts()[.journal]
-        else { return nil }
-        return Partitioner.partition(of: name, count: UInt32(count))
+        guard let name: ClusterID = try call.name(option: CommonOptions.cluster.name) else {
+            return nil
+        }
+        return try await log.partition(of: name)
     }
 
     /// The requested cluster, or all clusters in the order of their names.
@@ -90,6 +91,9 @@ extension Query {
         }
         return only
     }
+
+    /// The number of partitions among which the clusters are distributed.
+    var shares: Int32 { Int32(clamping: projection.reader.header?.partitions ?? 1) }
 
     /// Whether a command has to name its cluster.
     var hasSeveralClusters: Bool { projection.clusters.count(where: \.isKept) > 1 }

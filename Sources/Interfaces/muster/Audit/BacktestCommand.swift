@@ -151,8 +151,8 @@ struct BacktestRun {
         var state: ClusterState?
         var decisions: [HistoryEntry] = []
         let query = try await Query.history(call, log) { entry, after in
-            guard entry.cluster == id, entry.appended <= end else { return }
-            if entry.appended < begin {
+            guard entry.cluster == id, entry.decision.at <= end else { return }
+            if entry.decision.at < begin {
                 state = after
             } else {
                 decisions.append(entry)
@@ -167,7 +167,7 @@ struct BacktestRun {
                 .notFound, "there were no decisions about cluster \(id) until that time",
                 advice: "`muster log` lists the decisions with their times")
         }
-        let first = decisions.first.map { min($0.appended, $0.decision.at) } ?? begin
+        let first = decisions.first?.decision.at ?? begin
         return Backtest.Recording(
             header: header, state: state ?? ClusterState(id: id, genesis: genesis),
             from: from ?? first, decisions: decisions)
@@ -177,17 +177,15 @@ struct BacktestRun {
         var kept = Kept()
         let begin = recording.from - lead
         // Heartbeats are deleted early, and the topic may have been created again.
-        var firstHeard = end
+        var (firstHeard, cut) = (end, Timestamp.zero)
         for topic in [Topic.events, .requests, .heartbeats] {
             for number in try await log.partitions(of: topic) {
                 let place = TopicPartition(topic, number)
-                let isHome =
-                    number % Int32(clamping: recording.header.partitions)
-                    == recording.home
-                if topic == .heartbeats && !isHome { continue }
                 let range = try await log.range(of: place)
                 if topic == .heartbeats {
-                    firstHeard = min(firstHeard, try await firstTime(of: place, range))
+                    let first = try await firstTime(of: place, range)
+                    firstHeard = min(firstHeard, first)
+                    if range.lowerBound > .zero, !range.isEmpty { cut = max(cut, first) }
                 }
                 let next = topic == .heartbeats ? nil : recording.state.next[place]
                 kept.starts[place] = next ?? .zero
@@ -208,6 +206,11 @@ struct BacktestRun {
         let inputs = try await log.ranges(of: [.events, .requests])
         if inputs.values.allSatisfy({ $0.upperBound == .zero }) {
             kept.inputsFrom = end
+        }
+        firstHeard = max(firstHeard, cut)
+        // The topics have none of the inputs before a restore, and the same offsets for later ones.
+        if recording.decisions.contains(where: \.decision.isRestore) {
+            (kept.spans, kept.inputsFrom, firstHeard) = (SortedMap(), end, end)
         }
         kept.heardFrom = firstHeard > recording.from + lead ? firstHeard : nil
         if let inputs = kept.inputsFrom, inputs <= begin { kept.inputsFrom = nil }

@@ -1,3 +1,4 @@
+import MusterBackup
 import MusterCommandLine
 import MusterCore
 import MusterJournal
@@ -38,8 +39,8 @@ enum VerifyCommand {
             CommonOptions.onlyCluster,
             CommandOption(
                 "file", value: "FILE", .text,
-                "a copy of a journal partition, one value per line; PARTITION=FILE if the "
-                    + "partition cannot be determined",
+                "a backup, or a copy of a journal partition with one value per line; "
+                    + "PARTITION=FILE if the partition cannot be determined",
                 repeats: true),
             CommandOption(
                 "expect", value: "HEAD", .text,
@@ -66,6 +67,10 @@ enum VerifyCommand {
             view = try await call.withLog(for: .read) { log in
                 try await AuditRun(call: call, log: log).view(wanted)
             }
+        } else if let backup = try await call.backup(among: files) {
+            view = try await call.translating {
+                try await AuditRun(call: call, log: backup).view(wanted)
+            }
         } else {
             view = try await CopyAudit.view(call, files, wanted)
         }
@@ -88,14 +93,14 @@ struct AuditRun {
         let inputs = try await log.ranges(of: topics)
         let journal = try await log.ranges(of: [.journal])
         var spans = journal.filter { $0.key.partition == only ?? $0.key.partition }
-        if spans.allSatisfy(\.value.isEmpty) { throw ProjectionError.empty(log: log.url) }
+        try await checkPresence(spans, isExpected: !wanted.isEmpty)
         let expected = try await wanted.resolved { try await Query(call, log).cluster().id }
         var audit = JournalAudit(expectations: expected)
         audit.partitions = Set(spans.map(\.key.partition))
         if !topics.isEmpty {
             // Other partitions can also contain inputs of the cluster, but normally contain none.
             var kept = inputs
-            let count = Int32(clamping: journal.count)
+            let count = try await log.journalPartitionCount() ?? 1
             for place in inputs.keys where only.map({ place.partition % count != $0 }) ?? false {
                 kept[place] = nil
             }
@@ -109,6 +114,26 @@ struct AuditRun {
         for (place, range) in try await log.ranges(of: topics) { starts[place] = range.lowerBound }
         audit.finish(starts: starts)
         return try AuditView(audit, call, place: \.description)
+    }
+
+    /// - Parameter isExpected: whether heads were noted, so that a journal has existed.
+    /// - Throws: an error if there is no journal to check.
+    private func checkPresence(
+        _ spans: [(key: TopicPartition, value: Range<Offset>)], isExpected: Bool
+    ) async throws {
+        var isLost = isExpected
+        do {
+            _ = try await JournalHeaders(of: log)
+        } catch let failure as JournalReader.Failure {
+            if case .halfRestored = failure { throw failure }
+            // The audit finds the place, if any records are left.
+            isLost = true
+        }
+        guard spans.allSatisfy(\.value.isEmpty) else { return }
+        guard isLost else { throw ProjectionError.empty(log: log.url) }
+        throw CommandError(
+            .altered, "the journal of \(log.url) has had decisions, but it is empty or gone",
+            advice: "start no manager, and restore it with `muster restore FILE`")
     }
 
     /// The input partitions whose settings let the log delete records between others.
@@ -176,6 +201,8 @@ struct ExpectedHeads {
             heads.append((head.cluster ?? chosen, head.head))
         }
     }
+
+    var isEmpty: Bool { heads.isEmpty }
 
     /// Adds the missing clusters.
     ///

@@ -93,7 +93,7 @@ enum LogCommand {
         let query = try await Query.history(call, log) { entry, _ in
             if filter.admits(entry) { entries.append(entry) }
         }
-        entries.sort { ($0.appended, $0.position) < ($1.appended, $1.position) }
+        entries.sort { ($0.decision.at, $0.position) < ($1.decision.at, $1.position) }
         var rows = entries.flatMap { Self.rows($0, filter, inputs) }
         let hasStart = ["from", "since", "until"].contains { call.text($0) != nil }
         let lines = call.number("lines") ?? (call.flag("follow") && !hasStart ? 10 : nil)

@@ -43,9 +43,7 @@ private struct PastCluster: ResultObject {
         .init("cluster", "the cluster's name") { $0.state.id },
         .init("seq", "the number of the decision", title: "decision") { $0.state.head.sequence },
         .init("at", "the time of the decision", title: "decided") { $0.state.at },
-        .init("appended", "the time of the decision's record", title: "written") {
-            $0.past.entry.appended
-        },
+        .init("appended", "the same as at", .hidden) { $0.state.at },
         .init("membershipVersion", "a counter of the changes of members, roles, sizes and policy") {
             $0.state.membershipVersion
         },
@@ -133,10 +131,8 @@ struct PastState: ResultObject {
 
     static let form = ResultForm<PastState>([
         .init("seq", "the number of the decision", title: "decision") { $0.state.head.sequence },
-        .init("at", "the time of the decision", .hidden) { $0.state.at },
-        .init("appended", "the time of the decision's record", title: "written") {
-            $0.entry.appended
-        },
+        .init("at", "the time of the decision", title: "decided") { $0.state.at },
+        .init("appended", "the same as at", .hidden) { $0.state.at },
         .init("offset", "the offset of the decision's record", .hidden) {
             $0.entry.position.offset
         },
@@ -147,7 +143,7 @@ struct PastState: ResultObject {
     static let discussion = """
         A point in the past is the number of a decision, a time, an offset of the journal \
         partition (offset:120), or a head that `muster verify` has printed (SEQ:HASH). The head \
-        must exist. A time selects the last decision whose record was written until then. A time \
+        must exist. A time selects the last decision until then. A time \
         without a zone is in UTC.
         """
 
@@ -161,8 +157,6 @@ struct PastState: ResultObject {
         let id = try await Query(call, log).cluster().id
         var found: [PastState?] = moments.map { _ in nil }
         var first: PastState?
-        // The times of a partition may go back slightly. The last valid record is the one before
-        // the first record with a later time.
         var isOver = moments.map { _ in false }
         struct Stop: Error {}
         do {
@@ -187,7 +181,7 @@ struct PastState: ResultObject {
                 found.contains(where: { $0 != nil })
             {
                 call.output.note(
-                    "the first decision was made at \(Messages.moment(first.entry.appended)); "
+                    "the first decision was made at \(Messages.moment(first.entry.decision.at)); "
                         + "the comparison starts there")
                 return first
             }
@@ -234,7 +228,7 @@ struct Moment {
         switch point {
         case .decision(let number, _): entry.sequence <= number
         case .offset(let offset): entry.position.offset <= offset
-        case .time(let time): entry.appended <= time
+        case .time(let time): entry.decision.at <= time
         }
     }
 
@@ -251,7 +245,7 @@ struct Moment {
                 advice: nearest.map { which, entry in
                     """
                     its \(which) decision is \(entry.sequence), of \
-                    \(Messages.moment(entry.appended)); `muster log` lists the decisions
+                    \(Messages.moment(entry.decision.at)); `muster log` lists the decisions
                     """
                 } ?? "`muster log` lists the decisions")
         }

@@ -128,6 +128,7 @@ private struct WhySearch {
         var isPending = false
         var found: Set<SequenceNumber> = []
         for entry in entries {
+            if isPending, entry.decision.isRestore { found.insert(entry.sequence) }
             for event in entry.decision.events {
                 switch event {
                 case .removal(.scheduled(node, _, _)): isPending = true

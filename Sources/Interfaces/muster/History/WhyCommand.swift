@@ -270,8 +270,21 @@ struct WhyRemoved {
         let stores = state.tombstones.filter { $0.value.node == node }
         guard let last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
         let isUp = state.nodes[node]?.liveness == .up
-        return "\(node.text) was removed at \(Messages.moment(last.at)) " + reason(last)
+        return "\(node.text) was removed at \(Messages.moment(departure(before: last.at))) "
+            + reason(last)
             + (isUp ? "; its agent still runs" : "")
+    }
+
+    /// When the node left its last group. Its change may have ended much later.
+    private func departure(before end: Timestamp) -> Timestamp {
+        let begin = changes.last { $0.entry.decision.at <= end }?.entry.decision.at ?? end
+        let left = entries.last { entry in
+            (begin...end).contains(entry.decision.at)
+                && entry.decision.events.contains {
+                    if case .step(.done(node, _, .remove, _)) = $0 { true } else { false }
+                }
+        }
+        return left?.decision.at ?? end
     }
 
     private func reason(_ tombstone: Tombstone) -> String {

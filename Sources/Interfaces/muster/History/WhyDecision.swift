@@ -40,6 +40,7 @@ struct WhyDecision: ResultObject {
         .init("cause", "the description of the cause") { $0.cause.sentence },
         .init("event", "the id of the input") { $0.cause.eventID },
         .init("principal", "the requester") { $0.entry.decision.principal },
+        .init("sender", "the account and machine that sent the request") { $0.cause.sender },
         .init("correlation", "an id that all consequences of one input share") {
             $0.entry.decision.correlation.unlessEmpty
         },
@@ -54,6 +55,7 @@ struct WhyDecision: ResultObject {
             lines.append("    " + label + String(repeating: " ", count: 9 - label.count) + text)
         }
         add(cause.kind.rawValue, cause.sentence)
+        add("sender", cause.sender)
         for text in evidence { add("evidence", text) }
         for each in events where !repeats(each.event) {
             for proof in each.event.proofs { add("proof", Messages.line(proof)) }

@@ -2,6 +2,7 @@ import MusterCommandLine
 import MusterJournal
 import MusterLog
 import MusterLogChoice
+import MusterManager
 import MusterModel
 import MusterReading
 import MusterRuntime
@@ -128,7 +129,7 @@ struct Checkup: ResultObject {
 
     private mutating func lookAtTopics(_ log: any EventLog) async {
         do {
-            let report = try await log.inspect()
+            let report = try await log.checkedTopics()
             let brokers =
                 report.brokers.isEmpty ? "" : ", brokers " + report.brokers.joined(separator: ", ")
             note("versions", .ok, "\(program), \(log.library)\(brokers)")
@@ -240,7 +241,7 @@ struct Checkup: ResultObject {
     }
 
     private mutating func lookAtJournal(_ log: any EventLog) async throws {
-        let query = Query(call: call, log: log, projection: try await ProjectionLoader().load(log))
+        let query = Query(call: call, log: log, projection: try await LogCheck.projection(of: log))
         let troubles = JournalTrouble.all(in: query.projection)
         for trouble in troubles { note("journal", .failed, trouble.sentence.text) }
         if troubles.isEmpty {

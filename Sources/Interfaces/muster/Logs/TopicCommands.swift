@@ -40,7 +40,7 @@ enum TopicCommands {
         let partitions = Int32(clamping: call.number("partitions") ?? 4)
         let replication = try call.replication()
         try await call.withLog(for: .write) { log in
-            if let found = try await log.partitionCounts()[.journal], found != partitions,
+            if let found = try await log.journalPartitionCount(), found != partitions,
                 call.configuration["partitions"].origin != .builtIn
             {
                 throw CommandError(
@@ -76,7 +76,7 @@ enum TopicCommands {
         exitCodes: [.notPermitted], result: .page(LogPage.self, rows: "topics", name: "topic")
     ) { call in
         try await call.withLog(for: .read) { log in
-            let report = try await log.inspect()
+            let report = try await log.checkedTopics()
             try call.show(LogPage(library: log.library, report: report))
             return report.findings.contains { $0.severity == .unchecked } ? .notPermitted : .ok
         }
@@ -99,7 +99,7 @@ enum TopicCommands {
             empty: "all topics have the required settings")
     ) { call in
         try await call.withLog(for: .read) { log in
-            let findings = try await log.inspect().findings
+            let findings = try await LogCheck.findings(of: log)
             try call.show(list: findings)
             if findings.contains(where: { $0.severity == .unchecked }) { return .notPermitted }
             return findings.allSatisfy { $0.severity == .advice } ? .ok : .unhealthy

@@ -64,9 +64,9 @@ enum PublishCommands {
                 var loader = ProjectionLoader()
                 loader.cluster = cluster
                 let reader = try await loader.load(log).reader
-                if let state = reader.state(of: cluster), let home = reader.partition(of: cluster) {
+                if let state = reader.state(of: cluster) {
                     let evidence = try await EvidenceLoader(log: log, now: appended)
-                        .load([(state, home)])[cluster]
+                        .load([state])[cluster]
                     let advice = AnnouncedStop.advice(
                         identity.node, state, evidence ?? Evidence(), at: appended)
                     if let advice { call.output.note(EscapedText(advice)) }

@@ -19,10 +19,11 @@ final class Publisher {
         self.log = log
         var partitions: [Topic: UInt32] = [:]
         let counts = try await log.partitionCounts()
+        let shares = try await log.journalPartitionCount()
         for (topic, count) in counts {
             // If there are more input partitions than journal partitions, only the first ones are
             // used.
-            partitions[topic] = UInt32(counts[.journal].map { min($0, count) } ?? count)
+            partitions[topic] = UInt32(shares.map { min($0, count) } ?? count)
         }
         self.partitions = partitions
     }

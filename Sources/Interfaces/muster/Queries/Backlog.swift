@@ -24,7 +24,7 @@ struct Backlog {
         var backlog = Backlog()
         let long = Timestamp(milliseconds: query.call.context.now()) - limit
         // Each journal partition has a share of the input partitions.
-        let shares = max(1, try await query.log.partitionCounts()[.journal] ?? 1)
+        let shares = query.shares
         for topic in Topic.allCases where topic.isInput {
             for number in try await query.log.partitions(of: topic)
             where only == nil || number % shares == only {

@@ -26,10 +26,7 @@ extension Query {
         at moment: Timestamp? = nil
     ) async throws -> [ClusterID: Evidence] {
         if let shared = SharedLog.current { return await shared.evidence(of: states.map(\.id)) }
-        let known = states.compactMap { state in
-            projection.reader.partition(of: state.id).map { (state, $0) }
-        }
-        return try await EvidenceLoader(log: log, now: moment ?? now).load(known, depth)
+        return try await EvidenceLoader(log: log, now: moment ?? now).load(states, depth)
     }
 
     /// The state that `follower` has read since the query; nil for an unknown cluster.

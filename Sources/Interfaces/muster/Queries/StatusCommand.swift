@@ -37,15 +37,24 @@ enum StatusCommand {
             let agents = try await UnannouncedAgent.all(
                 query, of: states, named: named, only: partition)
             if let named, isNew, agents.isEmpty { throw Query.unknown(named) }
-            let found = try await problems(query, states, backlog, agents)
+            let settings = try await unsafeSettings(query.log)
+            var found = try await problems(query, states, backlog, agents)
+            found.problems += LogReport.sentences(settings).map {
+                Problem(sentence: "\($0); `muster topics check` lists what to change")
+            }
             let status = Status(
                 query: query, states: states, backlog: backlog, problems: found.problems,
-                unknown: found.unknown,
+                unknown: found.unknown, unsafeSettings: settings.count,
                 quarantined: try await quarantined(query.log),
                 now: Timestamp(milliseconds: call.context.now()))
             try call.show(status)
             return status.isWell ? .ok : .unhealthy
         }
+    }
+
+    /// A tool may change the settings of topics while managers run.
+    private static func unsafeSettings(_ log: any EventLog) async throws -> [LogReport.Finding] {
+        try await log.checkedTopics().findings.filter { $0.severity == .blocking }
     }
 
     /// Nil if the user may read the journal and the inputs, but not the quarantine.
@@ -106,6 +115,7 @@ private struct Status: ResultObject {
     let problems: [Problem]
     /// The clusters of which nobody is heard who could tell whether they work.
     let unknown: Set<ClusterID>
+    let unsafeSettings: Int
     /// Nil if the user has no permission to read the quarantine.
     let quarantined: UInt64?
     let now: Timestamp
@@ -150,6 +160,9 @@ private struct Status: ResultObject {
             "quarantined", "number of inputs in quarantine, as far as this user may see them",
             .hidden
         ) { $0.quarantined ?? 0 },
+        .init("unsafeSettings", "number of settings of topics that put records at risk", .hidden) {
+            $0.unsafeSettings
+        },
         .init("quarantine", "a sentence about the inputs in quarantine") { status -> String? in
             guard let count = status.quarantined else { return "no permission to read it" }
             if count == 0 { return nil }

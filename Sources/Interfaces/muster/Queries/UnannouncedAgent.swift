@@ -53,7 +53,7 @@ struct UnannouncedAgent {
         _ query: Query, only: Int32?
     ) async throws -> [UnannouncedAgent] {
         let since = Timestamp(milliseconds: query.call.context.now()) - ageMax
-        let shares = max(1, try await query.log.partitionCounts()[.journal] ?? 1)
+        let shares = query.shares
         let inputs = InputReader()
         var last: [Key: UnannouncedAgent] = [:]
         for number in try await query.log.partitions(of: .events)

@@ -1,3 +1,4 @@
+import MusterAPI
 import MusterCommandLine
 import MusterCore
 import MusterJournal
@@ -134,6 +135,9 @@ struct RequestRun {
     // MARK: Sending
 
     private func send(_ query: Query, _ state: ClusterState) async throws -> RequestOutcome {
+        var request = request
+        // A server runs a request only for the owner of a token.
+        request.sender = .here(isAuthenticated: SharedLog.current != nil)
         let message = InputMessage(state.id, .request(request))
         let record = message.outgoing(
             EventOrigin(

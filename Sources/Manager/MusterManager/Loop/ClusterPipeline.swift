@@ -31,6 +31,8 @@ struct ClusterPipeline: Sendable {
     var unheardSince: Timestamp?
     /// The first lease after a takeover; nil when it is over, or when somebody was heard.
     var firstLease: FirstLease?
+    /// The nodes whose last heartbeat is searched among older records, after a takeover.
+    var sought: [NodeIdentity] = []
     /// Signs of life that become evidence after the current decision.
     var later: [(NodeUp, Evidence.Heard)] = []
     var reset: Reset = .none

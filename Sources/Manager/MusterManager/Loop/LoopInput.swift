@@ -17,6 +17,8 @@ package enum LoopInput: Sendable {
     case began(Beginning)
     /// Retention deleted inputs before they were read, or the partition ends before the position.
     case outOfRange(Position, kept: Range<Offset>)
+    /// Where the partitions of the heartbeats end now; nil if some heartbeats cannot be read.
+    case heartbeatEnds(SortedMap<TopicPartition, Offset>?)
     /// The fate of the appends in flight is unknown.
     case producerReplaced
     /// Finish what is in flight, write a checkpoint and end.
@@ -28,7 +30,8 @@ package struct Beginning: Sendable {
     /// The `begin` that is answered.
     package var ask: UInt64
     package var partition: Int32
-    /// The range of offsets that each input partition still has.
+    /// The range of offsets that each of its input partitions still has, and each partition of the
+    /// heartbeats.
     package var kept: [(partition: TopicPartition, range: Range<Offset>)]
     /// Where to start reading heartbeats, by input partition.
     package var heartbeats: SortedMap<TopicPartition, Offset>

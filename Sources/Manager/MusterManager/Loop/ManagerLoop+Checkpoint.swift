@@ -17,11 +17,7 @@ extension ManagerLoop {
         checkpointDue = now + settings.checkpointInterval
         var positions = SortedMap<Int32, SortedMap<TopicPartition, Offset>>()
         for (partition, part) in owned where !part.positions.isEmpty {
-            var considered = part.positions
-            for topic in considered.keys where topic.topic == .heartbeats {
-                considered[topic] = nil
-            }
-            positions[partition] = considered
+            positions[partition] = part.positions
         }
         if positions.isEmpty { return }
         for pipeline in pipelines {

@@ -53,10 +53,8 @@ extension ManagerLoop {
     /// manager took over. The age of a request is measured against the newest heartbeat. Otherwise
     /// a request that expired while no manager was running would be accepted.
     private func awaitsHeartbeats(_ input: Input, _ index: Int) -> Bool {
-        guard case .request = input.content,
-            let part = owned[reader.clusters.span[index].partition]
-        else { return false }
-        return part.backlog.contains { $0.key.topic == .heartbeats }
+        guard case .request = input.content else { return false }
+        return heartbeats.isBehind && owned[reader.clusters.span[index].partition] != nil
     }
 
     /// Considers one input and appends its decision. The input is remembered until an accepted
@@ -96,11 +94,11 @@ extension ManagerLoop {
         return ahead(index).answer(to: input, evidence: evidence, at: at)
     }
 
-    /// Facts that are also signs of life, and reports, count as evidence too. This applies only to
-    /// the partition of the cluster, because its owner reads all of them.
+    /// Facts that are also signs of life, and reports, count as evidence too. Only the manager
+    /// that works on the cluster keeps it.
     private mutating func listen(to item: ClusterPipeline.Waiting, _ index: Int) {
         guard case .fact(let fact) = item.input.content,
-            reader.clusters.span[index].partition == journalPartition(of: item.position.partition)
+            owned[reader.clusters.span[index].partition] != nil
         else { return }
         let heard = Evidence.Heard(
             position: item.position, appended: clock.moment(of: item.appended, now: now))
@@ -167,8 +165,10 @@ extension ManagerLoop {
     /// read yet.
     private mutating func isBehind(_ index: Int) -> Bool {
         guard let unread = pipelines[index].unread else { return false }
-        let part = owned[journalPartition(of: unread.partition)]
-        if let next = part?.positions[unread.partition], next <= unread.offset { return true }
+        let next =
+            heartbeats.all[unread.partition]?.position
+            ?? owned[journalPartition(of: unread.partition)]?.positions[unread.partition]
+        if let next, next <= unread.offset { return true }
         pipelines[index].unread = nil
         return false
     }

@@ -42,6 +42,10 @@ extension ManagerLoop {
             effects.append(.stopReading(topic))
         }
         owned[partition] = nil
+        if owned.isEmpty {
+            stopHearing()
+            heartbeats = HeartbeatTracks()
+        }
         lost[partition] = nil
         checkpointing?.positions[partition] = nil
         let all = journalPartitionCount
@@ -64,6 +68,7 @@ extension ManagerLoop {
             if reader.clusters.span[index].partition == partition {
                 pipelines[index].evidence = Evidence()
                 pipelines[index].unheardSince = nil
+                pipelines[index].sought = []
                 pipelines[index].due = nil
                 pipelines[index].look = .nothing
             }
@@ -122,15 +127,16 @@ extension ManagerLoop {
             lost[partition] = gone
             return
         }
-        for (topic, kept) in beginning.kept {
-            let from =
-                topic.topic == .heartbeats
-                ? max(kept.lowerBound, beginning.heartbeats[topic] ?? .zero)
-                : part.resume?[topic] ?? kept.lowerBound
+        for (topic, kept) in beginning.kept where topic.topic != .heartbeats {
+            let from = part.resume?[topic] ?? kept.lowerBound
             part.positions[topic] = from
             if from < kept.upperBound { part.backlog[topic] = kept.upperBound }
-            if topic.topic != .heartbeats { settle(topic, below: from) }
-            if !isHolding || topic.topic == .heartbeats {
+            settle(topic, below: from)
+            if !isHolding { effects.append(.read(topic, from: from)) }
+        }
+        for (topic, kept) in beginning.kept where topic.topic == .heartbeats {
+            let from = max(kept.lowerBound, beginning.heartbeats[topic] ?? .zero)
+            if heartbeats.need(topic, from: from, kept: kept, now: now) {
                 effects.append(.read(topic, from: from))
             }
         }
@@ -139,6 +145,7 @@ extension ManagerLoop {
             let decided = reader.clusters.span[index].state.at
             pipelines[index].unheardSince = beginning.heardFrom.map { max($0, decided) }
         }
+        if !owned.hasValue({ $0.journalEnd == nil }) { finishPastIfRead() }
         startPublishing(partition)
     }
 
@@ -167,27 +174,15 @@ extension ManagerLoop {
     /// Handles a gap: the log does not hold the next input.
     mutating func rescue(_ position: Position, _ kept: Range<Offset>) {
         let topic = position.partition
+        if topic.topic == .heartbeats { return rescueHeartbeats(position, kept) }
         if let next = owned[journalPartition(of: topic)]?.positions[topic], next != position.offset
         {
             // A late batch has moved the loop ahead of the reader.
-            if !isHolding || topic.topic == .heartbeats {
-                effects.append(.read(topic, from: next))
-            }
+            if !isHolding { effects.append(.read(topic, from: next)) }
             return
         }
-        if topic.topic == .heartbeats || topic.topic == .snapshots {
+        if topic.topic == .snapshots {
             let from = position.offset < kept.lowerBound ? kept.lowerBound : kept.upperBound
-            if topic.topic == .heartbeats {
-                let isRead = owned.update(journalPartition(of: topic)) { part in
-                    guard part.positions[topic] == position.offset else { return false }
-                    part.positions[topic] = from
-                    return true
-                }
-                guard isRead ?? false else { return }
-                for index in pipelines.indices where pipelines[index].unread?.partition == topic {
-                    pipelines[index].unread = nil
-                }
-            }
             effects.append(.read(topic, from: from))
         } else if topic.topic == .journal {
             restart(
@@ -210,7 +205,7 @@ extension ManagerLoop {
         if isStopping || (isHolding ? counts.queued > settings.queueMax / 2 : !isTooMuch) { return }
         isHolding.toggle()
         for (_, part) in owned {
-            for (topic, position) in part.positions where topic.topic != .heartbeats {
+            for (topic, position) in part.positions {
                 effects.append(isHolding ? .stopReading(topic) : .read(topic, from: position))
             }
         }
@@ -223,6 +218,7 @@ extension ManagerLoop {
     mutating func stop() {
         if isStopping { return }
         isStopping = true
+        stopHearing()
         for (_, part) in owned {
             for topic in part.positions.keys { effects.append(.stopReading(topic)) }
         }

@@ -109,7 +109,7 @@ extension ManagerLoop {
         addPipelines()
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
             let state = reader.clusters.span[index].state
-            for (id, command) in state.outstandingCommands
+            for (id, command) in state.commandsToRepeat
             where !DeliberateBug.outstandingCommandsForgotten.isOn {
                 let record = CommandRecord(
                     cluster: state.id, id: id, command: command,
@@ -124,7 +124,7 @@ extension ManagerLoop {
             }
             for node in state.forgotten { publish(.forgotten(pipeline: index, node)) }
         }
-        lookAroundIfLive(partition)
+        lookAroundIfLive([partition])
     }
 
     // MARK: What became of it

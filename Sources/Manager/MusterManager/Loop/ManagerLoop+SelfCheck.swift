@@ -23,6 +23,10 @@ extension ManagerLoop {
         var isAwaited = false
     }
 
+    /// Heartbeats that may have been unread for longer count as a lag. The ends of their partitions
+    /// are checked every few seconds.
+    private static let doubtMax: Duration = .seconds(20)
+
     /// Checks at the given interval, and informs the clusters of a change.
     mutating func checkItself() {
         guard now >= selfCheck.due, !isStopping, !owned.isEmpty, let time = clock.time(now) else {
@@ -30,6 +34,8 @@ extension ManagerLoop {
         }
         selfCheck.due = now + min(.seconds(1), shortestLease / 2)
         let before = selfCheck.blindness
+        let doubt = heartbeats.doubt(now: now)
+        if doubt > Self.doubtMax { selfCheck.lag = max(selfCheck.lag, doubt) }
         selfCheck.blindness = lagging() ?? fleet(at: time)
         selfCheck.lag = .zero
         if selfCheck.blindness != nil || before != nil { selfCheck.clearSince = now }

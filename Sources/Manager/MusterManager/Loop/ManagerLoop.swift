@@ -26,6 +26,7 @@ package struct ManagerLoop {
     /// Why the end of a journal partition was requested.
     var asks: [UInt64: Ask] = [:]
     var owned = SortedMap<Int32, OwnedPartition>()
+    var heartbeats = HeartbeatTracks()
     /// The newest checkpoint of each partition, written by any manager.
     var checkpoints = SortedMap<Int32, Checkpoint>()
     /// Where this process started to read inputs. Earlier ones were considered for every cluster.
@@ -78,7 +79,7 @@ package struct ManagerLoop {
         let resume: SortedMap<TopicPartition, Offset>?
         /// Up to where every input was decided at that time.
         let passed: SortedMap<TopicPartition, Offset>
-        /// Where to continue reading each input partition; empty until the log has answered.
+        /// Where to continue reading facts and requests; empty until the log has answered.
         var positions = SortedMap<TopicPartition, Offset>()
         /// The ends of the input partitions when the work began. No deadline is evaluated before
         /// they are reached.
@@ -87,6 +88,8 @@ package struct ManagerLoop {
         var marks = SortedMap<TopicPartition, RecordMark>()
         /// The end of the journal when the work began.
         var journalEnd: Offset?
+        /// Whether the heartbeats from before the work began are still to be read.
+        var lacksPast = true
         /// Whether this manager publishes commands and views of the partition.
         var publishes = false
         /// Tells this period of work from all others. It knows no report from before.
@@ -159,6 +162,7 @@ package struct ManagerLoop {
         case .assigned(let partitions): assign(partitions)
         case .began(let beginning): begin(beginning)
         case .outOfRange(let position, let kept): rescue(position, kept)
+        case .heartbeatEnds(let ends): expectHeartbeats(upTo: ends)
         case .producerReplaced:
             for index in pipelines.indices where !pipelines[index].inFlight.isEmpty { reset(index) }
         case .stop: stop()
@@ -183,7 +187,7 @@ package struct ManagerLoop {
     }
 
     func isLive(_ index: Int) -> Bool {
-        owned[reader.clusters.span[index].partition]?.isLive ?? false
+        !heartbeats.isBehind && owned[reader.clusters.span[index].partition]?.isLive ?? false
     }
 
     mutating func token() -> UInt64 {
@@ -312,6 +316,8 @@ package struct ManagerSettings: Sendable {
     package var recordBytesMax = JournalRecord.bytesMax
     /// A shorter interruption never counts as a standstill.
     package var standstillMin: Duration = .seconds(2)
+    /// Whether the driver regularly gives `LoopInput.heartbeatEnds`.
+    package var getsHeartbeatEnds = false
     /// Whether removal delays of less than a minute are accepted, for tests and demonstrations.
     package var allowsShortRemovalDelay = false
 

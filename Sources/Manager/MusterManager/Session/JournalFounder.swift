@@ -25,44 +25,29 @@ package struct JournalFounder {
     /// - Throws: `topicUnsafe` if an existing topic could lose data, and errors of the log.
     @discardableResult
     package func found() async throws -> [LogReport.Finding] {
+        let journal = try await JournalHeaders(of: log)
         // The user may not see the settings of the topics.
         let known = try await log.partitionCounts()
-        let count = known[.journal] ?? partitions
-        // Checked first: a manager that has decided anything had written all headers before.
-        let hasTraces = try await hasTraces(known)
-        if hasTraces, known[.journal] == nil {
-            throw JournalReader.Failure.lost(0)
-        }
+        let count =
+            journal.header.map { Int32(clamping: $0.partitions) } ?? known[.journal] ?? partitions
         let missing = TopicSettings.standard(
             partitions: count, replication: replication
         ).filter { known[$0.topic] == nil }
         if !missing.isEmpty { try await log.createTopics(missing) }
-        let findings = try await log.inspect().findings
+        let findings = try await log.checkedTopics().findings
         if let finding = findings.first(where: { $0.severity == .blocking }) {
             throw LogError.topicUnsafe(log: log.url, finding)
         }
         let identity = Identifier(high: .random(in: 0 ... .max), low: .random(in: 0 ... .max))
-        var header = JournalHeader(log: identity, partitions: UInt32(count))
-        for partition in 0..<count {
+        var header = journal.header ?? JournalHeader(log: identity, partitions: UInt32(count))
+        for partition in 0..<count where journal.records[partition] == nil {
             if let found = try await self.header(of: partition) {
                 header = found
-                continue
+            } else {
+                header = try await self.header(of: partition, proposing: header)
             }
-            if hasTraces { throw JournalReader.Failure.lost(partition) }
-            header = try await self.header(of: partition, proposing: header)
         }
         return findings
-    }
-
-    /// Whether the log contains records that only exist after a decision.
-    private func hasTraces(_ known: [Topic: Int32]) async throws -> Bool {
-        for topic in [Topic.commands, .members, .snapshots] {
-            for number in 0..<(known[topic] ?? 0) {
-                let place = TopicPartition(topic, number)
-                if try await log.range(of: place).upperBound > .zero { return true }
-            }
-        }
-        return false
     }
 
     /// The header of the partition; the proposed one if there was none.
@@ -79,7 +64,9 @@ package struct JournalFounder {
 
     private func header(of partition: Int32) async throws -> JournalHeader? {
         let range = try await log.range(of: TopicPartition(.journal, partition))
-        guard let value = try await log.journalHeader(of: partition, in: range) else { return nil }
+        guard let value = try await log.journalHeader(of: partition, in: range)?.value else {
+            return nil
+        }
         var reader = JournalReader()
         try reader.take(header: value, of: partition)
         return reader.header

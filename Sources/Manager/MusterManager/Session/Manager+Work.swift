@@ -72,16 +72,13 @@ extension Manager {
         _ identity: ManagerIdentity, _ request: StopRequest
     ) async throws -> ManagerSession.Outcome {
         let loaded = try await patiently("reading the journal", request) {
-            try await ProjectionLoader().load(log)
+            try await LogCheck.projection(of: log)
         }
         // A log that cannot be read stays as it is.
         guard let projection = loaded, try await canWrite(identity, request) else { return .ended }
-        let lost = try await patiently("comparing the inputs", request) {
-            try await LostInputs.all(in: projection, of: log)
-        }
-        if let lost, !lost.isEmpty { throw ManagerError.halted(LostInputs.advice(lost)) }
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
+        settings.getsHeartbeatEnds = true
         settings.checkpointInterval = options.checkpointInterval
         let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
@@ -104,7 +101,8 @@ extension Manager {
             reader.assign(snapshots, from: range.upperBound)
         }
         let session = ManagerSession(
-            of: self, reader, ManagerPresence(log, identity, group: options.group))
+            of: self, reader, ManagerPresence(log, identity, group: options.group),
+            shares: Int32(clamping: projection.reader.header?.partitions ?? 1))
         request.observe { [leaving = session.leaving] _ in leaving.open() }
         if request.cause == nil { options.onReady() }
         return try await session.work(loop, as: "\(identity.id)")

@@ -12,6 +12,7 @@ final class ManagerSession: Sendable {
     private let logger: Logger
     private let reader: any LogReader
     private let presence: ManagerPresence
+    private let finder: InputFinder
     private let mailbox = Mailbox<Message>()
     /// Opened when the partitions are to go to another manager and the loop is to end in order.
     let leaving = Latch()
@@ -38,7 +39,9 @@ final class ManagerSession: Sendable {
         case restart
     }
 
-    init(of manager: Manager, _ reader: any LogReader, _ presence: ManagerPresence) {
+    /// - Parameter shares: the number of partitions in the journal's header.
+    init(of manager: Manager, _ reader: any LogReader, _ presence: ManagerPresence, shares: Int32) {
+        finder = InputFinder(log: manager.log, shares: shares)
         log = manager.log
         options = manager.options
         logger = manager.logger
@@ -58,6 +61,8 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.followAssignments(member) }
             tasks.addTask { await self.followReplacements() }
             tasks.addTask { await self.watchTopics() }
+            tasks.addTask { await self.watchHeartbeats() }
+            tasks.addTask { await self.watchSettings() }
             tasks.addTask { await self.presence.run() }
             let outcome = try await drive(loop)
             await reader.close()
@@ -95,7 +100,9 @@ final class ManagerSession: Sendable {
     private func followAssignments(_ member: String) async {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { [self] in
-                await HandOver(length: Self.handOver) { [mailbox, presence] partitions in
+                await HandOver(length: Self.handOver) { [mailbox, presence, finder] assigned in
+                    // Partitions that were added to the topic later have no clusters.
+                    let partitions = assigned.filter { $0 < finder.shares }
                     presence.works(on: partitions)
                     mailbox.send(.input(.assigned(partitions)))
                 }.follow(log.assignments(group: options.group, member: member))
@@ -196,6 +203,33 @@ final class ManagerSession: Sendable {
         }
     }
 
+    /// Regularly tells the loop where the heartbeats end. A partition that it cannot read would
+    /// otherwise look like one without heartbeats.
+    private func watchHeartbeats() async {
+        let pause = Duration.seconds(5)
+        // A cancellation ends the loop.
+        while (try? await Task.sleep(for: pause)) != nil {
+            let recently = Timestamp(milliseconds: SystemClock.wallMilliseconds()) - pause
+            // The loop counts a failure as heartbeats that it cannot see.
+            mailbox.send(
+                .input(.heartbeatEnds(try? await finder.heartbeatEnds(hiddenSince: recently))))
+        }
+    }
+
+    /// Logs each setting that becomes unsafe. The manager continues, because a stop would not
+    /// protect the records.
+    private func watchSettings() async {
+        var known: [String] = []
+        // A cancellation ends the loop.
+        while (try? await Task.sleep(for: .seconds(30))) != nil {
+            // `watchTopics` reports a log that does not answer.
+            guard let report = try? await log.checkedTopics() else { continue }
+            let sentences = LogReport.sentences(report.findings.filter { $0.severity == .blocking })
+            for sentence in sentences where !known.contains(sentence) { logger.error(sentence) }
+            known = sentences
+        }
+    }
+
     // MARK: The loop
 
     private func drive(_ start: ManagerLoop) async throws -> Outcome {
@@ -233,13 +267,15 @@ final class ManagerSession: Sendable {
         _ effects: [LoopEffect], _ tasks: inout ThrowingDiscardingTaskGroup<any Error>,
         _ outcome: inout Outcome?
     ) throws {
+        var questions: [InputFinder.Question] = []
         for effect in effects {
             switch effect {
             case .append(let token, let record): append(record, token)
             case .askJournalEnd(let ask, let partition):
                 tasks.addTask { await self.askEnd(ask, partition) }
             case .begin(let ask, let partition, let since, let lookBack):
-                tasks.addTask { await self.begin(ask, partition, since, lookBack) }
+                questions.append(
+                    .init(ask: ask, partition: partition, since: since, lookBack: lookBack))
             case .read(let partition, let offset): reader.assign(partition, from: offset)
             case .stopReading(let partition): reader.unassign(partition)
             case .check(let position, let hash):
@@ -252,6 +288,7 @@ final class ManagerSession: Sendable {
             case .ended: outcome = outcome ?? .ended
             }
         }
+        if !questions.isEmpty { tasks.addTask { [questions] in await self.begin(questions) } }
     }
 
     private func say(_ remark: Remark) {
@@ -312,70 +349,13 @@ final class ManagerSession: Sendable {
         }
     }
 
-    private func begin(
-        _ ask: UInt64, _ partition: Int32, _ since: Timestamp?, _ lookBack: Duration
-    ) async {
-        let beginning = await asking("finding the start of the inputs") { () -> Beginning in
-            var kept: [(partition: TopicPartition, range: Range<Offset>)] = []
-            var heartbeats = SortedMap<TopicPartition, Offset>()
-            var heardFrom: Timestamp?
-            for place in try await inputs(of: partition) {
-                let range = try await log.range(of: place)
-                kept.append((place, range))
-                guard place.topic == .heartbeats else { continue }
-                guard let first = try await firstHeartbeat(of: place, range, since, lookBack)
-                else { continue }
-                heartbeats[place] = first.offset
-                if place.partition == partition { heardFrom = first.from }
-            }
-            let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
-            return Beginning(
-                ask: ask, partition: partition, kept: kept, heartbeats: heartbeats,
-                heardFrom: heardFrom, journalEnd: end)
+    private func begin(_ questions: [InputFinder.Question]) async {
+        let beginnings = await asking("finding the start of the inputs") { () -> [Beginning] in
+            let counts = try await log.partitionCounts().filter { $0.key.isInput }
+            let found = try await finder.beginnings(questions, counts)
+            inputCounts.withLock { $0.merge(counts, uniquingKeysWith: min) }
+            return found
         }
-        if let beginning { mailbox.send(.input(.began(beginning))) }
-    }
-
-    /// The input partitions that belong to a journal partition: those with its number, in turn.
-    private func inputs(of partition: Int32) async throws -> [TopicPartition] {
-        let counts = try await log.partitionCounts()
-        func count(_ topic: Topic) throws(LogError) -> Int32 {
-            guard let count = counts[topic], count > 0 else {
-                throw .topicMissing(log: log.url, TopicPartition(topic, partition))
-            }
-            return count
-        }
-        let step = Int(try count(.journal))
-        var places: [TopicPartition] = []
-        var begun: [Topic: Int32] = [:]
-        for topic in [Topic.events, .requests, .heartbeats] {
-            let known = try count(topic)
-            begun[topic] = known
-            let end = max(known, partition + 1)
-            for number in stride(from: partition, to: end, by: step) {
-                places.append(TopicPartition(topic, number))
-            }
-        }
-        inputCounts.withLock { $0.merge(begun, uniquingKeysWith: min) }
-        return places
-    }
-
-    /// Where to start reading heartbeats, and the time from which none is missing. This depends on
-    /// the time of the newest one; nil if there is none.
-    private func firstHeartbeat(
-        of place: TopicPartition, _ range: Range<Offset>, _ since: Timestamp?, _ lookBack: Duration
-    ) async throws -> (offset: Offset, from: Timestamp)? {
-        if range.isEmpty { return nil }
-        let last = Position(place, Offset(range.upperBound.value - 1))
-        guard let newest = try await log.readOne(last)?.appended else { return nil }
-        let recent = newest - lookBack
-        let from = min(since ?? newest, recent)
-        let offset = try await log.offset(of: place, since: from) ?? range.upperBound
-        if offset == range.lowerBound {
-            // The log deletes only old heartbeats.
-            return (offset, offset == .zero ? from : recent)
-        }
-        let before = try await log.readOne(Position(place, Offset(offset.value - 1)))?.appended
-        return (offset, min(from, before ?? from))
+        mailbox.send(contentsOf: (beginnings ?? []).map { .input(.began($0)) })
     }
 }

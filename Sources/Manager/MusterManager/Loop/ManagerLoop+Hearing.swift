@@ -1,0 +1,180 @@
+internal import MusterCore
+internal import MusterJournal
+internal import MusterLog
+internal import MusterModel
+internal import MusterWire
+
+// Reads heartbeats and reports, which become evidence. They count in any partition.
+
+extension ManagerLoop {
+    mutating func readHeartbeats(_ batch: RecordBatch) {
+        let place = batch.partition
+        // A batch of an earlier `read` may come late: what lies before it would be skipped.
+        guard !isStopping, let track = heartbeats.all[place], batch.start <= track.position
+        else { return }
+        let wasBehind = heartbeats.isBehind
+        var isFirst = true
+        for index in batch.indices {
+            let view = batch[index]
+            if view.offset < track.position { continue }
+            let isLive = view.offset >= track.end
+            // The records after it were written later.
+            if isLive && isFirst { noteLag(of: view.appended) }
+            if isLive { isFirst = false }
+            clock.note(view.appended, isLive: isLive, from: .heartbeats, now: now)
+            readHeartbeat(batch, index, isRepeated: view.offset < track.reached)
+        }
+        heartbeats.advance(place, to: batch.next)
+        if wasBehind { finishPastIfRead() }
+    }
+
+    private mutating func readHeartbeat(_ batch: RecordBatch, _ index: Int, isRepeated: Bool) {
+        let position = Position(batch.partition, batch[index].offset)
+        let heard = Evidence.Heard(position: position, appended: batch[index].appended)
+        if let sign = inputs.signOfLife(batch, index) {
+            return hear(sign, heard, isRepeated: isRepeated)
+        }
+        do {
+            hear(try inputs.read(batch, index).message, heard, isRepeated: isRepeated)
+        } catch {
+            // The manager that works on the partition does this.
+            guard !isRepeated, owned[journalPartition(of: batch.partition)] != nil else { return }
+            quarantine(error, batch, index, position)
+        }
+    }
+
+    private mutating func hear(_ message: InputMessage, _ heard: Evidence.Heard, isRepeated: Bool) {
+        guard let place = pipeline(of: message.cluster),
+            let lacksPast = owned.look(reader.clusters.span[place].partition, { $0.lacksPast })
+        else { return }
+        let isNews = lacksPast || !isRepeated
+        switch message.content {
+        case .heartbeat(let heartbeat):
+            guard isNews || pipelines[place].sought.contains(heartbeat.identity) else { return }
+            hear(heartbeat, heard, place)
+        case .report(let report) where isNews: hear(report, heard, place)
+        case .report, .fact, .request: return
+        }
+        counts.heard += 1
+        // After a takeover, the first heartbeat ends the wait.
+        if pipelines.span[place].firstLease != nil { pipelines[place].look = .everything }
+        if case .nothing = pipelines[place].look { return }
+        touch(place)
+    }
+
+    /// Adds a heartbeat to the evidence.
+    private mutating func hear(_ heartbeat: Heartbeat, _ heard: Evidence.Heard, _ place: Int) {
+        noteGap(before: heard, place)
+        // The state is large: it is accessed without a copy.
+        let lease = lease(place)
+        let counts = pipelines[place].evidence.hear(heartbeat, heard, lease: lease)
+        if !counts, look(ahead: place, { $0.nodes }).isCurrent(heartbeat.identity) {
+            pipelines[place].evidence.hear(heartbeat, heard, lease: lease, isCurrent: true)
+        }
+        if mayMatter(heartbeat.identity, place) { pipelines[place].look = .everything }
+    }
+
+    /// Rule 3.3: notes a gap that ends with the first sign of life after a takeover. The heartbeats
+    /// before it are not read, so the evidence alone does not show it.
+    mutating func noteGap(before heard: Evidence.Heard, _ place: Int) {
+        guard let since = pipelines[place].unheardSince else { return }
+        pipelines[place].unheardSince = nil
+        if heard.appended - since > lease(place) {
+            pipelines[place].evidence.gap = Evidence.Gap(from: since, to: heard.appended)
+        }
+    }
+
+    /// Whether a heartbeat may lead to events. In a cluster without changes, one of a node that is
+    /// up does not. The state is read field by field, because a copy would take longer.
+    private func mayMatter(_ identity: NodeIdentity, _ place: Int) -> Bool {
+        let clusters = reader.clusters.span
+        if !pipelines.span[place].inFlight.isEmpty || clusters[place].state.freeze != nil
+            || !clusters[place].state.changes.isEmpty
+        {
+            return true
+        }
+        let tombstones = clusters[place].state.tombstones
+        if !tombstones.isEmpty, tombstones[identity.store]?.stopped == false { return true }
+        return !clusters[place].state.nodes.isUp(identity)
+    }
+
+    /// Adds a report about groups to the evidence.
+    private mutating func hear(_ report: GroupsReport, _ heard: Evidence.Heard, _ place: Int) {
+        let report = pipelines[place].evidence.marked.complete(report, at: heard.appended)
+        let credible =
+            pipelines[place].inFlight.isEmpty
+            ? reader.clusters.span[place].state.credible(report, said: heard.appended)
+            : ahead(place).credible(report, said: heard.appended)
+        guard let credible else { return }
+        let lease = lease(place)
+        pipelines[place].evidence.hear(credible, heard, lease: lease)
+        if !isResting(place) { pipelines[place].look(at: report) }
+    }
+
+    /// Whether no report about groups can lead to a decision, so that only the clock matters.
+    private func isResting(_ place: Int) -> Bool {
+        pipelines[place].inFlight.isEmpty
+            && pipelines[place].restingAt == reader.clusters.span[place].state.head.hash
+    }
+
+    // MARK: The heartbeats before a takeover
+
+    /// Continues with all clusters when these are read. A node that has died while no manager ran is
+    /// not among the recent ones, so its last heartbeat is searched first.
+    mutating func finishPastIfRead() {
+        if heartbeats.isBehind { return }
+        var isSearching = false
+        for index in pipelines.indices {
+            let part = owned[reader.clusters.span[index].partition]
+            let isNew = part.map { $0.lacksPast && $0.journalEnd != nil } ?? false
+            guard isNew || !pipelines[index].sought.isEmpty else { continue }
+            pipelines[index].sought = unheardNodes(index)
+            if !pipelines[index].sought.isEmpty { isSearching = true }
+        }
+        owned.updateAll { if $0.journalEnd != nil { $0.lacksPast = false } }
+        let earlier = isSearching ? heartbeats.goBack() : []
+        for position in earlier { effects.append(.read(position.partition, from: position.offset)) }
+        guard earlier.isEmpty else { return }
+        for index in pipelines.indices where !pipelines[index].sought.isEmpty {
+            pipelines[index].sought = []
+        }
+        if settings.getsHeartbeatEnds, let shortest = pipelines.indices.map(lease).min() {
+            heartbeats.awaitEnds(ifSlowerThan: shortest, now: now)
+        }
+        lookAroundIfLive(owned.keys)
+    }
+
+    mutating func expectHeartbeats(upTo ends: SortedMap<TopicPartition, Offset>?) {
+        let wasBehind = heartbeats.isBehind
+        heartbeats.expect(ends, now: now)
+        if wasBehind { finishPastIfRead() }
+    }
+
+    /// The nodes that count as up, and that have been silent for longer than the heartbeats show.
+    private func unheardNodes(_ index: Int) -> [NodeIdentity] {
+        guard let time = clock.time(now) else { return [] }
+        let (evidence, since) = (pipelines[index].evidence, time - lease(index))
+        return reader.clusters.span[index].state.nodes.compactMap { node, known in
+            let isUnheard = evidence.nodes[node] == nil && known.lastHeard(evidence) < since
+            return known.liveness == .up && isUnheard ? known.identity : nil
+        }
+    }
+
+    /// Handles a gap: the log does not hold the next heartbeat.
+    mutating func rescueHeartbeats(_ position: Position, _ kept: Range<Offset>) {
+        let place = position.partition
+        guard let next = heartbeats.all[place]?.position else { return }
+        // A late batch has moved the loop ahead of the reader.
+        guard next == position.offset else { return effects.append(.read(place, from: next)) }
+        let wasBehind = heartbeats.isBehind
+        effects.append(.read(place, from: heartbeats.leap(in: place, kept: kept)))
+        for index in pipelines.indices where pipelines[index].unread?.partition == place {
+            pipelines[index].unread = nil
+        }
+        if wasBehind { finishPastIfRead() }
+    }
+
+    mutating func stopHearing() {
+        for place in heartbeats.all.keys { effects.append(.stopReading(place)) }
+    }
+}

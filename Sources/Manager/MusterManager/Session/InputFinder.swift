@@ -1,0 +1,94 @@
+internal import MusterLog
+internal import MusterModel
+
+/// Asks the log where a manager begins to read, and where the heartbeats end.
+struct InputFinder: Sendable {
+    /// A `LoopEffect.begin`.
+    struct Question: Sendable {
+        let ask: UInt64
+        let partition: Int32
+        let since: Timestamp?
+        let lookBack: Duration
+    }
+
+    let log: any EventLog
+    /// The number of partitions in the journal's header.
+    let shares: Int32
+
+    /// Answers questions together, because they need the same heartbeats.
+    ///
+    /// - Parameter counts: the number of partitions of each topic.
+    func beginnings(_ questions: [Question], _ counts: [Topic: Int32]) async throws -> [Beginning] {
+        let since = questions.compactMap(\.since).min()
+        let lookBack = questions.map(\.lookBack).max() ?? .zero
+        var all: [(partition: TopicPartition, range: Range<Offset>)] = []
+        var starts = SortedMap<TopicPartition, Offset>()
+        var heardFrom = SortedMap<Int32, Timestamp>()
+        for number in 0..<max(shares, counts[.heartbeats] ?? 0) {
+            let place = TopicPartition(.heartbeats, number)
+            let range = try await log.range(of: place)
+            all.append((place, range))
+            let first = try await firstHeartbeat(of: place, range, since, lookBack)
+            (starts[place], heardFrom[number]) = (first?.offset, first?.from)
+        }
+        var found: [Beginning] = []
+        for question in questions {
+            let partition = question.partition
+            let kept = try await inputs(of: partition, counts) + all
+            let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
+            found.append(
+                Beginning(
+                    ask: question.ask, partition: partition, kept: kept, heartbeats: starts,
+                    heardFrom: heardFrom[partition] ?? heardFrom.values.max(), journalEnd: end))
+        }
+        return found
+    }
+
+    /// The facts and requests of a journal partition: in the partitions with its number, in turn.
+    private func inputs(
+        of partition: Int32, _ counts: [Topic: Int32]
+    ) async throws -> [(partition: TopicPartition, range: Range<Offset>)] {
+        var kept: [(partition: TopicPartition, range: Range<Offset>)] = []
+        for topic in [Topic.events, .requests] {
+            let end = max(counts[topic] ?? 0, partition + 1)
+            for number in stride(from: partition, to: end, by: Int(shares)) {
+                let place = TopicPartition(topic, number)
+                kept.append((place, try await log.range(of: place)))
+            }
+        }
+        return kept
+    }
+
+    /// Where to start reading heartbeats, and the time from which none is missing. This depends on
+    /// the time of the newest one; nil if there is none.
+    private func firstHeartbeat(
+        of place: TopicPartition, _ range: Range<Offset>, _ since: Timestamp?, _ lookBack: Duration
+    ) async throws -> (offset: Offset, from: Timestamp)? {
+        if range.isEmpty { return nil }
+        let last = Position(place, Offset(range.upperBound.value - 1))
+        guard let newest = try await log.readOne(last)?.appended else { return nil }
+        let recent = newest - lookBack
+        let from = min(since ?? newest, recent)
+        let offset = try await log.offset(of: place, since: from) ?? range.upperBound
+        if offset == range.lowerBound {
+            // The log deletes only old heartbeats.
+            return (offset, offset == .zero ? from : recent)
+        }
+        let before = try await log.readOne(Position(place, Offset(offset.value - 1)))?.appended
+        return (offset, min(from, before ?? from))
+    }
+
+    /// Where the partitions of the heartbeats end; nil if an open transaction of another client has
+    /// hidden some of them since that moment.
+    func heartbeatEnds(
+        hiddenSince moment: Timestamp
+    ) async throws(LogError) -> SortedMap<TopicPartition, Offset>? {
+        var ends = SortedMap<TopicPartition, Offset>()
+        for number in try await log.partitions(of: .heartbeats) {
+            let place = TopicPartition(.heartbeats, number)
+            if try await log.heldBack(place, since: moment) != nil { return nil }
+            ends[place] = try await log.range(of: place).upperBound
+        }
+        return ends
+    }
+}

@@ -1,0 +1,35 @@
+import Foundation
+import MusterCore
+import MusterLog
+import MusterLogChoice
+import MusterModel
+import MusterSimulation
+
+extension Scene {
+    /// Runs a simulated schedule, and writes its log to the scene's file with the simulated append
+    /// times.
+    func simulate(_ seed: UInt64) async throws {
+        var world = World(seed: seed) { $0.policyChanges = [] }
+        try await world.run()
+        var times = ""
+        let log = try await LogChoice.open(url, for: .write)
+        try await log.createTopics(TopicSettings.standard(partitions: world.partitions))
+        for topic in Topic.allCases {
+            for number in 0..<world.partitions {
+                let place = TopicPartition(topic, number)
+                for record in world.records(of: place) {
+                    _ = try await log.append(
+                        NewRecord(
+                            place, key: record.key, headers: record.headers, value: record.value))
+                    times +=
+                        "UPDATE records SET time = \(record.appended.milliseconds) WHERE topic = "
+                        + "'\(topic.name)' AND partition = \(number) AND offset = "
+                        + "\(record.position.offset);\n"
+                }
+            }
+        }
+        await log.close()
+        try write("BEGIN;\n\(times)COMMIT;\n", to: "times.sql")
+        try sqlite(".read '\(folder.appending(path: "times.sql").path())'")
+    }
+}

@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""Follows the runbook of docs/guides/recovery.md, with a real etcd and a writing client.
+
+  test_moving.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port); KAFKA_HOME starts another one
+"""
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import unittest
+
+import stoppable
+import test_etcd
+from brokers import Brokers
+from confluent_kafka.admin import AdminClient
+from etcd_story import Story
+from patience import PATIENCE, wait_for
+
+GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/recovery.md"
+
+
+class MovingTests(unittest.TestCase):
+    def follow(self, story: Story, step: int, folder: str, **variables: str) -> None:
+        """Runs one block of commands of the runbook."""
+        text = re.findall(r"(?ms)^```sh\n(.*?)^```$", GUIDE.read_text())[step]
+        (story.muster.folder / folder).mkdir(exist_ok=True)
+        environment = {**story.muster.environment, **variables, "PATH": f"{test_etcd.MUSTER.parent}:{os.environ['PATH']}"}
+        done = subprocess.run(["sh", "-eu", "-c", text], cwd=story.muster.folder / folder, env=environment, capture_output=True, text=True,
+                              timeout=PATIENCE, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def move(self, story: Story, new: str, folder: str) -> None:
+        muster = story.muster
+        self.follow(story, 0, folder)
+        muster.current.terminate()
+        muster.current.wait()
+        self.follow(story, 0, folder)
+        before = muster.journal()
+        for server in story.etcd.servers:
+            if muster.agents[server.name].poll() is None:
+                muster.kill_agent(server.name)
+        servers, _, prefix = muster.environment["MUSTER_LOG"].removeprefix("kafka://").partition("/")
+        admin = AdminClient({"bootstrap.servers": servers})
+        names = [name for name in admin.list_topics(timeout=PATIENCE).topics if name.startswith(prefix + ".")]
+        self.assertEqual(len(names), 8)
+        for done in admin.delete_topics(names).values():
+            done.result(PATIENCE)
+        self.follow(story, 1, folder, NEW_LOG=new)
+        muster.environment["MUSTER_LOG"] = new
+        self.assertEqual(muster.journal()[:-1], before)
+        muster.manager()
+        for server in story.etcd.servers:
+            if server.name in story.members():
+                story.beside(server)
+
+    def replace(self, story: Story, name: str) -> None:
+        newcomer = story.etcd.new_server()
+        story.beside(newcomer)
+        story.muster.wait("kv", f"node/{newcomer.name}=up", "group/etcd=healthy")
+        others = [each for each in story.members() if each != name]
+        wait_for("the replacement is accepted", lambda: story.muster.run(
+            "replace", name, "--with", newcomer.name, "--cluster", "kv", "--no-wait", check=False).returncode == 0
+            and story.muster.ask("changes", "--cluster", "kv")["changes"])
+        story.wait_members(*others, newcomer.name)
+        story.muster.wait("kv", f"node/{name}=removed", "cluster/kv=quiet")
+        story.muster.run("verify", "--strict")
+
+    def test_a_cluster_moves_to_another_broker_and_to_sqlite(self) -> None:
+        other = Brokers(1, None, "group.initial.rebalance.delay.ms=0")
+        self.addCleanup(other.end)
+        with Story("moved twice", log=f"kafka://{os.environ['MUSTER_TEST_KAFKA']}") as story:
+            self.move(story, f"kafka://{other.servers}/moved", "first")
+            self.replace(story, "e1")
+            self.move(story, f"sqlite:{story.muster.folder}/muster.db", "second")
+            self.replace(story, "e2")
+
+
+if __name__ == "__main__":
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()
