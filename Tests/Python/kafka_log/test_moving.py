@@ -13,7 +13,7 @@ import unittest
 import stoppable
 import test_etcd
 from brokers import Brokers
-from confluent_kafka.admin import AdminClient
+from confluent_kafka.admin import AdminClient, NewPartitions
 from etcd_story import Story
 from patience import PATIENCE, wait_for
 
@@ -49,7 +49,9 @@ class MovingTests(unittest.TestCase):
         self.follow(story, 1, folder, NEW_LOG=new)
         muster.environment["MUSTER_LOG"] = new
         self.assertEqual(muster.journal()[:-1], before)
-        muster.manager()
+
+    def start(self, story: Story) -> None:
+        story.muster.manager()
         for server in story.etcd.servers:
             if server.name in story.members():
                 story.beside(server)
@@ -71,9 +73,34 @@ class MovingTests(unittest.TestCase):
         self.addCleanup(other.end)
         with Story("moved twice", log=f"kafka://{os.environ['MUSTER_TEST_KAFKA']}") as story:
             self.move(story, f"kafka://{other.servers}/moved", "first")
+            # Agents must find their commands although a tool has added partitions.
+            names = [name for name in other.topics() if name.startswith("moved.")]
+            for done in other.admin.create_partitions([NewPartitions(name, 7) for name in names]).values():
+                done.result(PATIENCE)
+            self.start(story)
             self.replace(story, "e1")
             self.move(story, f"sqlite:{story.muster.folder}/muster.db", "second")
+            self.start(story)
             self.replace(story, "e2")
+
+    def test_an_older_backup_changes_no_member(self) -> None:
+        """The backup is from before a replacement, so it knows a member that is gone, and not its successor."""
+        with Story("an older backup") as story:
+            muster, backup = story.muster, str(story.muster.folder / "old.backup")
+            muster.run("backup", backup)
+            self.replace(story, "e1")
+            members = story.members()
+            muster.current.terminate()
+            muster.current.wait()
+            for server in story.etcd.servers:
+                muster.kill_agent(server.name)
+            muster.environment["MUSTER_LOG"] = f"sqlite:{muster.folder}/older.db"
+            muster.run("restore", backup)
+            story.is_meddled_with = True
+            self.start(story)
+            muster.wait("kv", *(f"node/{name}=member" for name in members), "node/e1=removed", "group/etcd=healthy")
+            self.assertEqual((story.members(), story.actions()), (members, []))
+            muster.run("verify", "--strict")
 
 
 if __name__ == "__main__":

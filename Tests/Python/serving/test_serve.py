@@ -138,6 +138,7 @@ class ServeTests(unittest.TestCase):
         self.assertEqual((status, again["seq"] if "seq" in again else None), (200, None), again)
         held = json.loads(world.muster("why", done["seq"], "-o", "json"))["decisions"]
         self.assertEqual(held[-1]["principal"], "alice")
+        self.assertRegex(held[-1]["sender"], "which has authenticated alice$")
         status, old = world.post("release/n2", cluster="c", **{"if-version": 1})
         self.assertEqual((status, old["refusal"]["code"]), (409, "changed"), old)
         self.assertEqual(world.post("release/n2", cluster="c")[0], 200)
