@@ -110,7 +110,7 @@ struct ScriptRunner {
         case "sight": world.see(nil)
         case "lead": lead(words)
         case "gap": world.now = world.now + (try Self.duration(words[0]))
-        case "goback": world.now = world.now - (try Self.duration(words[0]))
+        case "goback": world.goBack(by: try Self.duration(words[0]))
         case "request": try request(words)
         case "state": state()
         default:

@@ -171,9 +171,14 @@ struct ScriptWorld {
 
     var pending: [(id: CommandID, command: Command)] = []
 
+    /// How far the log's clock has gone back. Offsets rise nevertheless.
+    var setBack = Duration.zero
+
+    mutating func goBack(by time: Duration) { (now, setBack) = (now - time, setBack + time) }
+
     func heard(at moment: Timestamp? = nil) -> Evidence.Heard {
         let appended = moment ?? now
-        let offset = Offset(UInt64(appended.milliseconds))
+        let offset = Offset(UInt64((appended + setBack).milliseconds))
         return Evidence.Heard(
             position: Position(TopicPartition(.heartbeats, 0), offset), appended: appended)
     }

@@ -20,8 +20,9 @@ import Testing
     @Test func `a failed schedule is reduced to the fault that causes its failure`() async throws {
         // The kind of a fault depends on the situation, so some crashes need the faults before them.
         var independent: Simulation.Outcome?
-        for each in await Self.found.value.failures
-        where independent == nil && each.numbers.count > 1 {
+        for seed in UInt64(1)...500 where independent == nil {
+            let each = await Self.simulation().run(seed)
+            guard each.failure != nil, each.numbers.count > 1 else { continue }
             let alone = await Self.simulation().run(each.seed, only: Array(each.numbers.suffix(1)))
             if alone.failure != nil { independent = each }
         }
