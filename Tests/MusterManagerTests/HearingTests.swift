@@ -91,6 +91,38 @@ import Testing
         #expect(try suspicions(world).map(\.heard) == [last])
     }
 
+    /// While no manager runs, all nodes write to these partitions for 300 ms each, or are silent.
+    private func gaps(afterWritingTo turns: [Int32?]) async throws -> [Duration] {
+        var world = try await world()
+        world.managers = [nil, nil]
+        for partition in turns {
+            for _ in 0..<5 {
+                world.now = world.now + .milliseconds(60)
+                guard let partition else { continue }
+                for node in 0..<4 {
+                    let place = TopicPartition(.heartbeats, partition)
+                    world.say(0, .heartbeat(WorldFleet.heartbeat(node, 1)), in: place)
+                }
+            }
+        }
+        try await world.begin(0)
+        try world.tell(0, [.assigned([0, 1])])
+        try world.rest(0)
+        try beat(&world, rounds: 5)
+        return try events(world).compactMap {
+            if case .cluster(.timeGap(let from, let to, _)) = $0 { to - from } else { nil }
+        }
+    }
+
+    @Test(arguments: [0, 1] as [Int32])
+    func `a takeover finds exactly the times in which no partition has a heartbeat`(one: Int32)
+        async throws
+    {
+        let other = 1 - one
+        #expect(try await gaps(afterWritingTo: [one, other, one, other, one]) == [])
+        #expect(try await gaps(afterWritingTo: [other, one, nil, other]) == [.milliseconds(360)])
+    }
+
     @Test func `a takeover that reads for longer than a lease waits for the present ends`()
         async throws
     {

@@ -191,7 +191,7 @@ extension JournalWorld {
                 guard let all = records[place], let newest = all.last else { continue }
                 let recent = newest.appended - lookBack
                 first[place] = all.first { $0.appended >= recent }?.position.offset
-                if place.partition == partition { from = recent }
+                from = max(from ?? recent, recent)
             }
             return .began(
                 Beginning(

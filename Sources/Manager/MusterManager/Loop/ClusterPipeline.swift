@@ -26,9 +26,8 @@ struct ClusterPipeline: Sendable {
     /// The newest record that another manager's decision used as evidence, until this manager has
     /// read it too. Until then, nothing is decided by the clock.
     var unread: Position?
-    /// After a takeover, the time after which nobody was heard, until somebody is: the time from
-    /// which heartbeats are read, or the last decision if that is later.
-    var unheardSince: Timestamp?
+    /// The signs of life since before a takeover, until the old heartbeats are read and anybody was heard.
+    var past: HeardTimes?
     /// The first lease after a takeover; nil when it is over, or when somebody was heard.
     var firstLease: FirstLease?
     /// The nodes whose last heartbeat is searched among older records, after a takeover.

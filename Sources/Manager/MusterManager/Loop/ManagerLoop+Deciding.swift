@@ -122,10 +122,10 @@ extension ManagerLoop {
 
     private mutating func lookAround(_ index: Int) {
         for (up, heard) in pipelines[index].later {
-            noteGap(before: heard, index)
             let lease = lease(index)
             let isCurrent = look(ahead: index, { $0.nodes }).isCurrent(up.identity)
             pipelines[index].evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
+            noteInPast(heard, index)
         }
         pipelines[index].later = []
         guard isLive(index), !isStopping, pipelines[index].queue.isEmpty,

@@ -64,24 +64,32 @@ extension ManagerLoop {
 
     /// Adds a heartbeat to the evidence.
     private mutating func hear(_ heartbeat: Heartbeat, _ heard: Evidence.Heard, _ place: Int) {
-        noteGap(before: heard, place)
         // The state is large: it is accessed without a copy.
         let lease = lease(place)
         let counts = pipelines[place].evidence.hear(heartbeat, heard, lease: lease)
         if !counts, look(ahead: place, { $0.nodes }).isCurrent(heartbeat.identity) {
             pipelines[place].evidence.hear(heartbeat, heard, lease: lease, isCurrent: true)
         }
+        noteInPast(heard, place)
         if mayMatter(heartbeat.identity, place) { pipelines[place].look = .everything }
     }
 
-    /// Rule 3.3: notes a gap that ends with the first sign of life after a takeover. The heartbeats
-    /// before it are not read, so the evidence alone does not show it.
-    mutating func noteGap(before heard: Evidence.Heard, _ place: Int) {
-        guard let since = pipelines[place].unheardSince else { return }
-        pipelines[place].unheardSince = nil
-        if heard.appended - since > lease(place) {
-            pipelines[place].evidence.gap = Evidence.Gap(from: since, to: heard.appended)
-        }
+    /// Notes a sign of life for the gaps around a takeover.
+    mutating func noteInPast(_ heard: Evidence.Heard, _ place: Int) {
+        if pipelines.span[place].past == nil { return }
+        let lease = lease(place)
+        pipelines[place].past?.note(heard.appended, lease: lease)
+        findGapInPast(place)
+    }
+
+    /// Rule 3.3: the evidence alone shows neither the gap before the first heartbeat that is read, nor
+    /// the gaps of heartbeats that come in another order.
+    private mutating func findGapInPast(_ place: Int) {
+        guard owned.look(reader.clusters.span[place].partition, { $0.lacksPast }) == false,
+            let past = pipelines[place].past, !past.isEmpty
+        else { return }
+        pipelines[place].evidence.gap = past.newestGap(lease: lease(place))
+        pipelines[place].past = nil
     }
 
     /// Whether a heartbeat may lead to events. In a cluster without changes, one of a node that is
@@ -132,6 +140,7 @@ extension ManagerLoop {
             if !pipelines[index].sought.isEmpty { isSearching = true }
         }
         owned.updateAll { if $0.journalEnd != nil { $0.lacksPast = false } }
+        for index in pipelines.indices { findGapInPast(index) }
         let earlier = isSearching ? heartbeats.goBack() : []
         for position in earlier { effects.append(.read(position.partition, from: position.offset)) }
         guard earlier.isEmpty else { return }

@@ -67,7 +67,7 @@ extension ManagerLoop {
             }
             if reader.clusters.span[index].partition == partition {
                 pipelines[index].evidence = Evidence()
-                pipelines[index].unheardSince = nil
+                pipelines[index].past = nil
                 pipelines[index].sought = []
                 pipelines[index].due = nil
                 pipelines[index].look = .nothing
@@ -143,7 +143,9 @@ extension ManagerLoop {
         owned[partition] = part
         for index in pipelines.indices where reader.clusters.span[index].partition == partition {
             let decided = reader.clusters.span[index].state.at
-            pipelines[index].unheardSince = beginning.heardFrom.map { max($0, decided) }
+            pipelines[index].past = beginning.heardFrom.map {
+                HeardTimes(from: $0, decided: decided)
+            }
         }
         if !owned.hasValue({ $0.journalEnd == nil }) { finishPastIfRead() }
         startPublishing(partition)

@@ -23,13 +23,14 @@ struct InputFinder: Sendable {
         let lookBack = questions.map(\.lookBack).max() ?? .zero
         var all: [(partition: TopicPartition, range: Range<Offset>)] = []
         var starts = SortedMap<TopicPartition, Offset>()
-        var heardFrom = SortedMap<Int32, Timestamp>()
+        var heardFrom: Timestamp?
         for number in 0..<max(shares, counts[.heartbeats] ?? 0) {
             let place = TopicPartition(.heartbeats, number)
             let range = try await log.range(of: place)
             all.append((place, range))
             let first = try await firstHeartbeat(of: place, range, since, lookBack)
-            (starts[place], heardFrom[number]) = (first?.offset, first?.from)
+            starts[place] = first?.offset
+            if let first { heardFrom = max(heardFrom ?? first.from, first.from) }
         }
         var found: [Beginning] = []
         for question in questions {
@@ -39,7 +40,7 @@ struct InputFinder: Sendable {
             found.append(
                 Beginning(
                     ask: question.ask, partition: partition, kept: kept, heartbeats: starts,
-                    heardFrom: heardFrom[partition] ?? heardFrom.values.max(), journalEnd: end))
+                    heardFrom: heardFrom, journalEnd: end))
         }
         return found
     }

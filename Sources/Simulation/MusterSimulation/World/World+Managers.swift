@@ -212,13 +212,13 @@ extension World {
                 return (partition: place, range: Offset.zero..<log.end(of: place))
             }
         }
-        let place = TopicPartition(.heartbeats, partition)
         var heartbeats = SortedMap<TopicPartition, Offset>()
         var heardFrom: Timestamp?
-        if let all = log.records[place], let newest = all.last {
+        for (place, _) in kept where place.topic == .heartbeats {
+            guard let all = log.records[place], let newest = all.last else { continue }
             let moment = min(since ?? newest.appended, newest.appended + .zero - lookBack)
             heartbeats[place] = all.first { $0.appended >= moment }?.position.offset
-            heardFrom = moment
+            heardFrom = max(heardFrom ?? moment, moment)
         }
         return Beginning(
             ask: ask, partition: partition, kept: kept, heartbeats: heartbeats,
