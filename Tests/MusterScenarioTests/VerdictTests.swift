@@ -255,6 +255,17 @@ import Testing
         #expect(lastOutcome == .completed)
     }
 
+    @Test mutating func `a removal waits for them too, and stops no server that one of them needs`()
+        throws
+    {
+        try run(Self.placed(groups: 1) + "found late n2 n3 n4\nrequest remove n4")
+        #expect(lastOutcome == .accepted)
+        #expect(!runner.world.issued.contains { $0.command.action == .stopMember })
+        try run("wait 2m")
+        #expect(lastOutcome == .completed)
+        #expect(state.groups[GroupID(unchecked: "late")]?.voters.map(\.text) == ["n1", "n2", "n3"])
+    }
+
     @Test mutating func `moves whose target is taken away have not failed`() throws {
         try run(Self.placed(groups: 1) + "carry off\nrequest drain n3\nwait 1s")
         for _ in 1...5 {

@@ -94,6 +94,9 @@ extension Decider {
             return .act(ended.then(joined + answers(change, .superseded(node))))
         }
         if change.isOnOldStore { return clear(change, chore) }
+        if chore == nil, mayHaveUnknownReplicas(change) {
+            return waitForGroups(of: node, since: change.began)
+        }
         // Rule 6.9: a silent node gets the stop command when it is heard again.
         if !change.isInPlace, canStop(change.own) || chore?.step.outstanding != nil,
             chore.map(cluster.isOpen) ?? true
@@ -140,6 +143,18 @@ extension Decider {
             }
             return change.isInPlace
                 ? member.store == change.store : !isOfDisk || member.isOn(change.store)
+        }
+    }
+
+    /// Rule 6.9: whether the node lists a group whose members nobody has reported. That group may need it.
+    /// A node that is down cannot report, and a disk that is lost has nothing.
+    private func mayHaveUnknownReplicas(_ change: Change) -> Bool {
+        guard let known = nodes[change.node], known.identity.store == change.store,
+            known.liveness != .down, tombstones[change.store] == nil,
+            !change.overrides.contains(.belowFloor)
+        else { return false }
+        return cluster.unreportedGroups(of: change.node).contains {
+            cluster.isPlaced || known.listed($0)?.applied != nil
         }
     }
 

@@ -44,11 +44,7 @@ extension Decider {
             if cluster.isInAnyGroup(node) || cluster.unreportedGroups(of: node).isEmpty {
                 return .wait(Wait(.replicas(node), until: .others([.placement])))
             }
-            let overdueAt = overdue(nodes[node]?.drained ?? now)
-            return .wait(
-                Wait(
-                    .unreported(cluster.unreportedGroups(of: node)),
-                    until: .evidence(overdueAt: overdueAt)))
+            return waitForGroups(of: node, since: nodes[node]?.drained ?? now)
         }
         let failure: Refusal? = isEmpty ? nil : .superseded(node)
         let own = cluster.drains.filter { $0.node == node }

@@ -57,6 +57,12 @@ extension Decider {
         return .wait(Wait(.refusal(busy), until: .others([.change(owner)])))
     }
 
+    /// A wait for the groups that a node lists, and whose members nobody has reported.
+    func waitForGroups(of node: NodeID, since: Timestamp) -> Verdict {
+        let groups = cluster.unreportedGroups(of: node)
+        return .wait(Wait(.unreported(groups), until: .evidence(overdueAt: overdue(since))))
+    }
+
     /// A wait for the agent of a node.
     func waitForAgent(of node: NodeID) -> Verdict {
         .wait(wait(for: .nodeDown(node), since: nodes[node]?.lastHeard(evidence) ?? now))

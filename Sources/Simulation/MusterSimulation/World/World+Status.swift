@@ -1,4 +1,5 @@
 import MusterCore
+import MusterFleet
 import MusterManager
 import MusterModel
 import MusterViews
@@ -21,14 +22,19 @@ extension World {
     /// A problem that is printed although everything is as wanted; nil if there is none.
     ///
     /// It is only asked when the world has converged. Then a person may still be needed for a node that
-    /// cannot leave, and for one that only a damaged message has announced.
+    /// cannot leave or give up its replicas, and for one that only a damaged message has announced.
     var problemWithoutCause: String? {
+        let placement = state.placement(at: logNow)
         let isPersonNeeded =
             !state.allChanges.isEmpty
             || state.allNodes.contains { node in
                 let isLeaving =
                     state.nodes[node]?.leaving == true || state.nodes[node]?.drained != nil
-                return place(of: node) == nil || isLeaving && state.isMember(node)
+                // `misplaced` has checked that no other node can take them.
+                let isStuck =
+                    state.isPlaced && !placement.keeps(node)
+                    && groups.hasValue { $0.members[node]?.role == .voter }
+                return place(of: node) == nil || isLeaving && state.isMember(node) || isStuck
             }
         return isPersonNeeded ? nil : problems.first?.sentence
     }
