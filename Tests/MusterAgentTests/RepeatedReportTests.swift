@@ -187,6 +187,24 @@ struct RepeatedReportTests {
         #expect(kinds(round(&world).facts) == ["+1 -0"])
     }
 
+    @Test func `differences are under way together only if they are about other groups`() {
+        var world = world()
+        for _ in 0..<2 {
+            world.observation.list.removeLast()
+            world.give(.observed(world.observation))
+        }
+        world.log = []
+        world.settle()
+        #expect(kinds(world.facts) == ["+0 -1", "+0 -1"])
+        var without = world.observation
+        without.list.removeLast()
+        world.give(.observed(without))
+        world.give(.observed(world.observation))
+        world.log = []
+        world.settle()
+        #expect(kinds(world.facts) == ["+0 -1", "all 148"])
+    }
+
     @Test
     func `the whole list follows if an earlier difference may still arrive, or nobody listens`() {
         var (world, unheard) = (world(), world(listener: nil))

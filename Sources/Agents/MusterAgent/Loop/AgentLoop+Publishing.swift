@@ -273,8 +273,9 @@ extension AgentLoop {
         }
         let gone = old.filter { announcement.groups.entry($0.group) == nil }
         let isLong = announcement.groups.count >= RepeatedReport.groupsMin
-        // Differences have no order of their own, so none may overtake another.
-        let isInOrder = !isListInDoubt && !outbox.contains(where: \.isAnnouncement)
+        // Differences have no order of their own, so none may overtake a message about its groups.
+        let changed = Set((added + gone).map(\.group))
+        let isInOrder = !isListInDoubt && !outbox.contains { $0.lists(anyOf: changed) }
         let isUnderstood = gone.isEmpty || repeater.listener != nil
         let revises =
             isListRevised || !gone.isEmpty || added.contains { old.entry($0.group) != nil }
@@ -342,6 +343,12 @@ extension AgentLoop {
 extension AgentLoop.Letter {
     /// Whether it is a part of the node's announcement.
     var isAnnouncement: Bool { meaning == .announcement || meaning == .groups }
+
+    /// Whether it says that the node has one of these groups, or that it has not.
+    fileprivate func lists(anyOf groups: Set<GroupID>) -> Bool {
+        guard case .nodeGroups(_, _, let listed) = fact else { return isAnnouncement }
+        return !groups.isDisjoint(with: listed.groups.map(\.group) + listed.gone)
+    }
 
     fileprivate var isObservation: Bool { if case .observation = meaning { true } else { false } }
 }
