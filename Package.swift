@@ -144,7 +144,8 @@ let suites = [
     tests("MusterSimulationTests", services, ["MusterFleet", "MusterSimulation"]),
     tests("MusterRuntimeTests"),
     tests(
-        "CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterReading", "MusterSimulation"]),
+        "CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterReading"],
+        ["MusterFleet", "MusterSimulation"]),
     tests(
         "MusterScenarioTests", commands,
         ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases"], exclude: ["testdata"]),

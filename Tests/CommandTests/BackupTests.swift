@@ -43,6 +43,9 @@ struct BackupTests {
             #expect(told.lines.count == 1 && told.out.contains("a move"), "\(told.out)")
             let again = try await new.muster("restore", file, "-o", "json").json()
             #expect(again["written"] as? Int == 0, "\(again)")
+            try new.write(try await new.muster("policy", "-o", "yaml").out, to: "policy.yaml")
+            let test = try await new.muster("backtest", "--policy", "policy.yaml", "-o", "json")
+            #expect(try test.json()["differences"] as? Int == 0, "\(test.out)")
         }
     }
 

@@ -8,8 +8,11 @@ import MusterSimulation
 extension Scene {
     /// Runs a simulated schedule, and writes its log to the scene's file with the simulated append
     /// times.
-    func simulate(_ seed: UInt64) async throws {
+    @discardableResult
+    func simulate(_ seed: UInt64) async throws -> TrueMembers {
         var world = World(seed: seed) { $0.policyChanges = [] }
+        var truth = TrueMembers()
+        world.witness = { truth.note($1, after: $0) }
         try await world.run()
         var times = ""
         let log = try await LogChoice.open(url, for: .write)
@@ -31,5 +34,6 @@ extension Scene {
         await log.close()
         try write("BEGIN;\n\(times)COMMIT;\n", to: "times.sql")
         try sqlite(".read '\(folder.appending(path: "times.sql").path())'")
+        return truth
     }
 }

@@ -56,6 +56,62 @@ struct SimulatedLogTests {
         }
     }
 
+    /// What `at` shows after a decision.
+    private func past(_ scene: Scene, _ point: String) async throws -> (
+        json: [String: Any], groups: [TrueMembers.Members]
+    ) {
+        let json = try await scene.muster.runInProcess(["at", point, "-o", "json"]).json()
+        let groups = try #require(json["groups"] as? [[String: Any]]).map {
+            TrueMembers.Members(
+                group: try #require($0["group"] as? String),
+                voters: try #require($0["voters"] as? [String]),
+                learners: try #require($0["learners"] as? [String]))
+        }
+        return (json, groups.filter { !$0.voters.isEmpty })
+    }
+
+    @Test(arguments: [3, 8, 13, 21] as [UInt64])
+    func `at, log and diff agree with each other and with the world`(seed: UInt64) async throws {
+        try await Scene.with(.file) { scene in
+            let truth = try await scene.simulate(seed)
+            #expect(try await past(scene, "now").groups == truth.last)
+            let log = await scene.muster.runInProcess(["log", "-o", "jsonl"])
+            let entries = try log.lines.map {
+                try #require(JSONSerialization.jsonObject(with: Data($0.utf8)) as? [String: Any])
+            }
+            var earlier: (seq: String, groups: [TrueMembers.Members])?
+            for entry in entries where entry["event"] as? String == "configurationObserved" {
+                let seq = try #require(entry["seq"] as? String)
+                let (json, groups) = try await past(scene, seq)
+                #expect(json["at"] as? String == entry["time"] as? String)
+                #expect(json["hash"] as? String == entry["hash"] as? String)
+                for members in groups {
+                    #expect(truth.since[members] ?? .max < Int(seq) ?? 0, "\(seq): \(members)")
+                }
+                if let earlier { try await expectDiff(scene, from: earlier, to: (seq, groups)) }
+                earlier = (seq, groups)
+            }
+            #expect(earlier != nil)
+        }
+    }
+
+    /// `diff` names the voters of exactly those groups in which `at` shows others.
+    private func expectDiff(
+        _ scene: Scene, from: (seq: String, groups: [TrueMembers.Members]),
+        to: (seq: String, groups: [TrueMembers.Members])
+    ) async throws {
+        let diff = await scene.muster.runInProcess(["diff", from.seq, to.seq, "-o", "json"])
+        let said = try #require(try diff.json()["changes"] as? [[String: String]])
+            .filter { $0["kind"] == "group" && $0["aspect"] == "voters" }
+            .map { [$0["name"], $0["from"], $0["to"]] }
+        func voters(_ groups: [TrueMembers.Members], _ name: String) -> String {
+            groups.first { $0.group == name }?.voters.joined(separator: " ") ?? ""
+        }
+        let expected = Set((from.groups + to.groups).map(\.group))
+            .map { [$0, voters(from.groups, $0), voters(to.groups, $0)] }.filter { $0[1] != $0[2] }
+        #expect(Set(said) == Set(expected), "\(from.seq) to \(to.seq)")
+    }
+
     @Test(arguments: [3, 8, 13, 21] as [UInt64])
     func `the past is the same in a backup, after a restore, and with other append times`(
         seed: UInt64

@@ -46,7 +46,7 @@ import Testing
         world.isCalm = true
         let cluster = world.fleets[0].cluster
         var fleet = SmallFleet(
-            log: try await world.memoryLog(), cluster: cluster.text, partitions: 2,
+            log: try world.memoryLog(), cluster: cluster.text, partitions: 2,
             hasStores: hasStores)
         try await world.begin(0)
         try world.tell(0, [.assigned([0, 1])])

@@ -23,7 +23,7 @@ import Testing
         }
         try await world.heal(keeping: nil)
         #expect(world.audit.journaled > world.audit.acceptedCount, "no record is void")
-        let log = try await world.memoryLog()
+        let log = try world.memoryLog()
         let reader = try await ProjectionLoader().load(log).reader
         let decided = reader.clusters.filter { $0.state.head.sequence.value > 0 }
         #expect(!decided.isEmpty)

@@ -91,7 +91,7 @@ struct JournalWorld {
     }
 
     /// The log as an `EventLog`. `snapshots` replaces the stored snapshots.
-    func memoryLog(snapshots: [LogRecord]? = nil) async throws -> MemoryLog {
+    func memoryLog(snapshots: [LogRecord]? = nil) throws -> MemoryLog {
         var log = log
         if let snapshots {
             for partition in 0..<log.width {
@@ -99,7 +99,7 @@ struct JournalWorld {
                 log.records[place] = snapshots.filter { $0.position.partition == place }
             }
         }
-        return try await log.memoryLog()
+        return try log.memoryLog()
     }
 
     // MARK: Managers

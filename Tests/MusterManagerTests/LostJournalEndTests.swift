@@ -72,7 +72,7 @@ import Testing
     ) async throws {
         var world = try await world()
         if isOld { forgetMarks(&world) }
-        let log = FaultyLog(try await world.memoryLog())
+        let log = FaultyLog(try world.memoryLog())
         log.delayReads(late)
         let projection = try await ProjectionLoader().load(log)
         #expect(projection.checkpoints.count == Int(JournalWorld.partitions))

@@ -37,22 +37,9 @@ package struct SimulatedLog {
         return .copying(Array(all[Int(from.value)...].prefix(limit)), of: partition, start: from)
     }
 
-    /// Copies the journal and the snapshots to a log in memory, for tests that load a projection.
-    package func memoryLog() async throws -> MemoryLog {
-        let clock = ManualClock()
-        let log = MemoryLog(MemoryStore(clock: { clock.now }))
-        try await log.createTopics(TopicSettings.standard(partitions: width))
-        for topic in [Topic.journal, .snapshots] {
-            for partition in 0..<width {
-                for record in records[TopicPartition(topic, partition)] ?? [] {
-                    clock.set(record.appended)
-                    _ = try await log.append(
-                        NewRecord(
-                            record.position.partition, key: record.key, headers: record.headers,
-                            value: record.value))
-                }
-            }
-        }
-        return log
+    /// The journal and the snapshots as a log in memory, for tests that load a projection.
+    package func memoryLog() throws -> MemoryLog {
+        let kept = records.filter { $0.key.topic == .journal || $0.key.topic == .snapshots }
+        return MemoryLog(try MemoryStore(TopicSettings.standard(partitions: width), with: kept))
     }
 }

@@ -38,6 +38,15 @@ package final class MemoryStore: Sendable {
         state = Mutex(State())
     }
 
+    /// Creates a store with these topics, and with records that keep their append times.
+    package convenience init(_ topics: [TopicSettings], with records: [TopicPartition: [LogRecord]])
+        throws(LogError)
+    {
+        self.init { .zero }
+        try create(topics, url: "memory:")
+        state.withLock { $0.partitions.merge(records) { $1 } }
+    }
+
     func append(_ record: NewRecord, url: String) -> Result<Appended, LogError> {
         if record.bytes > NewRecord.storedBytesMax {
             return .failure(

@@ -38,10 +38,7 @@ extension JournalReference {
                 ? nil : Breach(.unreadableIsKept, "\(position) is not in quarantine")
         }
         guard let input = entry.input else { return nil }
-        let cause = decisions.firstIndex {
-            if case .input(position, _, _) = $0.cause { true } else { false }
-        }
-        if let cause {
+        if let cause = decided[position] {
             if cause < from {
                 return Breach(.inputsInOrder, "\(position) is decided before an earlier input")
             }
@@ -49,7 +46,7 @@ extension JournalReference {
             return nil
         }
         if input.content.restsOnEvidence { return nil }
-        let covered = states.firstIndex { position.offset < $0.next[position.partition] ?? .zero }
+        let covered = passed.firstIndex { position.offset < $0[position.partition] ?? .zero }
         let last = covered.map { $0 - 1 } ?? states.count - 1
         let first = max(from, min(entry.head, last))
         let promise = covered == nil ? Promise.everyInputIsDecided : .noInputSkipped
@@ -82,12 +79,8 @@ extension JournalReference {
 
     // MARK: NoStaleInput
 
-    /// Notes how far a manager had read when it made a decision because of the clock.
+    /// Notes how far a manager had read when it made a decision.
     mutating func noteWhatIsKnown(_ read: SortedMap<TopicPartition, Offset>, _ value: [UInt8]) {
-        // Unreadable records are not decisions.
-        guard let decision = try? reader.decision(of: value, withEvent: false),
-            case .timer = decision.cause
-        else { return }
         knew[SHA256.hash(of: value)] = read
     }
 
@@ -98,16 +91,16 @@ extension JournalReference {
         {
             fail(.noStaleInput, "\(position) was considered before, and acts now")
         }
-        guard let read = knew[hash] else { return }
+        guard case .timer = decision.cause, let read = knew[hash] else { return }
         var said = state.next
         for position in decision.considered { said[position.partition] = position.offset }
         for (place, end) in read {
             let all = book[place].prefix(Int(end.value))
             guard let last = all.lastIndex(where: { $0.input != nil }) else { continue }
-            let passed = Offset(UInt64(last)).next
-            known.update(place, default: passed) { $0 = max($0, passed) }
-            if said[place] ?? .zero < passed {
-                fail(.noStaleInput, "it does not say that \(place) was considered to \(passed)")
+            let next = Offset(UInt64(last)).next
+            known.update(place, default: next) { $0 = max($0, next) }
+            if said[place] ?? .zero < next {
+                fail(.noStaleInput, "it does not say that \(place) was considered to \(next)")
             }
         }
     }

@@ -15,6 +15,10 @@ struct JournalReference {
     private(set) var states: [ClusterState]
     private(set) var decisions: [Decision] = []
     private(set) var offsets: [Offset] = []
+    /// The index of the first decision about each input.
+    private(set) var decided: [Position: Int] = [:]
+    /// `next` of each state, which is searched often.
+    private(set) var passed = [SortedMap<TopicPartition, Offset>()]
     private(set) var commands: [CommandID: Command] = [:]
     private(set) var published: [CommandID: Command] = [:]
     private(set) var quarantined: Set<Position> = []
@@ -26,8 +30,7 @@ struct JournalReference {
     var behind: Duration = .zero
     private(set) var book = InputBook()
     private(set) var voidOffsets: [Offset] = []
-    /// How far a manager had read the inputs when it made a decision because of the clock, by the
-    /// hash of the decision.
+    /// How far a manager had read the inputs when it made a decision, by the hash of the decision.
     var knew: [Hash: SortedMap<TopicPartition, Offset>] = [:]
     /// Up to where the authors of accepted decisions had considered the inputs.
     var known = SortedMap<TopicPartition, Offset>()
@@ -114,6 +117,10 @@ struct JournalReference {
             }
             changing.append(group)
         }
+        if case .input(let position, _, _) = decision.cause, decided[position] == nil {
+            decided[position] = count
+        }
+        passed.append(next.next)
         states.append(next)
         decisions.append(decision)
         offsets.append(offset)

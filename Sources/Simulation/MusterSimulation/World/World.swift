@@ -95,6 +95,8 @@ package struct World {
     var trace: ((String) -> Void)?
     /// Receives the story in the notation of the test scripts, line by line.
     var narrator: ((String) -> Void)?
+    /// Receives the number of decisions and the groups as they really are, after each step.
+    package var witness: ((Int, SortedMap<GroupID, SimulatedGroup>) -> Void)?
     /// A condition that must hold after each step, in addition to the promises.
     var condition: ((WorldCoverage) -> Breach?)?
 
@@ -207,6 +209,7 @@ package struct World {
             if isStale(event) { continue }
             step += 1
             try await happen(event)
+            witness?(reference.count, groups)
             try demand(breach ?? condition?(coverage))
             if step % 200 == 0 {
                 try compareStates()
@@ -336,7 +339,7 @@ package struct World {
     /// Checks that loaders with and without snapshots get the same states as the record-by-record
     /// fold.
     private func compareLoads() async throws {
-        let copy = try await log.memoryLog()
+        let copy = try log.memoryLog()
         var loader = ProjectionLoader()
         for (usesSnapshots, promise) in [(false, Promise.readersAgree), (true, .snapshotsAgree)] {
             loader.usesSnapshots = usesSnapshots
