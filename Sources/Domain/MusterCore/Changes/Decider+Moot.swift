@@ -120,8 +120,9 @@ extension Decider {
             switch move.why {
             case .lost:
                 move.oldNode.flatMap { groups[group]?.member($0) }.map(placement.keeps) == true
+                    || leavesTooFew(move, of: voters, replicas)
             case .missing: voters.count { $0 != move.newNode } >= replicas
-            case .surplus: voters.count <= replicas && voters.contains(move.change.node)
+            case .surplus: leavesTooFew(move, of: voters, replicas)
             // A repair may need the trial of a distrusted node.
             case .zones, .load:
                 move.newNode.flatMap { nodes[$0]?.failedCopies } != nil && balanceObstacle != nil
@@ -129,6 +130,15 @@ extension Decider {
             case .leaders, .request, .space: false
             }
         return isNeedless ? .superseded(in: group, move.change.node) : nil
+    }
+
+    /// Whether a move takes a voter out without a successor, although too few others keep their replicas.
+    /// Those may have begun to leave since, and could then not even take over the leadership.
+    private func leavesTooFew(_ move: Move, of voters: [NodeID], _ replicas: Int) -> Bool {
+        guard move.newNode == nil, let old = move.oldNode, voters.contains(old),
+            placement.hosts[old]?.isGivenUp != true
+        else { return false }
+        return voters.count { $0 != old && placement.keeps($0) } < replicas
     }
 
     /// A member that cannot vote, and whose repair has to come before this move; nil if there is none.

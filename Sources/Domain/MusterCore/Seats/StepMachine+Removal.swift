@@ -96,6 +96,7 @@ extension GroupContext {
             if let hold = decider.standingHold(of: node) { return .held(until: hold.until) }
             if cluster.isDamped(node, at: now) { return .damped }
             if isHeard(node) && cluster.isReturning(node, at: now) { return .returning }
+            if refuseTransfer(to: node)?.code == .busy { return .leaving }
             let match = (view(of: node)?.match ?? seen.own(node)?.applied)?.value ?? 0
             return match >= commit ? .unhealthy : .behind(Int64(clamping: commit - match))
         }

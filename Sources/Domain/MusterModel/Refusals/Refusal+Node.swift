@@ -24,6 +24,7 @@ package enum Laggard: RefusalNumber {
     /// It has lost contact too often.
     case damped
     case returning
+    case leaving
 
     /// As `RefusalNumber` has it.
     package init(stored number: Int64) {
@@ -33,6 +34,7 @@ package enum Laggard: RefusalNumber {
             case -1: .held(until: nil)
             case -2: .damped
             case -3: .returning
+            case -4: .leaving
             case ..<0: .held(until: Timestamp(milliseconds: 0 &- number))
             default: .behind(number)
             }
@@ -45,6 +47,7 @@ package enum Laggard: RefusalNumber {
         case .held(nil): -1
         case .damped: -2
         case .returning: -3
+        case .leaving: -4
         case .held(let until?): -until.milliseconds
         case .behind(let entries): entries
         }
@@ -56,6 +59,7 @@ package enum Laggard: RefusalNumber {
         case .held(nil): "is held"
         case .damped: "has lost contact too often"
         case .returning: "has just returned"
+        case .leaving: "is leaving"
         case .held(let until?): "is held until \(Refusal.clock(until))"
         case .behind(let entries): "is \(entries) entries behind"
         }
