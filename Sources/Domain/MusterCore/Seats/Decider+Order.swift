@@ -63,6 +63,8 @@ extension StepMachine {
 
     /// The successor gets its vote first if it can, so that the group never has fewer voters.
     private func successorGoesFirst(_ new: Seat, insteadOf old: Seat) -> Bool {
+        // The only voter cannot leave before, however unhealthy it is.
+        if context.voters == [old.node] { return true }
         let capabilities = decider.capabilities(of: context.group, for: new.node)
         let isOldHealthy = context.healthyVoters.contains(old.node)
         if context.view(of: new.node) == nil {
