@@ -164,12 +164,7 @@ extension StepMachine {
             guard let seen = context.observation, seen.heard.appended > since else {
                 return waitForView
             }
-            if !bridges {
-                let misses = step.misses + 1
-                if misses < 3 { return begin(.seed) }
-                let (end, first) = (dataIndex?.value ?? 0, seen.view.firstIndex?.value ?? 0)
-                return .act(fail(.logCompactedDuringSync(in: group, node, misses, end, first)))
-            }
+            if !bridges { return copyAgain() }
         }
         let proof = try prove(.start, of: node)
         let seen = context.observation
@@ -178,13 +173,26 @@ extension StepMachine {
             policy.startLimit, [proof])
     }
 
+    /// What follows if the leader's log has left the node's data behind.
+    private func copyAgain() -> Verdict {
+        let misses = step.misses + 1
+        if misses < 3 { return begin(.seed) }
+        let (end, first) = (dataIndex?.value ?? 0, context.observation?.view.firstIndex?.value ?? 0)
+        return .act(fail(.logCompactedDuringSync(in: group, node, misses, end, first)))
+    }
+
     private func learner() throws(Obstacle) -> Verdict {
         // A node that is down would occupy a learner slot without making progress.
         if cluster.nodes[node]?.liveness == .down {
             throw Obstacle(.nodeDown(in: group, node))
         }
         let capabilities = decider.capabilities(of: context.group, for: node)
-        if capabilities.learnersMax == 0 { return try alter(.addVoter, .addMember(as: .voter)) }
+        if capabilities.learnersMax == 0 {
+            let addition = try alter(.addVoter, .addMember(as: .voter))
+            // It may have waited for long. A voter that cannot catch up would weaken the group for good.
+            let needsCopy = !capabilities.startsAfterAdd && capabilities.seed == .external
+            return needsCopy && dataIndex != nil && !bridges ? copyAgain() : addition
+        }
         // A learner that promotes itself would not wait for a proof.
         return try alter(
             .addLearner, .addMember(as: capabilities.selfPromotes ? .nonVoter : .learner))

@@ -79,11 +79,14 @@ extension StepMachine {
         return listed.map { max($0, index) } ?? index
     }
 
-    /// Whether the leader's log continues where the node's data ends.
+    /// Whether the leader's log continues where the node's data ends. A node that votes at once gets no
+    /// second chance, so the oldest tenth of the log does not count for it: that may be gone in a moment.
     var bridges: Bool {
         guard let index = dataIndex else { return false }
-        guard let first = context.observation?.view.firstIndex else { return true }
-        return index.next >= first
+        guard let view = context.observation?.view, let first = view.firstIndex else { return true }
+        let votesAtOnce = decider.capabilities(of: context.group, for: node).learnersMax == 0
+        let margin = votesAtOnce ? view.commit.value.saturating(minus: first.value) / 10 : 0
+        return index.next.value >= first.value + margin
     }
 
     /// Ends the step and starts the next one.
