@@ -171,6 +171,12 @@ extension GroupEvidence {
         _ entry: borrowing GroupReport, by observer: NodeIdentity, _ heard: Evidence.Heard,
         lease: Duration
     ) {
+        // A late report about an ended group counts while the manager's state lacks that end. Its terms
+        // would hide those of the new group. Reports that do not count have no term.
+        if entry.term > Term(0), let stated = entry.incarnation, stated != incarnation {
+            if incarnation != nil, !DeliberateBug.incarnationIgnored.isOn { self = GroupEvidence() }
+            incarnation = stated
+        }
         oldest = min(oldest ?? heard.appended, heard.appended)
         if entry.term > termMax {
             (termMax, termMaxSource) = (entry.term, observer.node)

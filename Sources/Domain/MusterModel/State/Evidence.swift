@@ -98,6 +98,8 @@ package struct NodeEvidence: Hashable, Sendable {
 package struct GroupEvidence: Hashable, Sendable {
     /// The append time of the oldest report in it; nil before the first. It is not stored.
     package var oldest: Timestamp?
+    /// The incarnation that its reports state; nil if none does. It is not stored.
+    package var incarnation: GroupIncarnation?
     /// The newest view of a leader, by term and then by append time; nil before the first.
     package var view: Observation?
     /// The highest term that a member has reported.
