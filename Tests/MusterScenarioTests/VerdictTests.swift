@@ -266,6 +266,27 @@ import Testing
         #expect(state.groups[GroupID(unchecked: "late")]?.voters.map(\.text) == ["n1", "n2", "n3"])
     }
 
+    @Test
+    mutating func `a replica gets a successor if the others begin to leave before it has left`()
+        throws
+    {
+        try run("cluster n1 n2 n3\nfound g1 n1 n2\npolicy join=open replicas=1 placement=observe")
+        try run("wait 5s\nfail transferLeadership failed always\nrequest remove n1\nwait 1s")
+        try run("request remove n2\nmend transferLeadership\nwait 3m")
+        #expect(state.groups.values.map { $0.voters.map(\.text) } == [["n3"]])
+        #expect(state.changes.isEmpty && problems == [])
+    }
+
+    @Test(arguments: [(499, true), (900, false)])
+    mutating func `a node that votes at once gets a copy if its data is nearly out of reach`(
+        applied: Int, isCopied: Bool
+    ) throws {
+        try run("engine external learners0\ncluster n1 n2 n3 groups g1\npolicy join=open")
+        try run("truncate 500\nwait 10s\nup n4 applied=\(applied)\nwait 1m")
+        #expect(runner.world.issued.contains { $0.command.action.name == "syncGroup" } == isCopied)
+        #expect(state.groups.values.map(\.voters.count) == [4])
+    }
+
     @Test mutating func `moves whose target is taken away have not failed`() throws {
         try run(Self.placed(groups: 1) + "carry off\nrequest drain n3\nwait 1s")
         for _ in 1...5 {

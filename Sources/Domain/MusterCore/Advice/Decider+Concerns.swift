@@ -35,15 +35,15 @@ extension Decider {
             case .seat(let node, let group):
                 room(refusal) + (seats[node, group].map { waysOut(of: $0.owner, refusal) } ?? [])
             case .change(let node) where changes[node] != nil: waysOut(of: .change(node), refusal)
-            // A voter that has lost its disk cannot be replaced, but it may be removed.
-            case .change(let node) where refusal?.code == .othersUnhealthy:
-                [Advice(.remove(node: node), to: "remove \(node.text)")]
             case .change(let node) where refusal?.code == .storeRegressed:
                 [
                     Advice(
                         .remove(node: node),
                         to: "remove \(node.text), so that it can join with a cleared disk")
                 ]
+            // A member that has lost its disk and cannot be replaced may still be removed.
+            case .change(let node) where nodes[node].map(cluster.hasLostItsSeat) == true:
+                [Advice(.remove(node: node), to: "remove \(node.text)")]
             case .move(let group): waysOut(of: .move(group), refusal)
             case .replicas(let group): waysOn(in: group, concern)
             case .change, .liveness, .removal, .proposals, .dispute, .placement, .drain: []

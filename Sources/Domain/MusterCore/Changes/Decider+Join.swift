@@ -29,6 +29,12 @@ extension Decider {
                 guard canStop(order.own) else { return waitForAgent(of: node) }
                 return .act(start(order, [chore(.stopped, order.own, of: order)]))
             }
+            // Somebody has added it again by hand, but it cannot count with the entries that it lacks.
+            if let short = known.regressed, !cluster.isPlaced,
+                cluster.isMemberAnywhere(known.identity)
+            {
+                return .wait(wait(for: short, since: now))
+            }
             if tombstone.reason != .silence {
                 return turnAway(known, .tombstoned(node, tombstone.reason.rawValue))
             }

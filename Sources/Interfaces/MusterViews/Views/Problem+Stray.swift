@@ -17,14 +17,17 @@ extension Problem {
                 + Messages.emptying(
                     node, state,
                     then: ", and found no new cluster there: Muster adds the empty node")
+            let mayBeEmptied = state.groupsRelying(on: node).isEmpty
             return known.strays.map { stray in
                 let takeover =
                     state.mayContinue(with: stray, of: node)
                     ? "; after a forced recovery, Muster accepts it as soon as the earlier voters "
                         + "have no leader" : Messages.help(advice(node), in: cluster)
-                return Problem(
+                var problem = Problem(
                     cluster: state.id,
                     sentence: Messages.sentence(stray.refusal(of: node)) + takeover + repair)
+                if mayBeEmptied { problem.handwork = [.emptyDisk(node)] }
+                return problem
             }
         }
     }

@@ -182,7 +182,9 @@ extension World {
         for (node, known) in state.nodes where place(of: node) != nil {
             if known.liveness != .up { return "\(node) is \(known.liveness)" }
             if known.removal != nil { return "a removal of \(node) is pending" }
-            if known.regressed != nil, state.isMember(node) {
+            if known.regressed != nil, state.isMember(node),
+                !hasNoSuccessor(node) || problems.isEmpty
+            {
                 return "\(node) is a member and has lost what it had acknowledged"
             }
             let isOut =
@@ -207,6 +209,12 @@ extension World {
     mutating func noteGivenUp(_ event: Event, before: ClusterState) {
         if case .group(.driftDetected(_, _, _, let changed)) = event {
             madeByHand.formUnion(changed.filter { before.changes[$0]?.kind == .join })
+        }
+        // A voter that a request adds to further groups as a learner keeps its votes.
+        if case .change(.started(let join, _)) = event, join.kind == .join, join.role != .voter,
+            before.groups.keys.contains(where: { before.isVoter(join.node, in: $0) })
+        {
+            madeByHand.insert(join.node)
         }
         guard case .change(.ended(let node, _?)) = event else { return }
         switch before.changes[node]?.kind {

@@ -54,6 +54,8 @@ extension World {
 
     private mutating func emptyDisk(of node: NodeID) throws -> Bool {
         guard let index = place(of: node) else { return false }
+        // The advice is only for a separate group that is a mistake.
+        if state.nodes[node]?.strays.isEmpty == false, isRightToAccept(node) { return false }
         let voter = SimulatedGroup.Seat(store: nodes[index].identity.store, role: .voter)
         for (group, model) in groups
         where model.members[node] == voter && isNeeded(node, model.members) {

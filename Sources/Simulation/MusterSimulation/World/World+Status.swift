@@ -24,19 +24,27 @@ extension World {
     /// It is only asked when the world has converged. Then a person may still be needed for a node that
     /// cannot leave or give up its replicas, and for one that only a damaged message has announced.
     var problemWithoutCause: String? {
-        let placement = state.placement(at: logNow)
         let isPersonNeeded =
             !state.allChanges.isEmpty
             || state.allNodes.contains { node in
                 let isLeaving =
                     state.nodes[node]?.leaving == true || state.nodes[node]?.drained != nil
-                // `misplaced` has checked that no other node can take them.
-                let isStuck =
-                    state.isPlaced && !placement.keeps(node)
-                    && groups.hasValue { $0.members[node]?.role == .voter }
-                return place(of: node) == nil || isLeaving && state.isMember(node) || isStuck
+                return place(of: node) == nil || isLeaving && state.isMember(node)
+                    || hasNoSuccessor(node)
             }
         return isPersonNeeded ? nil : problems.first?.sentence
+    }
+
+    /// Rule 8.2: whether a node has a replica that it should give up, and all nodes that could take it
+    /// have one.
+    func hasNoSuccessor(_ node: NodeID) -> Bool {
+        guard state.isPlaced else { return false }
+        let able = state.placement(at: logNow).hosts.filter(\.value.keeps).map(\.key)
+        return !able.contains(node)
+            && groups.contains { group, model in
+                model.members[node]?.role == .voter && able.count < state.replicas(of: group)
+                    && able.allSatisfy { model.members[$0] != nil }
+            }
     }
 
     /// Matters that wait only for each other, or for something that nobody works on.
