@@ -71,7 +71,9 @@ extension StepMachine {
             let needsAllVoters = capabilities.addNeedsAllVoters && !isOldHealthy
             if needsAllVoters || decider.shareAddress(old.node, new.node) { return false }
         }
-        let getsItsVoteNext = new.step.name == (capabilities.learnersMax == 0 ? .learner : .promote)
+        // Somebody may have added a learner, although Muster adds none with this engine.
+        let getsItsVoteNext =
+            new.step.name == .promote || new.step.name == .learner && capabilities.learnersMax == 0
         if !getsItsVoteNext { return true }
         // A silent member may return, and would then be one voter too many.
         if change.reason == .silence || !isOldHealthy { return false }
