@@ -120,9 +120,9 @@ extension Decider {
             switch move.why {
             case .lost:
                 move.oldNode.flatMap { groups[group]?.member($0) }.map(placement.keeps) == true
-                    || leavesTooFew(move, of: voters, replicas)
+                    || leavesTooFew(move, in: group)
             case .missing: voters.count { $0 != move.newNode } >= replicas
-            case .surplus: leavesTooFew(move, of: voters, replicas)
+            case .surplus: leavesTooFew(move, in: group)
             // A repair may need the trial of a distrusted node.
             case .zones, .load:
                 move.newNode.flatMap { nodes[$0]?.failedCopies } != nil && balanceObstacle != nil
@@ -134,11 +134,15 @@ extension Decider {
 
     /// Whether a move takes a voter out without a successor, although too few others keep their replicas.
     /// Those may have begun to leave since, and could then not even take over the leadership.
-    private func leavesTooFew(_ move: Move, of voters: [NodeID], _ replicas: Int) -> Bool {
-        guard move.newNode == nil, let old = move.oldNode, voters.contains(old),
-            placement.hosts[old]?.isGivenUp != true
+    private func leavesTooFew(_ move: Move, in group: GroupID) -> Bool {
+        guard move.newNode == nil, let old = move.oldNode, let state = groups[group],
+            state.voters.contains(old),
+            state.voters.count(where: { $0 != old && placement.keeps($0) })
+                < cluster.replicas(of: state)
         else { return false }
-        return voters.count { $0 != old && placement.keeps($0) } < replicas
+        // A person may allow that for as long as no node can take the replica.
+        return placement.hosts[old]?.isGivenUp != true
+            || repairVoters(of: state, placement)?.new != nil
     }
 
     /// A member that cannot vote, and whose repair has to come before this move; nil if there is none.
