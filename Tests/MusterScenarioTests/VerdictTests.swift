@@ -287,6 +287,17 @@ import Testing
         #expect(state.groups.values.map(\.voters.count) == [4])
     }
 
+    @Test mutating func `a node gets no vote if the log has left its data behind while it waited`()
+        throws
+    {
+        try run("engine external learners0\ncluster n1 n2 n3 groups g1\npolicy join=open\nwait 10s")
+        try run("request hold n3\nup n4\nwait 1m")
+        #expect(state.step(NodeID(unchecked: "n4"), GroupID(unchecked: "g1"))?.name == .learner)
+        try run("truncate 1500\nwait 5s\nrequest release n3\nwait 5s")
+        #expect(!runner.world.issued.contains { $0.command.action.name == "addMember" })
+        #expect(problems.contains { $0.contains("logCompactedDuringSync") }, "\(problems)")
+    }
+
     @Test mutating func `moves whose target is taken away have not failed`() throws {
         try run(Self.placed(groups: 1) + "carry off\nrequest drain n3\nwait 1s")
         for _ in 1...5 {

@@ -164,7 +164,7 @@ extension StepMachine {
             guard let seen = context.observation, seen.heard.appended > since else {
                 return waitForView
             }
-            if !bridges { return copyAgain() }
+            if !bridges { return step.misses < 2 ? begin(.seed) : outOfReach() }
         }
         let proof = try prove(.start, of: node)
         let seen = context.observation
@@ -173,10 +173,9 @@ extension StepMachine {
             policy.startLimit, [proof])
     }
 
-    /// What follows if the leader's log has left the node's data behind.
-    private func copyAgain() -> Verdict {
+    /// Ends the step, because the leader's log has left the node's data behind.
+    private func outOfReach() -> Verdict {
         let misses = step.misses + 1
-        if misses < 3 { return begin(.seed) }
         let (end, first) = (dataIndex?.value ?? 0, context.observation?.view.firstIndex?.value ?? 0)
         return .act(fail(.logCompactedDuringSync(in: group, node, misses, end, first)))
     }
@@ -191,7 +190,7 @@ extension StepMachine {
             let addition = try alter(.addVoter, .addMember(as: .voter))
             // It may have waited for long. A voter that cannot catch up would weaken the group for good.
             let needsCopy = !capabilities.startsAfterAdd && capabilities.seed == .external
-            return needsCopy && dataIndex != nil && !bridges ? copyAgain() : addition
+            return needsCopy && dataIndex != nil && !bridges ? outOfReach() : addition
         }
         // A learner that promotes itself would not wait for a proof.
         return try alter(

@@ -9,7 +9,7 @@ extension StepMachine {
     func hasEffect(since outstanding: Outstanding?) -> Bool {
         switch step.name {
         case .clear: return isPrepared
-        case .seed: return outstanding.map { $0.succeeded != nil } ?? bridges
+        case .seed: return outstanding.map { $0.succeeded != nil } ?? needsNoCopy
         case .start: return isRunning(since: outstanding)
         case .stop: return outstanding?.succeeded != nil
         case .catchUp:
@@ -79,13 +79,20 @@ extension StepMachine {
         return listed.map { max($0, index) } ?? index
     }
 
-    /// Whether the leader's log continues where the node's data ends. A node that votes at once gets no
-    /// second chance, so the oldest tenth of the log does not count for it: that may be gone in a moment.
+    /// Whether the leader's log continues where the node's data ends.
     var bridges: Bool {
         guard let index = dataIndex else { return false }
-        guard let view = context.observation?.view, let first = view.firstIndex else { return true }
-        let votesAtOnce = decider.capabilities(of: context.group, for: node).learnersMax == 0
-        let margin = votesAtOnce ? view.commit.value.saturating(minus: first.value) / 10 : 0
+        guard let first = context.observation?.view.firstIndex else { return true }
+        return index.next >= first
+    }
+
+    /// Whether the data that the node has already is enough. A node that votes at once gets no second
+    /// chance, so the oldest tenth of the log does not count for it: that may be gone in a moment.
+    private var needsNoCopy: Bool {
+        guard decider.capabilities(of: context.group, for: node).learnersMax == 0,
+            let index = dataIndex, let view = context.observation?.view, let first = view.firstIndex
+        else { return bridges }
+        let margin = view.commit.value.saturating(minus: first.value) / 10
         return index.next.value >= first.value + margin
     }
 
