@@ -150,8 +150,7 @@ extension Decider {
     /// A node that is down cannot report, and a disk that is lost has nothing.
     private func mayHaveUnknownReplicas(_ change: Change) -> Bool {
         guard let known = nodes[change.node], known.identity.store == change.store,
-            known.liveness != .down, tombstones[change.store] == nil,
-            !change.overrides.contains(.belowFloor)
+            known.liveness != .down, tombstones[change.store] == nil
         else { return false }
         return cluster.unreportedGroups(of: change.node).contains {
             cluster.isPlaced || known.listed($0)?.applied != nil
