@@ -27,7 +27,8 @@ extension ScriptWorld {
             // What is said just now follows the last decision, even within the same second.
             let said = moment.appended < now ? moment.appended : nil
             guard let credible = state.credible(report, said: said) else { return }
-            evidence.hear(credible, moment, lease: policy.lease)
+            let outranked = evidence.hear(credible, moment, lease: policy.lease)
+            state.dropHearsay(about: outranked, from: &evidence)
         case .up(let up):
             let isCurrent = state.nodes.isCurrent(up.identity)
             evidence.hear(up, moment, lease: policy.lease, isCurrent: isCurrent)

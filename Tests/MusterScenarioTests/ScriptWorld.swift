@@ -130,10 +130,11 @@ struct ScriptWorld {
             ?? Hash(words: (chain, 0, 0, 0))
         let (engineSince, breaks) = (state.engineSince, state.breaks)
         state.evolve(decision, hash: hash)
-        if state.breaks != breaks { evidence.apply(state.breaks) }
+        if state.breaks != breaks || state.engineSince != engineSince {
+            evidence.apply(state.breaks, engineSince: state.engineSince)
+        }
         if state.engineSince != engineSince {
-            // Managers also discard this evidence, and agents report their groups again.
-            evidence.groups = SortedMap()
+            // Agents report their groups again.
             for name in groups.keys { groups.update(name) { $0.isNews = true } }
             for node in mischief.apart.keys {
                 mischief.apart.update(node) { own in

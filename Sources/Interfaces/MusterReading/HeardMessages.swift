@@ -67,7 +67,7 @@ package struct HeardMessages {
             }
             let observer = report.observer.node
             report.groups.removeAll { isNeeded?($0.group, observer) != true }
-            evidence.apply(state.breaks)
+            evidence.apply(state.breaks, engineSince: state.engineSince)
             state.hear(complete: report, heard, &evidence)
         }
         return evidence
@@ -97,7 +97,7 @@ extension ClusterState {
     /// Adds a heartbeat, a report or a start to the evidence.
     package func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence)
     {
-        evidence.apply(breaks)
+        evidence.apply(breaks, engineSince: engineSince)
         switch message.content {
         case .heartbeat(let heartbeat):
             let isCurrent = nodes.isCurrent(heartbeat.identity)
@@ -115,9 +115,9 @@ extension ClusterState {
     fileprivate func hear(
         complete report: GroupsReport, _ heard: Evidence.Heard, _ evidence: inout Evidence
     ) {
-        if let credible = credible(report, said: heard.appended) {
-            evidence.hear(credible, heard, lease: lease)
-        }
+        guard let credible = credible(report, said: heard.appended) else { return }
+        let outranked = evidence.hear(credible, heard, lease: lease)
+        dropHearsay(about: outranked, from: &evidence)
     }
 
     private var lease: Duration { policy?.lease ?? Policy().lease }

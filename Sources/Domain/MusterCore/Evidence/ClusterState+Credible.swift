@@ -56,6 +56,30 @@ extension ClusterState {
         return rest
     }
 
+    /// Drops the evidence of those groups in which the latest term came from a server that does not count.
+    ///
+    /// Reports are heard before the facts that preceded them are decided. A stray or removed server may
+    /// have counted then, and its term would hide all views of the real leader.
+    package func dropHearsay(about outranked: [GroupID], from evidence: inout Evidence) {
+        for group in outranked {
+            guard let known = groups[group], let seen = evidence.groups[group] else { continue }
+            if isHearsay(seen, of: group, known) { evidence.groups[group] = nil }
+        }
+    }
+
+    private func isHearsay(_ seen: GroupEvidence, of group: GroupID, _ known: GroupState) -> Bool {
+        guard seen.termMax > known.term else { return false }
+        if let last = seen.view, last.term > known.term {
+            let members = last.view.members.map { $0.member.named(by: last.leader) }
+            return known.configuration?.isAbandoned(by: members) ?? false
+        }
+        guard let node = seen.termMaxSource, let own = seen.members[node]?.own else { return false }
+        let entry = GroupReport(
+            group: group, state: own.state, term: seen.termMax, leader: nil, applied: nil, view: nil
+        )
+        return isOutsider(own.identity, entry, known)
+    }
+
     func listens(to observer: NodeIdentity) -> Bool {
         // Read in place: node states are large, and there are many reports.
         nodes.look(observer.node) { known in

@@ -47,26 +47,43 @@ extension Evidence {
     }
 
     /// Adds an agent's report about its groups to the evidence.
-    package mutating func hear(_ report: GroupsReport, _ heard: Heard, lease: Duration) {
+    ///
+    /// - Returns: the groups whose confirmed view does not count, because a later term was heard.
+    @discardableResult
+    package mutating func hear(_ report: GroupsReport, _ heard: Heard, lease: Duration) -> [GroupID]
+    {
         if let known = nodes[report.observer.node], known.identity.store == report.observer.store,
             report.observer.start < known.identity.start
         {
-            return
+            return []
         }
         // Read in place: entries are large, and there are many reports.
         let said = report.groups.span
         var next = 0
+        var outranked: [GroupID] = []
         for index in said.indices {
             groups.update(said[index].group, next: &next, default: GroupEvidence()) {
                 $0.hear(said[index], by: report.observer, heard, lease: lease)
+                if said[index].term < $0.termMax, said[index].isConfirmed {
+                    outranked.append(said[index].group)
+                }
             }
         }
+        return outranked
     }
 
     /// Drops what was heard about groups before the breaks in their histories.
     ///
-    /// - Parameter breaks: those of the cluster's state. Call this whenever they may have changed.
-    package mutating func apply(_ breaks: [GroupBreak]) {
+    /// Call this whenever the state may have changed, by a decision of any manager.
+    ///
+    /// - Parameter engineSince: when the cluster last accepted other data, which breaks all histories.
+    package mutating func apply(_ breaks: [GroupBreak], engineSince: Timestamp?) {
+        if engineSince != engineApplied {
+            engineApplied = engineSince
+            for (group, seen) in groups where seen.oldest ?? .zero <= engineSince ?? .zero {
+                groups[group] = nil
+            }
+        }
         guard let newest = breaks.last, !DeliberateBug.evidenceOutlivesGroup.isOn else { return }
         for cut in breaks.reversed() {
             if cut.at < breaksApplied { break }

@@ -18,6 +18,8 @@ package struct Evidence: Hashable, Sendable {
     package var behind: Heard?
     /// The time of the newest `GroupBreak` that was applied. It is not stored.
     package var breaksApplied = Timestamp.zero
+    /// The acceptance of other data that was applied; nil if none was. It is not stored.
+    package var engineApplied: Timestamp?
     /// What later reports may repeat. It is not stored.
     package var marked = MarkedReports()
 

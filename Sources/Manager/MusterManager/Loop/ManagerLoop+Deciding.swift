@@ -102,7 +102,6 @@ extension ManagerLoop {
         else { return }
         let heard = Evidence.Heard(
             position: item.position, appended: clock.moment(of: item.appended, now: now))
-        let lease = lease(index)
         switch fact {
         case .nodeUp(let up):
             // Added after the decision, which must see the evidence from before.
@@ -111,7 +110,7 @@ extension ManagerLoop {
             // Reports about space come regularly, and matter only if they lead to a decision.
             if report.groups.isEmpty { return }
             guard let credible = ahead(index).credible(report) else { break }
-            pipelines[index].evidence.hear(credible, heard, lease: lease)
+            hear(credible: credible, heard, index)
         default:
             break
         }
@@ -285,8 +284,8 @@ extension ManagerLoop {
 
     /// Drops the evidence about groups that have ended, after a decision of any manager.
     mutating func applyBreaks(_ index: Int) {
-        let breaks = look(ahead: index) { $0.breaks }
-        pipelines[index].evidence.apply(breaks)
+        let (breaks, engineSince) = look(ahead: index) { ($0.breaks, $0.engineSince) }
+        pipelines[index].evidence.apply(breaks, engineSince: engineSince)
     }
 
     /// Writes the record and appends it.
@@ -301,12 +300,7 @@ extension ManagerLoop {
         let limit = settings.recordBytesMax
         if bytes.count > limit { throw Unwritable(bytes: bytes.count, limit: limit) }
         let hash = SHA256.hash(of: bytes)
-        let engineSince = look(ahead: index) { $0.engineSince }
         reader.expect(decision, record: bytes, hash: hash, of: index)
-        // What was observed of the groups before a restore says nothing about them now.
-        if look(ahead: index, { $0.engineSince }) != engineSince {
-            pipelines[index].evidence.groups = SortedMap()
-        }
         applyBreaks(index)
         let token = token()
         pipelines[index].inFlight.append(

@@ -114,9 +114,15 @@ extension ManagerLoop {
             ? reader.clusters.span[place].state.credible(report, said: heard.appended)
             : ahead(place).credible(report, said: heard.appended)
         guard let credible else { return }
-        let lease = lease(place)
-        pipelines[place].evidence.hear(credible, heard, lease: lease)
+        hear(credible: credible, heard, place)
         if !isResting(place) { pipelines[place].look(at: report) }
+    }
+
+    mutating func hear(credible report: GroupsReport, _ heard: Evidence.Heard, _ place: Int) {
+        let lease = lease(place)
+        let outranked = pipelines[place].evidence.hear(report, heard, lease: lease)
+        if outranked.isEmpty { return }
+        ahead(place).dropHearsay(about: outranked, from: &pipelines[place].evidence)
     }
 
     /// Whether no report about groups can lead to a decision, so that only the clock matters.
