@@ -86,6 +86,33 @@ import Testing
         #expect((4...7).contains(Self.told(in: world).count))
     }
 
+    /// How often a leader reports its group again within a minute, if the members view is changed so.
+    private static func repetitions(_ change: (inout MemberRecord.GroupEntry) -> Void) -> Int {
+        var world = leading(second)
+        var record = MemberRecord.zero
+        (record.cluster, record.node) = (AgentWorld.cluster, AgentWorld.node)
+        (record.store, record.start) = (world.identity.store, world.identity.start)
+        var entry = MemberRecord.GroupEntry(group: group, role: .voter, leader: true, sync: nil)
+        (entry.term, entry.incarnation) = (Term(1), second)
+        change(&entry)
+        record.groups = [entry]
+        world.give(.member(record))
+        for _ in 0..<30 { world.wait(.seconds(2)) }
+        return told(in: world).count
+    }
+
+    @Test func `a leader says it again if the cluster has another term, incarnation or member`() {
+        #expect(Self.repetitions { _ in } == 0)
+        #expect(Self.repetitions { $0.term = Term(9) } > 0)
+        #expect(Self.repetitions { $0.incarnation = Self.first } > 0)
+        #expect(Self.repetitions { $0.role = .learner } > 0)
+        #expect(Self.repetitions { $0.store = Identifier(high: 77, low: 77) } > 0)
+    }
+
+    @Test func `a members view of an earlier manager is no reason to say it again`() {
+        #expect(Self.repetitions { ($0.term, $0.incarnation) = (nil, nil) } == 0)
+    }
+
     @Test func `a group that a deletion has taken from the list is listed again, once`() {
         var world = Self.leading(Self.second)
         var record = MemberRecord.zero

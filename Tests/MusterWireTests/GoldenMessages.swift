@@ -306,6 +306,17 @@ enum GoldenMessages {
         }
     }
 
+    private static let leadingMembers = [MemberRecord(Sample.state, Sample.n1)].compactMap {
+        view in
+        view.map { view in
+            var record = view
+            (record.groups[0].leader, record.groups[0].term) = (true, Term(7))
+            record.groups[0].incarnation = GroupIncarnation(unchecked: "A")
+            return GoldenMessage(
+                name: "member.leader", type: .member, record: record.outgoing(correlation: "c-1"))
+        }
+    }
+
     private static let views: [GoldenMessage] =
         commands.map {
             GoldenMessage(name: $0.type.shortName, type: $0.type, record: $0.outgoing())
@@ -317,7 +328,7 @@ enum GoldenMessages {
                     record: $0.outgoing(correlation: "c-1"))
             }
         }
-        + laterMembers + listenedMembers + unlistedMembers
+        + laterMembers + listenedMembers + unlistedMembers + leadingMembers
         + snapshots.compactMap { name, snapshot in
             snapshot.outgoing().map { GoldenMessage(name: name, type: .snapshot, record: $0) }
         }

@@ -29,6 +29,9 @@ extension MemberRecord {
                 guard let member = known.member(node) else { return nil }
                 var entry = GroupEntry(
                     group: group, role: member.role, leader: known.leader == node, sync: nil)
+                if entry.leader {
+                    (entry.term, entry.incarnation) = (known.term, known.incarnation)
+                }
                 if member.store != present { entry.store = member.store }
                 entry.isUnlisted = entry.store == nil && listed.entry(group) == nil
                 return entry

@@ -5,7 +5,7 @@ internal import MusterWire
 // all about a deleted group, so the agent must not take anything about its successor as already said.
 
 extension AgentLoop {
-    /// The groups that this node leads, although the members view does not say so.
+    /// The groups that this node leads, and of which the members view says something else.
     struct LeadershipDoubt: Sendable {
         /// For each of them, in how many comparisons in a row.
         var rounds = SortedMap<GroupID, Int>()
@@ -67,18 +67,22 @@ extension AgentLoop {
         }
     }
 
-    /// Reports a group again if a majority confirms this node as its leader, and the cluster still does
-    /// not know that. A late deletion or a late report may have displaced it. The pauses double,
-    /// because the cluster may have a reason.
+    /// Reports a group again if a majority confirms this node as its leader, and the cluster still knows
+    /// another leader, term, incarnation or members. A late deletion or a late report may have displaced
+    /// its report. The pauses double, because the cluster may have a reason.
     mutating func repeatLeaderships(_ observation: NodeObservation) {
         guard now >= doubt.due, let record = ownRecord else { return }
-        let known = Set(record.groups.filter(\.leader).map(\.group))
+        let known = Dictionary(record.groups.map { ($0.group, $0) }) { first, _ in first }
+        let members = knownMembers(ofGroupsLedIn: observation)
         let earlier = doubt.rounds
         doubt = LeadershipDoubt(due: now + Self.lateMax)
         for entry in observation.groups
-        where entry.state == .leader && entry.view?.confirmed == true
-            && !known.contains(entry.group)
-        {
+        where entry.state == .leader && entry.view?.confirmed == true {
+            if known[entry.group]?.isLeadership(of: entry) == true,
+                agrees(entry.view?.members.map(\.member) ?? [], with: members[entry.group] ?? [])
+            {
+                continue
+            }
             doubt.rounds[entry.group] = (earlier[entry.group] ?? 0) + 1
         }
         let due = doubt.rounds.filter { $0.value > 1 && $0.value.nonzeroBitCount == 1 }.map(\.key)
@@ -89,10 +93,45 @@ extension AgentLoop {
         }
     }
 
+    /// The members that the members view has for each group that this node leads.
+    private func knownMembers(ofGroupsLedIn observation: NodeObservation) -> [GroupID: [Member]] {
+        var members: [GroupID: [Member]] = [:]
+        for entry in observation.groups where entry.state == .leader { members[entry.group] = [] }
+        if members.isEmpty { return members }
+        for (node, record) in roster {
+            for entry in record.groups {
+                guard let role = entry.role else { continue }
+                let store = entry.store ?? record.store
+                members[entry.group]?.append(Member(node: node, store: store, role: role))
+            }
+        }
+        return members
+    }
+
+    /// Whether a view has the known members. Those that were never announced are in no members view.
+    private func agrees(_ seen: [Member], with known: [Member]) -> Bool {
+        let announced = seen.filter { roster[$0.node] != nil }
+        return announced.count == known.count
+            && announced.allSatisfy { member in
+                known.contains {
+                    $0.node == member.node && $0.role == member.role
+                        && (member.store == nil || member.store == $0.store)
+                }
+            }
+    }
+
     /// Why a command is for another incarnation than that of the node's running server; nil if not.
     func otherIncarnation(_ command: Command) -> String? {
         guard command.incarnation != nil else { return nil }
         let own = seen?.groups.first { $0.group == command.group && $0.state != .stopped }
         return command.otherIncarnation(own?.incarnation)
+    }
+}
+
+extension MemberRecord.GroupEntry {
+    /// Whether the cluster knows the leadership that is reported. Earlier managers state no term.
+    fileprivate func isLeadership(of report: GroupReport) -> Bool {
+        guard let term else { return leader }
+        return term == report.term && (report.incarnation ?? incarnation) == incarnation
     }
 }

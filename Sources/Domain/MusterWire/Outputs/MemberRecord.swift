@@ -41,6 +41,10 @@ package struct MemberRecord: Hashable, Sendable {
         package var store: StoreID?
         /// Whether its present store is a member, but its list of groups lacks this one.
         package var isUnlisted = false
+        /// The term in which it leads; nil if it does not lead.
+        package var term: Term?
+        /// The incarnation that it leads; nil if it does not lead, or if none is known.
+        package var incarnation: GroupIncarnation?
 
         package init(group: GroupID, role: MemberRole?, leader: Bool, sync: SyncStatus?) {
             self.group = group
@@ -152,5 +156,10 @@ extension MemberRecord.GroupEntry: WireObject {
         try field(
             "unlisted", &isUnlisted, since: 5, default: false,
             "Whether it is a member, but has not listed the group, or not since a deletion.")
+        try field("term", &term, since: 5, "The term in which it leads; absent if it does not.")
+        try field(
+            "incarnation", &incarnation, since: 5,
+            "The incarnation of the group that it leads; absent if it does not, or if none is known."
+        )
     }
 }
