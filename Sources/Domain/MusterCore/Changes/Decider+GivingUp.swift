@@ -77,7 +77,8 @@ extension Decider {
             && (policy?.joinPolicy == .open || policy?.listed.contains(change.node) ?? false)
         let lost = own.filter { $0.hasLeft || $0.isDone }.compactMap(\.group)
         let join = newJoin(known, known.role, isJoining ? .all : .list(lost), .policy)
-        return isNeedless(join) ? over : over.then(start(join, seats(for: join)).all)
+        let wanted = seats(for: join)
+        return isNeedless(join, wanted) ? over : over.then(start(join, wanted).all)
     }
 
     // MARK: Stalled

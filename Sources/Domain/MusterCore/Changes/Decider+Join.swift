@@ -72,7 +72,8 @@ extension Decider {
             return .wait(wait(for: unusable, since: max(known.started, seen ?? cluster.at)))
         }
         let change = newJoin(known, known.role, selection, .policy)
-        if !isNeedless(change) { return automatic(.act(startJoin(change))) }
+        let wanted = seats(for: change)
+        if !isNeedless(change, wanted) { return automatic(.act(startJoin(change, wanted))) }
         if isMember { return .settled }
         // Somebody removed it from all groups by hand, one after the other.
         return turnAway(known, .tombstoned(node, Tombstone.Reason.external.rawValue))
@@ -101,8 +102,8 @@ extension Decider {
     }
 
     /// Whether a join has nothing to do. Where replicas are placed, the node only has to be admitted.
-    func isNeedless(_ join: Change) -> Bool {
-        guard cluster.isPlaced else { return seats(for: join).isEmpty }
+    func isNeedless(_ join: Change, _ wanted: [Seat]) -> Bool {
+        guard cluster.isPlaced else { return wanted.isEmpty }
         return nodes[join.node].map { $0.isAdmitted && $0.role == join.role } ?? false
     }
 
@@ -153,10 +154,10 @@ extension Decider {
     /// Starts a join. A disk that was removed is cleared first.
     ///
     /// - Parameter clears: whether any other disk is cleared, too.
-    func startJoin(_ join: Change, clears: Bool = false) -> Events {
+    func startJoin(_ join: Change, _ wanted: [Seat], clears: Bool = false) -> Events {
         let isToClear = (clears || tombstones[join.store] != nil) && !cluster.isMember(join.node)
         return start(
-            join, (isToClear ? [chore(.blank, join.own, of: join)] : []) + seats(for: join))
+            join, (isToClear ? [chore(.blank, join.own, of: join)] : []) + wanted)
     }
 
     /// The same join from the current state, for the node's present disk.
@@ -174,6 +175,7 @@ extension Decider {
         (again.store, again.began) = (known.identity.store, now)
         let clears = isSame && seats[change.node, nil]?.step.name == .clear
         again.wipes = clears && change.wipes
-        return isNeedless(again) ? end(change) : startJoin(again, clears: clears)
+        let wanted = seats(for: again)
+        return isNeedless(again, wanted) ? end(change) : startJoin(again, wanted, clears: clears)
     }
 }

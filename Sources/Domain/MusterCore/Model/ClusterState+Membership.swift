@@ -27,8 +27,9 @@ extension ClusterState {
     /// The node whose change this node takes part in, as itself or as the newcomer; nil if there is
     /// none.
     package func owner(of node: NodeID) -> NodeID? {
-        if changes[node] != nil { return node }
-        return changes.first { $0.value.newcomer?.node == node }?.key
+        if changes.place(holding: node) != nil { return node }
+        return changes.keys.indices.first { changes.look(at: $0) { $0.newcomer?.node == node } }
+            .map { changes.keys[$0] }
     }
 
     /// The same, but a stalled replacement does not hold a newcomer that is down, or a member on a

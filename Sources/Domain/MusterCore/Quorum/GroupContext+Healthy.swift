@@ -14,14 +14,13 @@ extension GroupContext {
     /// The same, without regard to its entries.
     func isReliable(_ view: MemberView) -> Bool {
         let node = view.member.node
-        guard let known = nodes[node] else { return false }
-        // Its server may still run, but no change may count on that.
-        if known.stopAnnounced && mover != nil { return false }
-        if node != subject {
-            if known.isHeld(at: now) { return false }
-            if !reliesOnDamped && known.flaps.isDamped(at: now) { return false }
+        let mayCount = nodes.look(node) { known in
+            // Its server may still run, but no change may count on that.
+            if known.stopAnnounced && mover != nil { return false }
+            if node == subject { return true }
+            return !known.isHeld(at: now) && (reliesOnDamped || !known.flaps.isDamped(at: now))
         }
-        return isHeard(node) && takesPart(view)
+        return mayCount == true && isHeard(node) && takesPart(view)
     }
 
     /// Whether the leader of the newest view reaches the member, and nothing speaks against it.
@@ -45,12 +44,16 @@ extension GroupContext {
     /// Whether anything current speaks against the member, whatever its leader says: a leader notices
     /// a failure only after a while, and some never.
     private func isRefuted(_ member: Member) -> Bool {
-        guard let known = nodes[member.node] else { return false }
         let group = group
-        return !member.isOn(known.identity.store) || decider.identityBar(known) != nil
-            || known.strays.contains { $0.group == group }
-            || known.problems.contains { $0.code.isAgainstServer && $0.group ?? group == group }
-            || isOut(member.node) && !DeliberateBug.stoppedServerCounted.isOn
+        let isBarred = nodes.look(member.node) { known in
+            if !member.isOn(known.identity.store) || decider.identityBar(known) != nil {
+                return true
+            }
+            if known.strays.contains(where: { $0.group == group }) { return true }
+            return known.problems.contains { $0.code.isAgainstServer && $0.group ?? group == group }
+        }
+        guard let isBarred else { return false }
+        return isBarred || isOut(member.node) && !DeliberateBug.stoppedServerCounted.isOn
     }
 
     /// Whether its agent says that its server has stopped, or has no leader.

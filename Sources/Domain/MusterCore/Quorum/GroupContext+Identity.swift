@@ -21,8 +21,8 @@ extension GroupContext {
     ///
     /// - Parameter store: the store of the member; nil if the view does not name it.
     func isLost(_ node: NodeID, on store: StoreID?) -> Bool {
-        guard let known = nodes[node] else { return false }
-        return known.regressed != nil || store.map { $0 != known.identity.store } ?? false
+        nodes.look(node) { $0.regressed != nil || store ?? $0.identity.store != $0.identity.store }
+            ?? false
     }
 
     /// Why the newest view and the stored configuration differ; nil if they agree. A proof needs

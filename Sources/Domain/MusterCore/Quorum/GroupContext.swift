@@ -59,11 +59,12 @@ final class GroupContext {
     /// The leader of the newest view, if its node has not restarted since. A learner never leads: its
     /// agent asks the server of another node.
     private(set) lazy var leader: NodeIdentity? = {
-        guard let leader = observation?.leader, let known = nodes[leader.node],
-            known.identity.store == leader.store, known.identity.start <= leader.start,
-            known.conflict == nil, view(of: leader.node)?.member.role != .learner
-        else { return nil }
-        return leader
+        guard let leader = observation?.leader else { return nil }
+        let isCurrent = nodes.look(leader.node) {
+            $0.identity.store == leader.store && $0.identity.start <= leader.start
+                && $0.conflict == nil
+        }
+        return isCurrent == true && view(of: leader.node)?.member.role != .learner ? leader : nil
     }()
 
     /// Whether the current start of the node was heard within the lease.
@@ -77,8 +78,8 @@ final class GroupContext {
 
     /// Whether the node's agent reports that the group's server runs.
     func isRunning(_ node: NodeID) -> Bool {
-        guard let own = seen.own(node), let known = nodes[node] else { return false }
-        return own.state != .stopped && own.identity == known.identity
+        guard let own = seen.own(node) else { return false }
+        return own.state != .stopped && nodes.isCurrent(own.identity)
     }
 
     /// The refusal for the first view of a term: it shows which voters the leader reaches, but not

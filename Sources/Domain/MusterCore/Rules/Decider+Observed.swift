@@ -4,8 +4,9 @@ internal import MusterModel
 
 extension Decider {
     func decideReport(_ report: GroupsReport, said: Timestamp) -> [Event] {
-        guard cluster.listens(to: report.observer), let observer = nodes[report.observer.node],
-            observer.identity.start <= report.observer.start
+        guard cluster.listens(to: report.observer),
+            let start = nodes.look(report.observer.node, { $0.identity.start }),
+            start <= report.observer.start
         else { return [] }
         var events: [Event] = []
         var next = 0
@@ -13,13 +14,17 @@ extension Decider {
             let (group, node) = (entry.group, report.observer.node)
             switch cluster.standing(of: entry, by: report.observer, said, next: &next) {
             case .hearsay, .otherIncarnation: continue
+            case .stray where isOfAnother(entry, by: node): continue
             case .stray: events += noteStray(entry, by: report.observer)
             case .successor:
                 events += end(of: group, by: .recreated(group))
                 events += observed(entry, GroupState(), by: node)
             case .counts:
-                if groups[group] == nil, !mayFound(entry, observer) { continue }
-                events += observed(entry, groups[group] ?? GroupState(), by: node)
+                if let news = groups.look(group, { observed(entry, $0, by: node) }) {
+                    events += news
+                } else if let observer = nodes[node], mayFound(entry, observer) {
+                    events += observed(entry, GroupState(), by: node)
+                }
             }
         }
         return events
@@ -51,7 +56,7 @@ extension Decider {
     private func leader(_ entry: GroupReport, _ known: GroupState, by observer: NodeID) -> Event? {
         // A follower may still name the earlier leader in a new term. So a node that can speak for
         // itself leads only by its own claim.
-        let told = entry.leader.flatMap { nodes[$0] == nil ? $0 : nil }
+        let told = entry.leader.flatMap { nodes.place(holding: $0) == nil ? $0 : nil }
         guard entry.term >= known.term, let claimed = entry.state == .leader ? observer : told,
             !isOfAnother(entry, by: observer)
         else { return nil }

@@ -115,7 +115,8 @@ extension Decider {
         if let refusal = inadmissible(known) { return refusal }
         let selection: GroupSelection =
             cluster.isMember(node) ? .list(cluster.groups(of: node)) : .all
-        return isNeedless(newJoin(known, known.role, selection, .policy))
+        let join = newJoin(known, known.role, selection, .policy)
+        return isNeedless(join, seats(for: join))
             ? Refusal.alreadyMember(node) : nil
     }
 }

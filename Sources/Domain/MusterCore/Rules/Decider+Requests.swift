@@ -140,13 +140,14 @@ extension Decider {
                 ?? noPlace(for: node, role, in: selection) ?? noUsableView)
         if groups.isEmpty { throw Obstacle(.noLeader(Term(0))) }
         var change = newJoin(known, role, selection, .request, request)
-        if isNeedless(change) { return completed(request) }
+        let wanted = seats(for: change)
+        if isNeedless(change, wanted) { return completed(request) }
         if let wipe, wipe != change.store { throw Obstacle(.otherStore(node, "\(change.store)")) }
         change.wipes = wipe != nil
         // A store with data is cleared first, but only if the request names it. A node that was
         // announced as blank may have got data since then.
         let clears = change.wipes && !(known.blank && known.groups.isEmpty)
-        return accepted(request).then(startJoin(change, clears: clears).all)
+        return accepted(request).then(startJoin(change, wanted, clears: clears).all)
     }
 
     // MARK: Remove

@@ -34,8 +34,8 @@ package struct GroupIndex: Equatable, Sendable {
 
     /// The part of a group that the index depends on.
     package struct Entry: Equatable, Sendable {
-        fileprivate let leader: NodeID?
-        fileprivate let members: [Member]
+        fileprivate var leader: NodeID?
+        fileprivate var members: [Member]
         fileprivate let isPlain: Bool
 
         package init(_ group: borrowing GroupState) {
@@ -58,9 +58,19 @@ package struct GroupIndex: Equatable, Sendable {
 
     /// Follows the change of one group. Nil stands for a group that does not exist.
     package mutating func replace(_ old: Entry?, with new: Entry?, of group: GroupID) {
+        guard var old, var new else {
+            if let old { count(old, of: group, -1) }
+            if let new { count(new, of: group, 1) }
+            return
+        }
         if old == new { return }
-        if let old { count(old, of: group, -1) }
-        if let new { count(new, of: group, 1) }
+        // Most changes concern one member or the leader, so the rest is left alone.
+        let (before, after) = (old.members, new.members)
+        old.members = before == after ? [] : before.filter { !after.contains($0) }
+        new.members = before == after ? [] : after.filter { !before.contains($0) }
+        if old.leader == new.leader { (old.leader, new.leader) = (nil, nil) }
+        count(old, of: group, -1)
+        count(new, of: group, 1)
     }
 
     private mutating func count(_ entry: Entry, of group: GroupID, _ gain: Int) {
