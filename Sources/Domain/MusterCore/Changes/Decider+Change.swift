@@ -59,8 +59,10 @@ extension Decider {
             let stays = change.kind == .join ? seat.step.name == .promote : change.kind.isSuperseded
             if stays || seat.group == nil { return .act(stall(change, refusal)) }
             // The other groups get the successor first, above all those that lost the old member.
-            let isReplacing = change.showing(own).steps.contains { _, step in
-                step.name != .done && step.failure == nil && (step.removed || step.blocked == nil)
+            let failed = own.filter { $0.step.failure != nil }.map(\.group)
+            let isReplacing = change.showing(own).steps.contains { group, step in
+                step.name != .done && !failed.contains(group)
+                    && (step.removed || step.blocked == nil)
             }
             let others = change.kind == .replace && isReplacing ? wait(forAnyOf: own) : nil
             return others ?? .act(giveUp(change, refusal))
@@ -93,6 +95,11 @@ extension Decider {
             let ended = Events(.change(.ended(node, .superseded(node))))
             return .act(ended.then(joined + answers(change, .superseded(node))))
         }
+        // The command of a move may still make the node a member.
+        let commanded = seats.all.filter {
+            $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
+        }
+        if let outcome = wait(forAnyOf: commanded) { return outcome }
         if change.isOnOldStore { return clear(change, chore) }
         if chore == nil, mayHaveUnknownReplicas(change) {
             return waitForGroups(of: node, since: change.began)

@@ -25,6 +25,10 @@ extension Decider {
         case .join:
             // The node became a member by hand, so its disk is not cleared.
             if own.first?.step.name == .clear, cluster.isMember(node) { return .superseded(node) }
+            // A member whose disk has lost entries has to replace itself first.
+            if let known, let short = known.regressed, cluster.isMemberAnywhere(known.identity) {
+                return short
+            }
             // It was removed from all groups by hand. Then only a request adds it again.
             guard let tombstone = tombstones[change.store], tombstone.reason == .external,
                 tombstone.at >= change.began, !cluster.isMember(node)
@@ -89,7 +93,9 @@ extension Decider {
             move.change.requests.isEmpty
             && known.failedCopies.map { $0.last >= move.change.began } == true
         let isUnable = known.isInTrouble || isHeld || hasFailedSince
-        if !placement.keeps(new) || !isInside && isUnable || turns.displaced.contains(group) {
+        if placement.hosts[new]?.keeps != true || !isInside && isUnable
+            || turns.displaced.contains(group)
+        {
             return .superseded(in: group, new)
         }
         if newcomerVotes(move, in: group) { return nil }
@@ -157,8 +163,8 @@ extension Decider {
         let codes = own.compactMap(\.step.blocked?.code)
         let canWait =
             !own.contains(where: \.hasLeft) && move.oldNode.map(votes) ?? move.why.isBalance
-        guard canWait || codes.contains(.criticalNewcomer) || codes.contains(.allVotersNeeded)
-        else { return nil }
+        let lacksVoters: [Refusal.Code] = [.criticalNewcomer, .allVotersNeeded, .quorumAfter]
+        guard canWait || codes.contains(where: lacksVoters.contains) else { return nil }
         // Judge as if the move had ended. Otherwise it and the next one could supersede each other forever.
         var without = placement
         for seat in seats.of(.move(group)) where cluster.isOpen(seat) {

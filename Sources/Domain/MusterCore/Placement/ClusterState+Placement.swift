@@ -85,7 +85,7 @@ extension ClusterState {
                 && !known.isHeld(at: moment) && !known.flaps.isDamped(at: moment),
             isUp: isUp)
         host.isGivenUp = leaving?.overrides.contains(.belowFloor) ?? false
-        host.keepsLearners = known.role != .voter && leaving == nil
+        host.keepsLearners = known.role != .voter && leaving == nil && known.drained == nil
         let tally = tally(of: node)
         (host.replicas, host.leads) = (tally.votes, tally.leads)
         host.disk = known.space.map { Placement.Disk($0, policy) }

@@ -156,7 +156,7 @@ extension StepMachine {
         {
             return decider.wait(for: other)
         }
-        if !capabilities.startsAfterAdd && capabilities.seed == .external {
+        if capabilities.isCopiedBeforeStart {
             // An older view does not show where the leader's log begins now. If a member's server
             // runs already, its agent reports that within a lease.
             let isMember = context.view(of: node) != nil
@@ -189,8 +189,8 @@ extension StepMachine {
         if capabilities.learnersMax == 0 {
             let addition = try alter(.addVoter, .addMember(as: .voter))
             // It may have waited for long. A voter that cannot catch up would weaken the group for good.
-            let needsCopy = !capabilities.startsAfterAdd && capabilities.seed == .external
-            return needsCopy && dataIndex != nil && !bridges ? outOfReach() : addition
+            return capabilities.isCopiedBeforeStart && dataIndex != nil && !bridges
+                ? outOfReach() : addition
         }
         // A learner that promotes itself would not wait for a proof.
         return try alter(
@@ -249,4 +249,9 @@ extension StepMachine {
         }
         return isReady ? nil : coming.first?.node
     }
+}
+
+extension Capabilities {
+    /// Rule 6.3: whether a command of Muster copies the data before the server starts and is added.
+    fileprivate var isCopiedBeforeStart: Bool { !startsAfterAdd && seed == .external }
 }

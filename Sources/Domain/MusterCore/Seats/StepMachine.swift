@@ -64,12 +64,18 @@ struct StepMachine {
             return .wait(Wait(.attempt(step.attempt), until: .time(step.notBefore)))
         }
         if let standstill { return blocked(by: Obstacle(standstill)) }
-        if let first = precedingSeat { return decider.wait(for: first) }
+        if let first = precedingSeat {
+            // The old member does not leave before the server of its successor runs.
+            return mayStartAgain && hasServerEnded ? begin(.start) : decider.wait(for: first)
+        }
         do {
             return try attempt()
         } catch {
             let needsServer = error.refusal.code == .notHealthy || error.refusal.code == .notSeeded
-            return needsServer && isServerStopped ? begin(.start) : blocked(by: error)
+            // An agent that had seen another node's server says nothing about its own.
+            let starts =
+                needsServer && mayStartAgain && (hasServerEnded || decider.hasCome(patience))
+            return starts ? begin(.start) : blocked(by: error)
         }
     }
 
@@ -120,18 +126,18 @@ struct StepMachine {
         return isInside && !context.register.has(node) ? .notMember(in: group, node) : nil
     }
 
-    /// Whether a node that waits for its vote has to be started again: its own agent says that its
-    /// server has ended, or it had seen another node's server and says nothing now.
-    private var isServerStopped: Bool {
+    /// Whether the node waits for its vote with a server that this seat has started.
+    private var mayStartAgain: Bool {
         let startsFirst = !decider.capabilities(of: context.group, for: node).startsAfterAdd
-        guard
-            step.name == .learner ? startsFirst : step.name == .promote && change.kind != .promote,
-            context.isHeard(node)
-        else { return false }
-        let isSaid = context.seen.own(node).map {
-            $0.state == .stopped && $0.heard.appended > step.since
-        }
-        return isSaid ?? false || decider.hasCome(patience)
+        let isStarted =
+            step.name == .learner ? startsFirst : step.name == .promote && change.kind != .promote
+        return isStarted && context.isHeard(node)
+    }
+
+    /// Whether the node's own agent has said during this step that its server does not run.
+    private var hasServerEnded: Bool {
+        context.seen.own(node).map { $0.state == .stopped && $0.heard.appended > step.since }
+            ?? false
     }
 
     /// The node that comes in with the replacement that this seat belongs to.

@@ -65,7 +65,12 @@ extension Decider {
 
     /// A wait for the agent of a node.
     func waitForAgent(of node: NodeID) -> Verdict {
-        .wait(wait(for: .nodeDown(node), since: nodes[node]?.lastHeard(evidence) ?? now))
+        guard let known = nodes[node] else { return .wait(wait(for: .nodeDown(node), since: now)) }
+        // Heartbeats that do not end the wait do not put it off either.
+        let heard = known.lastHeard(evidence)
+        let isHeard = now - heard <= (policy ?? Policy()).lease
+        let since = isHeard ? max(known.started, known.livenessSince) : heard
+        return .wait(wait(for: .nodeDown(node), since: since))
     }
 
     /// A wait for the first reports after the cluster has accepted other data; nil if it has them.
