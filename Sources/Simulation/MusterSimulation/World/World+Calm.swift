@@ -15,9 +15,7 @@ extension World {
         isCalm = true
         tell("calm")
         options.calmAfter = min(options.calmAfter, sinceDawn)
-        if !options.bad.defects.isEmpty {
-            movesBesideBadNodes = coverage.events["moveStarted"] ?? 0
-        }
+        movesBeforeCalm = coverage.events["moveStarted"] ?? 0
         coverage.active = []
         logAwayUntil = now
         // No deadline passes before the log's clock is right, so somebody corrects it.
@@ -53,7 +51,7 @@ extension World {
     /// Regularly checks whether the final state has been reached.
     mutating func look() throws {
         if let moves = coverage.events["moveStarted"],
-            moves - movesBesideBadNodes > 15 * groups.count
+            moves - movesBeforeCalm > 15 * groups.count
         {
             throw violation(.everythingConverges, "\(moves) moves were started")
         }
@@ -121,10 +119,11 @@ extension World {
         guard min(sinceLastDecision, now - personActedAt) >= .seconds(4) else { return }
         // While a node is damped, requests may be refused again and again.
         if personActs >= 5 && isOneDamped { return }
-        if followAdvice() || endStandstill() { return }
+        if followAdvice(again: false) || endStandstill() { return }
         for work in problems.flatMap(\.handwork) {
             if try carryOut(work) { return }
         }
+        _ = followAdvice(again: true)
     }
 
     mutating func note(_ act: String) -> Bool {

@@ -62,8 +62,8 @@ package struct World {
     /// Whether a group lost acknowledged writes by the vote of a short log, or a disk that it needs.
     var hasLostWrites = false
     var repair = RepairCount()
-    /// How many moves were started until the faults stopped, if there were bad nodes.
-    var movesBesideBadNodes = 0
+    /// How many moves were started until the faults stopped.
+    var movesBeforeCalm = 0
     var faults = 0
     /// The applied faults with their numbers, for failure reports.
     package internal(set) var story: [String] = []
