@@ -69,6 +69,12 @@ extension Decider {
     /// Whether a manager would accept the request now.
     func accepts(_ advice: Advice) -> Bool { accepted(advice) != nil }
 
+    /// The request, with the override of the policy that refuses it, if one does.
+    func despitePolicy(_ advice: Advice) -> Advice {
+        guard let override = refusal(of: advice)?.override else { return advice }
+        return Advice(advice.action, overrides: advice.overrides + [override], to: advice.purpose)
+    }
+
     /// The events of the request; nil if it would be refused.
     fileprivate func accepted(_ advice: Advice) -> [Event]? {
         let events = answer(to: advice)
@@ -133,6 +139,8 @@ extension Decider {
             return [Advice(.adopt(node: node), to: purpose)]
         case .tombstoned, .notListed:
             let role = nodes[node]?.role ?? .voter
+            // Its join would wait, and the advice on that would be to remove another learner.
+            if lacksLearnerSlot(node) { return [] }
             return [
                 Advice(
                     .add(node: node, role: role, groups: .all, wipe: nil), to: "add \(name)")
@@ -153,6 +161,19 @@ extension Decider {
                 Advice(.replace(node: node, with: node), to: "replace the lost disk of \(name)")
             ] + (nodes[node]?.blank == false ? moreVoters(in: cluster.groupsRelying(on: node)) : [])
         default: return []
+        }
+    }
+
+    /// Whether nodes that are to remain learners have all learner slots of a group, or wait for them.
+    private func lacksLearnerSlot(_ node: NodeID) -> Bool {
+        let lasting = nodes.filter { $0.key != node && $0.value.role != .voter }.map(\.key)
+        if lasting.isEmpty { return false }
+        return groups.contains { group, state in
+            let taken = lasting.count { other in
+                state.member(other)?.role == .learner
+                    || seats[other, group]?.want == .voterOrLearner
+            }
+            return !state.has(node) && taken > 0 && taken >= learnerSlots(of: group, for: node)
         }
     }
 

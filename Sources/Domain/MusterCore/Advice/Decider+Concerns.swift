@@ -40,7 +40,7 @@ extension Decider {
                     Advice(
                         .remove(node: node),
                         to: "remove \(node.text), so that it can join with a cleared disk")
-                ]
+                ].map(despitePolicy)
             // A member that has lost its disk and cannot be replaced may still be removed.
             case .change(let node) where nodes[node].map(cluster.hasLostItsSeat) == true:
                 [Advice(.remove(node: node), to: "remove \(node.text)")]

@@ -41,6 +41,20 @@ extension ClusterState {
         }
     }
 
+    /// The groups of which the node has data, and whose members no leader has confirmed since the cluster
+    /// accepted other data. Nobody can tell whether they need that disk.
+    package func unconfirmedGroups(of node: NodeID) -> [GroupID] {
+        guard engineSince != nil, let known = nodes[node], foreignness(known) == nil else {
+            return []
+        }
+        return unseenGroups.filter { known.listed($0)?.applied != nil }
+    }
+
+    /// Whether a person may be told to empty the disk of the node.
+    package func canSpareDisk(of node: NodeID) -> Bool {
+        groupsRelying(on: node).isEmpty && unconfirmedGroups(of: node).isEmpty
+    }
+
     /// The nodes that no group can count on: they do not work, or a person may be told to empty them, too.
     private var doubtfulNodes: SortedMap<NodeID, Bool> {
         var found = SortedMap<NodeID, Bool>()

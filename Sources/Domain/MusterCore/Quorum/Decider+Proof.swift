@@ -9,13 +9,19 @@ extension Decider {
         overrides: [Request.Override] = []
     ) -> Proof {
         let context = GroupContext(self, group, mover: mover, subject: node)
-        let proof = prove(change, of: node, context, overrides)
-        if proof.refusal == nil || !overrides.contains(.damped) { return proof }
-        // The request relies on damped nodes where it has to.
+        var proof = prove(change, of: node, context, overrides)
+        guard proof.refusal != nil,
+            let unstable = context.voters.lazy.filter({ $0 != node }).compactMap(damping(of:)).first
+        else { return proof }
+        // If only unstable voters are missing, they are the reason. A request may rely on them.
         let relyingContext = GroupContext(
             self, group, mover: mover, subject: node, reliesOnDamped: true)
         var relying = prove(change, of: node, relyingContext, overrides)
         if relying.refusal != nil { return proof }
+        guard overrides.contains(.damped) else {
+            proof.refusal = unstable
+            return proof
+        }
         if !relying.overridden.contains(.damped) { relying.overridden.append(.damped) }
         return relying
     }

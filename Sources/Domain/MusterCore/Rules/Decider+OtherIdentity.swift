@@ -66,7 +66,7 @@ extension GroupContext {
                 view.member.isOn(known.identity.store), isHeard(node), isRunning(node),
                 let own = seen.own(node), now - own.heard.appended <= policy.lease
             else { return false }
-            return decider.foreignness(known) == nil
+            return decider.foreignness(known) == nil && !cluster.hasOnlyEarlierData(known)
         }.map(\.member.node)
     }
 }
@@ -81,8 +81,20 @@ extension ClusterState {
     /// Whether nothing but its identity is known of the cluster, and no living node has its data. An
     /// agent that watched the wrong server may have been the first to name the identity.
     package var isAbandoned: Bool {
-        engine != nil && groups.isEmpty
-            && !nodes.hasValue { $0.engine == engine && $0.liveness == .up }
+        engine != nil && groups.isEmpty && !isOwnDataAlive
+    }
+
+    /// Whether a node that never reported the identity of its data has that from before the last
+    /// acceptance: it has not started since, and no living node has the accepted data.
+    fileprivate func hasOnlyEarlierData(_ known: NodeState) -> Bool {
+        guard let engineSince, known.engine == nil, known.started < engineSince else {
+            return false
+        }
+        return !isOwnDataAlive
+    }
+
+    private var isOwnDataAlive: Bool {
+        nodes.hasValue { $0.engine == engine && $0.liveness == .up }
     }
 
     /// Whether the members of a group are not known again since the cluster accepted the identity of

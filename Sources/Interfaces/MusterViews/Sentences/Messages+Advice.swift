@@ -32,6 +32,11 @@ extension Messages {
                 "keep the data of \(node.text) for now, because \(brief(relying.map(\.text))) would lose "
                 + "the majority without it; add voters there first"
         }
+        let unconfirmed = state.unconfirmedGroups(of: node)
+        if !unconfirmed.isEmpty {
+            return "keep the data of \(node.text) until a leader has reported the members of "
+                + brief(unconfirmed.map(\.text))
+        }
         return
             "stop the server of \(node.text) and move its data away (only what the group replicates, "
             + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)" + rest

@@ -17,7 +17,7 @@ extension Problem {
                 + Messages.emptying(
                     node, state,
                     then: ", and found no new cluster there: Muster adds the empty node")
-            let mayBeEmptied = state.groupsRelying(on: node).isEmpty
+            let mayBeEmptied = state.canSpareDisk(of: node)
             return known.strays.map { stray in
                 let takeover =
                     state.mayContinue(with: stray, of: node)

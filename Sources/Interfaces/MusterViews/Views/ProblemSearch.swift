@@ -115,7 +115,7 @@ struct ProblemSearch {
             add(
                 "member \(id.text) does not count: \(Messages.explained(changed, state))"
                     + Messages.help(advice(on: .node(id)), in: cluster))
-            if state.groupsRelying(on: id).isEmpty { ask(for: [.emptyDisk(id)]) }
+            if state.canSpareDisk(of: id) { ask(for: [.emptyDisk(id)]) }
         }
         guard let obstacle = verdicts.obstacle(toRemovalOf: id) else { return }
         if node.removal == nil {

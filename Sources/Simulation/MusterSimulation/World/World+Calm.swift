@@ -71,8 +71,9 @@ extension World {
             return
         }
         if isLate {
-            guard let problem = problems.first else { throw violation(.wellMeansWell, text) }
-            throw violation(.everythingConverges, "\(text); status says: \(problem.sentence)")
+            let said = problems.map(\.sentence).joined(separator: " | ")
+            if said.isEmpty { throw violation(.wellMeansWell, text) }
+            throw violation(.everythingConverges, "\(text); status says: \(said)")
         }
         add(.look, in: .milliseconds(500))
     }

@@ -40,13 +40,14 @@ extension World {
     }
 
     /// A final voter whose disk was replaced, so that it can never return; nil if there is none.
-    /// Groups that people changed without Muster are not checked.
+    /// Servers that do not run count too, unless people have changed the group without Muster.
     var lostVoter: String? {
-        for (group, model) in groups where !drifted.contains(group) {
+        for (group, model) in groups {
             for (node, seat) in model.members where seat.role == .voter {
                 guard let index = place(of: node) else { continue }
-                let server = nodes[index].servers[group]
-                if nodes[index].identity.store != seat.store || server?.isRunning != true {
+                let isStopped =
+                    nodes[index].servers[group]?.isRunning != true && !drifted.contains(group)
+                if nodes[index].identity.store != seat.store || isStopped {
                     return "\(node) votes in \(group) and has lost its disk"
                 }
             }
