@@ -23,6 +23,7 @@ extension AgentLoop {
             return hear(record, ofOtherDisk: announced)
         }
         guard record.store == identity.store, record.start == identity.start else { return }
+        wasNameInUse = true
         repeater.follow(record.listener)
         sayOnce(
             "refusal", .warning,
@@ -42,6 +43,13 @@ extension AgentLoop {
             effects.append(.bindAnew(engine.cluster))
         }
     }
+    /// Whether the cluster has given the name of this node to another disk, which is down. It does not
+    /// listen to this start any more.
+    var hasLostNameToSilentDisk: Bool {
+        guard let record = roster[identity.node], let announced else { return false }
+        return record.store != identity.store && record.at >= announced && record.isDown
+    }
+
     /// The cluster knows another disk with the name of this node.
     ///
     /// If that disk was lost shortly before this agent started, the cluster could not know yet that it
@@ -57,9 +65,9 @@ extension AgentLoop {
                 + "wrong agent")
         if !record.isDown {
             otherSuspected = record.isSuspect ? record.livenessSince : nil
-            hasSeenOtherDiskAlive = true
+            wasNameInUse = true
         } else if record.refusal?.code != .identityConflict {
-            guard phase == .working, hasSeenOtherDiskAlive else { return }
+            guard phase == .working, wasNameInUse else { return }
             // The two never ran side by side. Its announcement has reached the log after this one.
             beginAnew("the disk that has taken the place of this one is silent")
         } else if phase == .working, let suspected = otherSuspected {

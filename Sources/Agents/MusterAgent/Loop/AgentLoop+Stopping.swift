@@ -50,6 +50,12 @@ extension AgentLoop {
             } else if now >= until {
                 say(.warning, "the node was not removed in time; the agent stops nevertheless")
                 farewell()
+            } else if hasLostNameToSilentDisk {
+                say(
+                    .warning,
+                    "the cluster knows the node with another disk, so this agent cannot have it removed; it stops"
+                )
+                farewell()
             }
         case .stopping(let until):
             let isSilent = outbox.isEmpty && notes.isEmpty

@@ -61,8 +61,9 @@ package struct AgentLoop: Sendable {
     /// When the cluster suspected another disk with this node's name, after the announcement of this
     /// one; nil if that disk is heard or unknown.
     var otherSuspected: Timestamp?
-    /// Whether such a disk was not down yet after the announcement of this one.
-    var hasSeenOtherDiskAlive = false
+    /// Whether the cluster has known the node as alive since the announcement, with either disk.
+    /// Otherwise it has refused this disk, and would refuse its next start too.
+    var wasNameInUse = false
     /// Why another start begins after this one; nil if the agent stops.
     var reasonToBeginAnew: String?
     var failures = 0
