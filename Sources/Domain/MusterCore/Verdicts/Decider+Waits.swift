@@ -37,9 +37,12 @@ extension Decider {
         return .wait(wait)
     }
 
-    /// A wait for a seat.
+    /// A wait for a seat. If its step has failed, its change decides what follows.
     func wait(for seat: Seat) -> Verdict {
-        .wait(Wait(.seat(seat), until: .others([Matter(seat)])))
+        if seat.step.failure != nil, case .change(let node)? = seat.owner {
+            return .wait(Wait(.seat(seat), until: .others([.change(node)])))
+        }
+        return .wait(Wait(.seat(seat), until: .others([Matter(seat)])))
     }
 
     /// A wait for those of the seats that are worked on; nil if none is.

@@ -7,8 +7,9 @@ internal import MusterModel
 extension World {
     /// Follows the first advice that was not followed recently.
     ///
+    /// - Parameter again: whether advice counts that was followed before.
     /// - Returns: false if there is none.
-    mutating func followAdvice() -> Bool {
+    mutating func followAdvice(again: Bool) -> Bool {
         let open = state.openAdvice(evidence: heard, at: logNow)
         let next = open.first { each in
             if case .stray(let node) = each.subject { return isRightToAccept(node) }
@@ -16,7 +17,7 @@ extension World {
             if case .adopt(let node?) = each.advice.action { return hasTheRightData(node) }
             // Here every server returns.
             if case .server = each.subject { return false }
-            return followed[each.advice].map { now - $0 > Self.patience / 3 } ?? true
+            return followed[each.advice].map { again && now - $0 > Self.patience / 3 } ?? true
         }
         guard let next else { return false }
         followed[next.advice] = now

@@ -120,10 +120,11 @@ extension World {
         guard min(sinceLastDecision, now - personActedAt) >= .seconds(4) else { return }
         // While a node is damped, requests may be refused again and again.
         if personActs >= 5 && isOneDamped { return }
-        if followAdvice() || endStandstill() { return }
+        if followAdvice(again: false) || endStandstill() { return }
         for work in problems.flatMap(\.handwork) {
             if try carryOut(work) { return }
         }
+        _ = followAdvice(again: true)
     }
 
     mutating func note(_ act: String) -> Bool {
