@@ -85,46 +85,57 @@ extension ProjectionLoader {
     private func read(
         _ partition: TopicPartition, _ log: any EventLog, into found: inout Found
     ) async throws {
-        let json = JSONReader()
+        // Until the topic is compacted, it has many versions of a key, and snapshots are large.
+        var versions: [[UInt8]?: [LogRecord]] = [:]
         // What is missing is folded from the journal.
-        _ = try await log.eachRecord(of: partition) { Self.take($0, $1, json, &found) }
+        _ = try await log.eachRecord(of: partition) { batch, index in
+            let record = batch.record(at: index)
+            if versions[record.key]?.count == Self.versionsMax {
+                versions[record.key]?.removeFirst()
+            }
+            versions[record.key, default: []].append(record)
+        }
+        let json = JSONReader()
+        for records in versions.values {
+            _ = records.last { Self.take($0, json, &found) }
+        }
     }
 
-    private static func isCheckpoint(_ view: RecordView) -> Bool {
-        view.key?.starts(with: "p/".utf8) ?? false
-    }
+    /// So many versions of a key are tried, the newest first.
+    private static let versionsMax = 4
+
+    private static let checkpointPrefix = "p/".utf8
 
     /// The checkpoint that a record of the topic snapshots holds; nil for anything else.
     package static func checkpoint(
         in batch: RecordBatch, _ index: Int, _ json: JSONReader
     ) -> Checkpoint? {
-        let view = batch[index]
-        guard isCheckpoint(view), let value = view.value else { return nil }
-        // If a checkpoint cannot be read, an older one is used. This costs time only.
-        let checkpoint = try? Checkpoint(value, headers: batch.headers(at: index), reader: json)
+        guard batch[index].key?.starts(with: checkpointPrefix) == true else { return nil }
+        return checkpoint(in: batch.record(at: index), json)
+    }
+
+    private static func checkpoint(in record: LogRecord, _ json: JSONReader) -> Checkpoint? {
+        let checkpoint = record.value?.withUnsafeBytes {
+            // If a checkpoint cannot be read, an older one is used. This costs time only.
+            try? Checkpoint($0, headers: record.headers, reader: json)
+        }
         return checkpoint?.foldVersion == Projection.foldVersion ? checkpoint : nil
     }
 
-    private static func take(
-        _ batch: RecordBatch, _ index: Int, _ json: JSONReader, _ found: inout Found
-    ) {
-        let view = batch[index]
-        guard let value = view.value else { return }
-        if isCheckpoint(view) {
-            guard let checkpoint = checkpoint(in: batch, index, json) else { return }
+    /// - Returns: whether the record has a usable checkpoint or snapshot.
+    private static func take(_ record: LogRecord, _ json: JSONReader, _ found: inout Found) -> Bool
+    {
+        if record.key?.starts(with: checkpointPrefix) == true {
+            guard let checkpoint = checkpoint(in: record, json) else { return false }
             found.checkpoints[checkpoint.partition] = checkpoint
-        } else {
-            // The same applies to a snapshot: its cluster is folded from the journal.
-            guard let snapshot = try? Snapshot(value, reader: json),
-                snapshot.foldVersion == Projection.foldVersion,
-                snapshot.state.checkInvariants().isEmpty
-            else { return }
-            let id = snapshot.state.id
-            let old = found.snapshots[id]
-            if old.map({ $0.journalOffset <= snapshot.journalOffset }) ?? true {
-                found.snapshots[id] = snapshot
-            }
+            return true
         }
+        // The same applies to a snapshot: its cluster is folded from the journal.
+        guard let snapshot = record.value?.withUnsafeBytes({ try? Snapshot($0, reader: json) }),
+            snapshot.foldVersion == Projection.foldVersion, snapshot.state.checkInvariants().isEmpty
+        else { return false }
+        found.snapshots[snapshot.state.id] = snapshot
+        return true
     }
 
     /// How many records are read over rather than leapt over.
