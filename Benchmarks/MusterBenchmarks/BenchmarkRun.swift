@@ -76,7 +76,8 @@ package struct BenchmarkRun {
             Benchmark(
                 "nodes: 100 of them, cold", "nodes: after # decisions, with a snapshot",
                 "why: after # decisions, with a snapshot", measure: queries),
-            Benchmark("backup of # decisions", "restore of # decisions", measure: copies),
+            BackupBenchmark(logs: QueryBenchmark(directory: directory, program: program))
+                .benchmark(count: 1_000_000 / settings.divisor),
             LargeClusterBenchmark.benchmark(
                 directory: directory, program: program, divisor: settings.divisor),
         ]
@@ -219,18 +220,6 @@ package struct BenchmarkRun {
                 "rebuild of \(count) decisions", Double(count) / ours.seconds, "decisions/s",
                 baseline: Double(bare.count) / bare.seconds, wanted: .atLeast(0.7))
         ]
-    }
-
-    /// The baseline is `muster replay`.
-    private func copies() async throws -> [Figure] {
-        let query = QueryBenchmark(directory: directory, program: program)
-        let count = 1_000_000 / settings.divisor
-        let took = try query.copies(try await query.fill("copied", nodes: 100, further: count))
-        return [("backup", took.backup), ("restore", took.restore)].map { name, time in
-            Figure(
-                "\(name) of \(count) decisions", time, "ms", baseline: took.replay,
-                wanted: .atMost(2))
-        }
     }
 
     private func queries() async throws -> [Figure] {

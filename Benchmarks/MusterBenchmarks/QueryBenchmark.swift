@@ -57,20 +57,6 @@ struct QueryBenchmark {
         return max(node, group)
     }
 
-    /// The milliseconds of `muster replay`, of `muster backup`, and of `muster restore` to a new file.
-    func copies(_ path: String) throws -> (replay: Double, backup: Double, restore: Double) {
-        func once(_ words: [String], _ log: String) throws -> Double {
-            try milliseconds(words + ["-o", "json"], log, rounds: 1) { _ in nil }
-        }
-        let (file, new) = (path + ".backup", path + ".restored")
-        let found = (
-            try once(["replay"], path), try once(["backup", file], path),
-            try once(["restore", file], new)
-        )
-        _ = try milliseconds(new, nodes: 100, rounds: 1)
-        return found
-    }
-
     private func story(
         of name: String, _ path: String, _ rounds: Int, _ isTold: (String) -> Bool
     ) throws -> Double {

@@ -88,7 +88,7 @@ import Testing
         for name in names {
             let brokers = name.hasPrefix("Kafka") ? ["--brokers", "unused"] : []
             let run = BenchmarkRun(try BenchmarkSettings(["--only", name] + brokers))
-            let figuresMax = name.hasPrefix("5000 groups") ? 14 : 3
+            let figuresMax = name.hasPrefix("5000 groups") ? 14 : 5
             #expect(try (1...figuresMax).contains(run.names().count), "\(name)")
         }
         #expect(throws: (any Error).self) {
