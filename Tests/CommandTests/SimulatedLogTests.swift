@@ -71,10 +71,18 @@ struct SimulatedLogTests {
     }
 
     @Test(arguments: [3, 8, 13, 21] as [UInt64])
-    func `at, log and diff agree with each other and with the world`(seed: UInt64) async throws {
+    func `at, why, log and diff agree with each other and with the world`(seed: UInt64) async throws
+    {
         try await Scene.with(.file) { scene in
             let truth = try await scene.simulate(seed)
             #expect(try await past(scene, "now").groups == truth.last)
+            for members in truth.last {
+                let why = await scene.muster.runInProcess(["why", members.group, "-o", "json"])
+                let answer = try #require(try why.json()["answer"] as? String)
+                let voters = answer.firstMatch(of: /, voters((?: n\d+)+)/)?.output.1
+                #expect(
+                    voters?.split(separator: " ").map(String.init) == members.voters, "\(answer)")
+            }
             let log = await scene.muster.runInProcess(["log", "-o", "jsonl"])
             let entries = try log.lines.map {
                 try #require(JSONSerialization.jsonObject(with: Data($0.utf8)) as? [String: Any])
