@@ -298,6 +298,59 @@ import Testing
         #expect(problems.contains { $0.contains("logCompactedDuringSync") }, "\(problems)")
     }
 
+    @Test mutating func `such a node takes no learner slot either, and joins with a new copy`()
+        throws
+    {
+        try run(
+            "engine external\ncluster n1 n2 n3 groups g1\npolicy join=open learnersMax=1\nwait 10s")
+        try run("up n4 role=replica\nwait 1m\nup n5\nwait 1m\ntruncate 2000\nwait 5s")
+        try run("request remove n4\nwait 10s")
+        #expect(!state.isMember(NodeID(unchecked: "n5")))
+        #expect(problems.contains { $0.contains("logCompactedDuringSync") }, "\(problems)")
+        try run("request retry n5\nwait 1m")
+        #expect(problems == [] && state.groups.values.map(\.voters.count) == [4])
+    }
+
+    @Test mutating func `an agent whose name belongs to a dead disk is a problem while it runs`()
+        throws
+    {
+        try run("cluster n1 n2 n3 n4 groups g1\npolicy\nwait 5s\nsilence n4\nwait 10m")
+        #expect(problems == [] && state.membership(of: NodeID(unchecked: "n4")) == .removed)
+        let disk = Identifier(high: 77, low: 77)
+        let other = NodeIdentity(node: NodeID(unchecked: "n4"), store: disk, start: Incarnation(1))
+        runner.world.mischief.rivals = [Heartbeat(identity: other, boot: disk, copies: [])]
+        try run("wait 10s")
+        #expect(problems.count == 1 && problems.first?.contains("\(disk)") == true, "\(problems)")
+        runner.world.mischief.rivals = []
+        try run("wait 20s")
+        #expect(problems == [])
+    }
+
+    @Test mutating func `a learner that keeps its slot without catching up is named`() throws {
+        try run("cluster n1 n2 n3 groups g1\npolicy join=open learnersMax=1\nwait 5s")
+        try run("up n4 role=replica\nwait 1m\nup n5\nwait 10s")
+        #expect(problems.map { $0.contains("check the server") } == [false], "\(problems)")
+        try run("lag n4 500\nwait 10s")
+        #expect(problems.map { $0.contains("check the server of n4") } == [true], "\(problems)")
+    }
+
+    @Test mutating func `a forgotten node that turns out to be a member needs a restart`() throws {
+        try run("cluster n1 n2 n3 groups g1\npolicy\nwait 5s\nup n4\nsilence n4\nwait 1m")
+        try run("request forget n4\nreturn n4\nhand add n4 g1\nwait 10s")
+        #expect(problems.contains { $0.hasPrefix("member n4 was forgotten") }, "\(problems)")
+        try run("restart n4\nwait 10s")
+        #expect(problems == [])
+    }
+
+    @Test mutating func `a cluster is not well if only nodes with other data are left`() throws {
+        try run("data old\ncluster n1 n2\npolicy\nwait 5s\nanew n2 other\nwait 20s")
+        #expect(problems == [])
+        try run("silence n1\nwait 1m")
+        #expect(problems.contains { $0.contains("`muster adopt n2`") }, "\(problems)")
+        try run("request adopt n2\nwait 5s")
+        #expect(lastOutcome == .completed && problems == [])
+    }
+
     @Test mutating func `moves whose target is taken away have not failed`() throws {
         try run(Self.placed(groups: 1) + "carry off\nrequest drain n3\nwait 1s")
         for _ in 1...5 {

@@ -181,15 +181,17 @@ extension Decider {
     private func moreVoters(in relying: [GroupID]) -> [Advice] {
         guard let group = relying.first else { return [] }
         let others = nodes.filter {
-            $0.value.role == .voter && cluster.isMember($0.key)
-                && !cluster.isVoter($0.key, in: group)
+            cluster.isMember($0.key) && !cluster.isVoter($0.key, in: group)
         }
-        let joins = others.lazy.map { other, _ in
+        let joins = others.filter { $0.value.role == .voter }.map { other, _ in
             Advice(
                 .add(node: other, role: .voter, groups: .list([group]), wipe: nil),
                 to: "make \(other.text) a voter of \(group.text)")
         }
-        return joins.first(where: accepts).map { [$0] } ?? []
+        let promotions = others.filter { groups[group]?.has($0.key) == true }.map { other, _ in
+            Advice(.promote(node: other), to: "make \(other.text) a voter")
+        }
+        return (joins + promotions).first(where: accepts).map { [$0] } ?? []
     }
 }
 

@@ -16,10 +16,13 @@ extension ClusterState {
         return isSettled ? nil : refused
     }
 
-    /// Why a member does not count until a person takes its data away; nil if it has the right data,
-    /// or if Muster replaces its disk.
+    /// Why a member does not count until a person takes its data away or accepts it; nil if it has the
+    /// right data, or if Muster replaces its disk. In an abandoned cluster, any node may be a member.
     package func wrongData(of node: NodeID) -> Refusal? {
-        guard let known = nodes[node], !known.blank, isMember(node) else { return nil }
+        guard let known = nodes[node], !known.blank else { return nil }
+        guard isMember(node) else {
+            return known.liveness == .up && isAbandoned ? foreignness(known) : nil
+        }
         if let foreign = foreignness(known) { return foreign }
         if DeliberateBug.problemOutlivesCause.isOn { return known.refused }
         let isReplacing = isPlaced || changes[node]?.newcomer?.store == known.identity.store

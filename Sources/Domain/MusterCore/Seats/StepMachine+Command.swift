@@ -186,15 +186,16 @@ extension StepMachine {
             throw Obstacle(.nodeDown(in: group, node))
         }
         let capabilities = decider.capabilities(of: context.group, for: node)
-        if capabilities.learnersMax == 0 {
-            let addition = try alter(.addVoter, .addMember(as: .voter))
-            // It may have waited for long. A voter that cannot catch up would weaken the group for good.
-            return capabilities.isCopiedBeforeStart && dataIndex != nil && !bridges
-                ? outOfReach() : addition
-        }
         // A learner that promotes itself would not wait for a proof.
-        return try alter(
-            .addLearner, .addMember(as: capabilities.selfPromotes ? .nonVoter : .learner))
+        let asLearner = Command.Action.addMember(
+            as: capabilities.selfPromotes ? .nonVoter : .learner)
+        let addition =
+            capabilities.learnersMax == 0
+            ? try alter(.addVoter, .addMember(as: .voter)) : try alter(.addLearner, asLearner)
+        // It may have waited for long. If it cannot catch up any more, it would weaken the group as a
+        // voter. As a learner it would keep others waiting until their copies are too old, too.
+        let isOutOfReach = capabilities.isCopiedBeforeStart && dataIndex != nil && !bridges
+        return isOutOfReach ? outOfReach() : addition
     }
 
     private func catchUp() throws(Obstacle) -> Verdict {

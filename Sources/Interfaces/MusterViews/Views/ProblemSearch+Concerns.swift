@@ -9,25 +9,31 @@ extension ProblemSearch {
         let words = WaitWords(state, at: snapshot.now, named: cluster)
         for concerns in lists {
             let first = concerns[0]
-            let server = doubtfulServer(first)
+            let servers = doubtfulServers(first)
             add(
                 "\(name(first)) \(trouble(first, words))"
-                    + (server.map { "; \(Messages.checking([$0]))" } ?? "")
+                    + (servers.isEmpty ? "" : "; \(Messages.checking(servers))")
                     + Messages.likewise(concerns.dropFirst().compactMap(\.matter.group))
                     + Messages.help(advice(on: .concern(first.matter)), in: cluster),
                 isForBalance(first) ? .notice : .trouble)
             found[found.count - 1].failing = failing(first)
-            if let server { ask(for: [.checkServer(server)]) }
+            ask(for: servers.map(Handwork.checkServer))
             if case .dispute = first.matter {
                 ask(for: concerns.compactMap(\.matter.group).map(Handwork.restartLeader))
             }
         }
     }
 
-    /// The node of a seat that waits for its own server; nil if it waits for something else.
-    private func doubtfulServer(_ concern: Concern) -> NodeID? {
-        guard case .seat(let node, _) = concern.matter else { return nil }
-        return concern.wait?.refusal?.code.isOfNewServer == true ? node : nil
+    /// The nodes whose servers a seat waits for: its own, or learners that keep their slots because they
+    /// do not catch up.
+    private func doubtfulServers(_ concern: Concern) -> [NodeID] {
+        guard case .seat(let node, let group) = concern.matter, let refusal = concern.wait?.refusal
+        else { return [] }
+        if refusal.code.isOfNewServer { return [node] }
+        guard refusal.code == .learnerSlot, let seen = group.flatMap({ evidence.groups[$0] }) else {
+            return []
+        }
+        return refusal.nodes.filter { seen.members[$0]?.caughtUpSince == nil }
     }
 
     private func failing(_ concern: Concern) -> Problem.Failing? {

@@ -96,6 +96,7 @@ struct ProblemSearch {
             excuse(ifHeld: [id])
         }
         checkEmptyDisk(id, node)
+        checkOtherDisk(id, node)
         if let conflict = node.conflict {
             add(
                 "node \(id.text): \(Messages.sentence(conflict)); stop the wrong process, "
@@ -105,8 +106,9 @@ struct ProblemSearch {
         let wrongData = state.wrongData(of: id)
         if let foreign = wrongData, foreign.code == .foreign {
             let advice = advice(on: .node(id))
+            let noun = state.isMember(id) ? "member" : "node"
             add(
-                "member \(id.text) does not count: \(Messages.sentence(foreign))"
+                "\(noun) \(id.text) does not count: \(Messages.sentence(foreign))"
                     + (advice.isEmpty
                         ? "; its server belongs to the wrong cluster: start it with an empty data "
                             + "directory" : Messages.help(advice, in: cluster)))
@@ -127,6 +129,22 @@ struct ProblemSearch {
 
     private func advised(_ refusal: Refusal, _ node: NodeID) -> String {
         Messages.advised(refusal, state, advice(on: .removal(node)), in: cluster)
+    }
+
+    /// A late announcement can give the name of a node back to a disk that is gone.
+    private mutating func checkOtherDisk(_ id: NodeID, _ node: NodeState) {
+        guard node.liveness == .down, node.conflict == nil, let known = evidence.nodes[id] else {
+            return
+        }
+        let signs = [(known.identity.store, known.heard), known.rival.map { ($0.store, $0.heard) }]
+        let since = snapshot.now - (state.policy ?? Policy()).lease
+        for case let (store, heard)? in signs
+        where store != node.identity.store && heard.appended >= since {
+            add(
+                "an agent runs as \(id.text) on disk \(store), but the cluster knows \(id.text) on a "
+                    + "disk that is down; restart that agent if it is the right one, or stop it")
+            return ask(for: [.startAgent(id)])
+        }
     }
 
     /// Some views do not name the disk of a member.
@@ -190,16 +208,20 @@ struct ProblemSearch {
         }
     }
 
-    /// Nodes that send heartbeats and were never announced. They have no effect.
+    /// Nodes that send heartbeats, and were never announced or are forgotten. They have no effect.
     private mutating func checkStrangers() {
         let lease = (state.policy ?? Policy()).lease
         for (id, known) in evidence.nodes
-        where state.nodes[id] == nil && !state.forgotten.contains(id)
-            && snapshot.now - known.heard.appended <= lease
-        {
-            add(
-                "\(id.text) sends heartbeats, but has never announced itself, so they have no "
-                    + "effect; its service must publish nodeUp when it starts", .notice)
+        where state.nodes[id] == nil && snapshot.now - known.heard.appended <= lease {
+            if !state.forgotten.contains(id) {
+                add(
+                    "\(id.text) sends heartbeats, but has never announced itself, so they have no "
+                        + "effect; its service must publish nodeUp when it starts", .notice)
+            } else if state.isMember(id) {
+                add(
+                    "member \(id.text) was forgotten, so no change counts on it; restart its agent")
+                ask(for: [.startAgent(id)])
+            }
         }
     }
 
@@ -293,7 +315,7 @@ struct ProblemSearch {
 
     private mutating func checkOpenTasks() {
         if state.hasNoServer { return add(Messages.firstServer(of: state), .notice) }
-        for node in state.allNodes where state.nodes[node] == nil {
+        for node in state.allNodes where state.nodes[node] == nil && evidence.nodes[node] == nil {
             add("member \(node.text) has never sent a heartbeat; start its agent", .notice)
         }
         let waiting = state.proposals.filter { $0.withheld == nil }
