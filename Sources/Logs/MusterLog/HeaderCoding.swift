@@ -19,7 +19,7 @@ package enum HeaderCoding {
         let isText = headers.allSatisfy {
             isUTF8($0.name) && ($0.value.map(isUTF8) ?? true)
         }
-        return isText ? encodeText(headers) : encodeFrames(headers)
+        return isText ? encodeText(headers) : frames(of: headers)
     }
 
     /// Calls `body` with each header that `encode` has encoded, in order. Name and value are
@@ -52,18 +52,25 @@ package enum HeaderCoding {
         (try? UTF8Span(validating: bytes.span)) != nil  // the position of the error is not needed
     }
 
-    private static func encodeFrames(_ headers: [Header]) -> [UInt8] {
-        var out: [UInt8] = [0]
-        func frame(_ bytes: [UInt8]?) {
-            let length = bytes.map { UInt32($0.count) } ?? .max
-            withUnsafeBytes(of: length.bigEndian) { out += $0 }
-            out.append(contentsOf: bytes ?? [])
+    /// Encodes headers in the second form, which is faster to write and to read; nil if there are none.
+    static func frames(of headers: [Header]) -> [UInt8]? {
+        if headers.isEmpty { return nil }
+        let size = 1 + 8 * headers.count + headers.size
+        return [UInt8](unsafeUninitializedCapacity: size) { memory, used in
+            let out = UnsafeMutableRawBufferPointer(memory)
+            func frame(_ bytes: [UInt8]?) {
+                let length = bytes.map { UInt32($0.count) } ?? .max
+                out.storeBytes(of: length.bigEndian, toByteOffset: used, as: UInt32.self)
+                let rest = UnsafeMutableRawBufferPointer(rebasing: out[(used + 4)...])
+                bytes?.withUnsafeBytes { rest.copyMemory(from: $0) }
+                used += 4 + (bytes?.count ?? 0)
+            }
+            (out[0], used) = (0, 1)
+            for header in headers {
+                frame(header.name)
+                frame(header.value)
+            }
         }
-        for header in headers {
-            frame(header.name)
-            frame(header.value)
-        }
-        return out
     }
 
     /// Encodes the headers of a record in the second form, without a copy of each; nil if it has none.

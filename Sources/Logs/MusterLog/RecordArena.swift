@@ -66,7 +66,7 @@ extension RecordBatch {
         _ records: [LogRecord], of partition: TopicPartition, start: Offset = .zero,
         next: Offset? = nil
     ) -> RecordBatch {
-        let headers = records.map { HeaderCoding.encode($0.headers) }
+        let headers = records.map { HeaderCoding.frames(of: $0.headers) }
         var bytes = 0
         for (record, headers) in zip(records, headers) {
             bytes += (record.key?.count ?? 0) + (record.value?.count ?? 0) + (headers?.count ?? 0)

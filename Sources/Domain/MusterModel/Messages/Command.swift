@@ -24,7 +24,8 @@ package struct CommandID: Hashable, Comparable, Sendable, CustomStringConvertibl
 
     /// Parses the text form; nil if it is not valid.
     package init?(text: String) {
-        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+        let parts = text.utf8.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
+            .map(Substring.init)
         guard parts.count == 3, parts[2].utf8.count == 16,
             let sequence = UInt64(parts[0]), let index = UInt32(parts[1]),
             let prefix = UInt64(parts[2], radix: 16)

@@ -30,6 +30,7 @@ package struct RepeatedReport: Hashable, Sendable {
     package func expand(_ earlier: [GroupReport], into groups: inout [GroupReport]) {
         let (text, bases) = (changes.utf8.span, earlier.span)
         var (place, numbers) = (0, [Int64]())
+        groups.reserveCapacity(groups.count + bases.count)
         for index in bases.indices where place <= text.count {
             guard Self.read(text, &place, into: &numbers) else { continue }
             var entry = bases[index]

@@ -15,13 +15,17 @@ package struct PolicyPatch: Hashable, Sendable {
         get { changes & Self.bit(of: member) == 0 ? nil : wanted[keyPath: member] }
         set {
             let bit = Self.bit(of: member)
+            if newValue == nil && changes & bit == 0 { return }
             changes = newValue == nil ? changes & ~bit : changes | bit
             wanted[keyPath: member] = newValue ?? Policy()[keyPath: member]
         }
     }
 
+    /// Where each member lies in a policy. Key paths take long to compare.
+    private static let offsets = Policy.members.map { MemoryLayout.offset(of: $0.path) }
+
     private static func bit(of member: PartialKeyPath<Policy>) -> UInt64 {
-        guard let place = Policy.members.firstIndex(where: { $0.path == member }) else {
+        guard let place = offsets.firstIndex(of: MemoryLayout.offset(of: member)) else {
             preconditionFailure("\(member) is not in Policy.members")
         }
         return 1 << UInt64(place)

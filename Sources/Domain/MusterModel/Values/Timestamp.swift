@@ -28,7 +28,7 @@ public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible
     @inlinable public static func - (left: Self, right: Self) -> Duration {
         let (difference, overflow) = left.milliseconds.subtractingReportingOverflow(
             right.milliseconds)
-        return .milliseconds(overflow ? Int64.max : difference)
+        return Duration(attoseconds: Int128(overflow ? .max : difference) &* 1_000_000_000_000_000)
     }
 
     public var description: String { String(milliseconds) }
@@ -37,10 +37,14 @@ public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible
 extension Duration {
     /// Whole milliseconds, rounded towards zero; at the end of the range where it does not fit.
     @inlinable public var milliseconds: Int64 {
-        let (seconds, attoseconds) = components
+        // A millisecond has 2^15 * 5^15 attoseconds. Up to a week, that needs no 128-bit division.
+        if attoseconds >> 79 == 0 {
+            return Int64(UInt64(truncatingIfNeeded: attoseconds >> 15) / 30_517_578_125)
+        }
+        let (seconds, rest) = components
         let (scaled, overflow) = seconds.multipliedReportingOverflow(by: 1000)
         if overflow { return seconds < 0 ? .min : .max }
-        let (sum, carried) = scaled.addingReportingOverflow(attoseconds / 1_000_000_000_000_000)
+        let (sum, carried) = scaled.addingReportingOverflow(rest / 1_000_000_000_000_000)
         return carried ? (seconds < 0 ? .min : .max) : sum
     }
 }

@@ -16,17 +16,20 @@ package final class KnownHeartbeat: Sendable {
 /// A cache of the last heartbeats, by their bytes. An idle node repeats the same heartbeat, which
 /// is then parsed only once.
 ///
-/// The cache has a fixed number of slots. A heartbeat replaces another one with the same hash. The
-/// bytes are always compared.
+/// A heartbeat replaces another one with the same hash. The bytes are always compared. The cache begins
+/// small, and gets its full size when it has seen more than a few nodes.
 struct KnownHeartbeats {
-    private var slots = [KnownHeartbeat?](repeating: nil, count: 1 << 15)
+    private var slots = [KnownHeartbeat?](repeating: nil, count: 1 << 8)
+    private var noted = 0
+
+    private static let slotsMax = 1 << 15
 
     /// Longer heartbeats contain the progress of copies and are rarely repeated.
     private static let bytesMax = 512
 
     func find(_ document: UnsafeRawBufferPointer) -> KnownHeartbeat? {
         guard document.count <= Self.bytesMax, let start = document.baseAddress,
-            let known = slots[Self.slot(of: document)], known.document.count == document.count
+            let known = slots[slot(of: document)], known.document.count == document.count
         else { return nil }
         let isSame = known.document.withUnsafeBufferPointer { bytes in
             bytes.baseAddress.map {
@@ -39,13 +42,17 @@ struct KnownHeartbeats {
     mutating func note(_ message: InputMessage, of document: UnsafeRawBufferPointer) {
         guard document.count <= Self.bytesMax, case .heartbeat(let heartbeat) = message.content
         else { return }
-        slots[Self.slot(of: document)] = KnownHeartbeat(
+        noted += 1
+        if noted == slots.count, slots.count < Self.slotsMax {
+            slots = Array(repeating: nil, count: Self.slotsMax)
+        }
+        slots[slot(of: document)] = KnownHeartbeat(
             document: [UInt8](document), cluster: message.cluster, heartbeat: heartbeat)
     }
 
     /// Hashes eight bytes at a time, the last ones with an overlap. The upper bits depend on all
     /// bytes. Collisions only cost time.
-    private static func slot(of document: UnsafeRawBufferPointer) -> Int {
+    private func slot(of document: UnsafeRawBufferPointer) -> Int {
         guard document.count >= 8 else { return 0 }
         var hash = UInt64(document.count)
         func mix(_ offset: Int) {
@@ -54,6 +61,6 @@ struct KnownHeartbeats {
         }
         for offset in stride(from: 0, to: document.count - 8, by: 8) { mix(offset) }
         mix(document.count - 8)
-        return Int(truncatingIfNeeded: hash >> 49)
+        return Int(truncatingIfNeeded: hash >> (64 - slots.count.trailingZeroBitCount))
     }
 }

@@ -10,7 +10,7 @@ package final class JSONReader {
     private var isReading = false
 
     /// - Parameter capacity: the initial size of the buffers. They grow for longer documents.
-    package init(capacity: Int = 65_536) {
+    package init(capacity: Int = 4096) {
         library = JSONLibrary(capacity: capacity, depthMax: JSONStrictness.exact.depthMax)
     }
 
