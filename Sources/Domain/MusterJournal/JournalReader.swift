@@ -52,9 +52,8 @@ package struct JournalReader {
         package let partition: Int32
         /// The decisions of this process that were not read back yet, oldest first.
         fileprivate var own = InputQueue<OwnDecision>()
-        /// The state that includes them; empty if there are none. It is a list, because the element
-        /// of a list can be read and changed in place.
-        package fileprivate(set) var ahead: [ClusterState] = []
+        /// The state that includes them; nil if there are none.
+        package fileprivate(set) var ahead: ClusterState?
     }
 
     /// A decision that this process has appended to the journal. Its record need not be parsed.
@@ -200,7 +199,7 @@ package struct JournalReader {
         clusters[index].beyond = nil
         judge?(clusters[index].state, decision)
         let left = decision.nodesLeft(clusters.span[index].state.groups)
-        if clusters[index].own.isEmpty, let ahead = clusters[index].ahead.popLast() {
+        if clusters[index].own.isEmpty, let ahead = clusters[index].ahead.take() {
             clusters[index].state = ahead
         } else {
             clusters[index].state.evolve(decision, hash: hash)
@@ -284,16 +283,16 @@ package struct JournalReader {
     /// Applies a decision of this process to the state ahead, and keeps it until its record is read
     /// back.
     package mutating func expect(_ decision: Decision, record: [UInt8], hash: Hash, of index: Int) {
-        if clusters[index].ahead.isEmpty { clusters[index].ahead = [clusters[index].state] }
-        clusters[index].ahead[0].evolve(decision, hash: hash)
+        if clusters[index].ahead == nil { clusters[index].ahead = clusters[index].state }
+        clusters[index].ahead?.evolve(decision, hash: hash)
         clusters[index].own.append(OwnDecision(decision: decision, record: record, hash: hash))
     }
 
     /// Discards the decisions that were not read back, and the state with them.
     package mutating func forgetOwn(_ index: Int) {
-        if clusters.span[index].ahead.isEmpty { return }
+        if clusters.span[index].ahead == nil { return }
         clusters[index].own = InputQueue()
-        clusters[index].ahead = []
+        clusters[index].ahead = nil
     }
 
     /// Whether a value is the record of the oldest decision of this process. Comparing is faster

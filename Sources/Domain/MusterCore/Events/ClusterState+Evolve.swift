@@ -95,7 +95,8 @@ extension ClusterState {
         case .frozen(let silent):
             freeze = Freeze(since: at, silent: silent)
         case .calmed:
-            freeze?.calmSince = at
+            let since = at
+            freeze?.calmSince = since
         case .thawed:
             freeze = nil
         case .blinded(let why):

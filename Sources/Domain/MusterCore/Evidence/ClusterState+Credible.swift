@@ -81,7 +81,6 @@ extension ClusterState {
     }
 
     func listens(to observer: NodeIdentity) -> Bool {
-        // Read in place: node states are large, and there are many reports.
         nodes.look(observer.node) { known in
             known.identity.store == observer.store
                 && (engine == nil || known.engine == nil || known.engine == engine || known.blank)

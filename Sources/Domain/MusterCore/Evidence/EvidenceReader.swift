@@ -64,7 +64,7 @@ final class EvidenceReader {
     func look<Result>(_ node: NodeID, _ body: (borrowing NodeEvidence) -> Result) -> Result? {
         isUsed = true
         guard let place = evidence.nodes.place(holding: node) else { return nil }
-        if nodes.isEmpty { nodes = evidence.nodes.keys.map { _ in false } }
+        if nodes.isEmpty { nodes = Array(repeating: false, count: evidence.nodes.count) }
         nodes[place] = true
         return evidence.nodes.look(at: place, body)
     }

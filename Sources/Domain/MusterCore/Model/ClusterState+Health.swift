@@ -42,7 +42,12 @@ extension ClusterState {
     package func health(
         of group: GroupID, evidence: Evidence, at moment: Timestamp
     ) -> GroupHealth {
-        let context = GroupContext(decider(evidence, at: moment), group, mover: nil)
+        let decider = decider(evidence, at: moment)
+        // No decision stores what is read.
+        return decider.evidence.searching { Self.health(GroupContext(decider, group, mover: nil)) }
+    }
+
+    private static func health(_ context: GroupContext) -> GroupHealth {
         let unusable = context.quorumLost ?? context.unusable
         return GroupHealth(
             voters: context.voters, healthy: context.healthyVoters,

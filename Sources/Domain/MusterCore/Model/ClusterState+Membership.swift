@@ -145,6 +145,10 @@ extension GroupState {
 
     /// The voters of the committed configuration, in node order.
     package var voters: [NodeID] {
-        configuration?.members.compactMap { $0.role == .voter ? $0.node : nil } ?? []
+        guard let members = configuration?.members else { return [] }
+        var voters: [NodeID] = []
+        voters.reserveCapacity(members.count)
+        for member in members where member.role == .voter { voters.append(member.node) }
+        return voters
     }
 }

@@ -8,8 +8,7 @@ extension ClusterState {
     package var hasOldSteps: Bool {
         guard seats.all.isEmpty else { return false }
         if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
-        // Every decision asks, and reading `policy` would copy the state.
-        return storedPolicy.wrappedValue?.replicas ?? 0 > 0
+        return policy?.replicas ?? 0 > 0
             && !unusualGroups { $0.move?.change.oldSteps.isEmpty == false }.isEmpty
     }
 

@@ -21,8 +21,9 @@ extension GroupContext {
     ///
     /// - Parameter store: the store of the member; nil if the view does not name it.
     func isLost(_ node: NodeID, on store: StoreID?) -> Bool {
-        nodes.look(node) { $0.regressed != nil || store ?? $0.identity.store != $0.identity.store }
-            ?? false
+        guard let known = nodes[node] else { return false }
+        let isOnAnotherDisk = store != nil && store != known.identity.store
+        return isOnAnotherDisk || known.regressed != nil
     }
 
     /// Why the newest view and the stored configuration differ; nil if they agree. A proof needs

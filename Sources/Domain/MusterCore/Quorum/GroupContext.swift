@@ -51,7 +51,10 @@ final class GroupContext {
     private(set) lazy var healthyVoters = nodes { $0.member.role == .voter && isHealthy($0) }
 
     private func nodes(where isWanted: (MemberView) -> Bool) -> [NodeID] {
-        members.compactMap { isWanted($0) ? $0.member.node : nil }
+        var found: [NodeID] = []
+        found.reserveCapacity(members.count)
+        for view in members where isWanted(view) { found.append(view.member.node) }
+        return found
     }
 
     func view(of node: NodeID) -> MemberView? { members.first { $0.member.node == node } }

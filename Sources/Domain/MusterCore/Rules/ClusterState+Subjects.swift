@@ -15,13 +15,11 @@ extension ClusterState {
         if policy == nil { return result }
 
         var ofNodes: [Subject] = []
-        for index in nodes.keys.indices {
-            let node = nodes.keys[index]
-            let isDue = nodes.look(at: index) { $0.removal != nil }
-            if isDue && (heard == nil || isMember(node)) { result.append(.removal(node)) }
-            if changes.place(holding: node) != nil
-                || isCandidate(at: index, heard)
-            {
+        for (node, known) in nodes {
+            if known.removal != nil && (heard == nil || isMember(node)) {
+                result.append(.removal(node))
+            }
+            if changes.place(holding: node) != nil || isCandidate(known, heard) {
                 ofNodes.append(.change(node))
             }
         }
@@ -51,25 +49,21 @@ extension ClusterState {
     /// should vote. It adds no member to another group.
     ///
     /// - Parameter heard: the groups that may need a change of it as a member; nil: all.
-    private func isCandidate(at index: Int, _ heard: [GroupID]?) -> Bool {
-        // Read in place: node states are large.
-        let known = nodes.look(at: index) {
-            $0.liveness == .up && $0.conflict == nil
-                ? (identity: $0.identity, leaves: $0.leaving, lacks: $0.regressed != nil) : nil
-        }
-        guard let known else { return false }
+    private func isCandidate(_ known: NodeState, _ heard: [GroupID]?) -> Bool {
+        guard known.liveness == .up, known.conflict == nil else { return false }
         let identity = known.identity
-        if known.leaves || tombstones.look(identity.store, { !$0.stopped }) ?? false { return true }
-        if known.lacks && isMember(identity.node) { return true }
-        return !groups.isEmpty && !isMember(identity.node) || isChangeWanted(at: index, heard)
+        if known.leaving || tombstones.look(identity.store, { !$0.stopped }) ?? false {
+            return true
+        }
+        if known.regressed != nil && isMember(identity.node) { return true }
+        return !groups.isEmpty && !isMember(identity.node) || isChangeWanted(known, heard)
     }
 
     /// Whether the node is a member of a group with another store, or a learner that should vote.
     ///
     /// - Parameter heard: the groups to consider; nil: all.
-    private func isChangeWanted(at place: Int, _ heard: [GroupID]?) -> Bool {
-        let node = nodes.keys[place]
-        let (store, role) = nodes.look(at: place) { ($0.identity.store, $0.role) }
+    private func isChangeWanted(_ known: NodeState, _ heard: [GroupID]?) -> Bool {
+        let (node, store, role) = (known.identity.node, known.identity.store, known.role)
         if index.isKept {
             let isWanted =
                 role == .voter && tally(of: node).learns > 0 || isOnOtherDisk(node, than: store)
@@ -91,12 +85,8 @@ extension SortedMap where Key == NodeID, Value == NodeState {
 
     /// Whether the node is up, has no deadline, and is known by this identity.
     package func isUp(_ identity: NodeIdentity) -> Bool {
-        guard let place = place(holding: identity.node) else { return false }
-        // Read field by field: node states are large, and there are many heartbeats.
-        let all = values.span
-        return all[place].liveness == .up && all[place].removal == nil
-            && all[place].identity.store == identity.store
-            && all[place].identity.start == identity.start
+        guard let known = self[identity.node] else { return false }
+        return known.liveness == .up && known.removal == nil && known.identity == identity
     }
 }
 

@@ -18,8 +18,10 @@ extension Decider {
         case .nodeReportedDown(let opinion): return decideOpinion(opinion)
         case .nodeReportedUp(let opinion): return decideSignOfLife(opinion)
         case .groupObserved(let report):
-            return changeProblems(report, said: said) + decideReport(report, said: said)
-                + decideSpace(report)
+            var events = decideReport(report, said: said)
+            events.insert(contentsOf: changeProblems(report, said: said), at: 0)
+            events += decideSpace(report)
+            return events
         case .groupDeleted(let identity, let group, let stated):
             // A new disk knows nothing about the groups of the earlier one.
             guard current(identity) != nil, cluster.isMember(identity, of: group) else {

@@ -18,10 +18,7 @@ extension Decider {
         let policy = policy ?? Policy()
         lazy var silent = silentBesideOthers()
         var events: [Event] = []
-        for place in nodes.keys.indices where events.count < Self.eventsMax {
-            // Most nodes need nothing. Node states are large, so this is checked in place.
-            if nodes.look(at: place, { isSteady($0, policy) }) { continue }
-            let (node, known) = (nodes.keys[place], nodes.values[place])
+        for (node, known) in nodes where events.count < Self.eventsMax && !isSteady(known, policy) {
             let changes = liveness(of: node, known, policy)
             events += changes
             switch changes.first {
@@ -43,7 +40,6 @@ extension Decider {
     /// progress counts when it is done.
     private func raisedSizes() -> [Event] {
         if cluster.isPlaced { return [] }
-        // Checked in place: there may be many groups.
         let isLarger = groups.hasValue { group in
             (group.configuration?.members.count { $0.role == .voter } ?? 0) > Int(group.desired)
         }

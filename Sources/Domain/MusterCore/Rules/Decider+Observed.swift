@@ -5,7 +5,7 @@ internal import MusterModel
 extension Decider {
     func decideReport(_ report: GroupsReport, said: Timestamp) -> [Event] {
         guard cluster.listens(to: report.observer),
-            let start = nodes.look(report.observer.node, { $0.identity.start }),
+            let start = nodes[report.observer.node]?.identity.start,
             start <= report.observer.start
         else { return [] }
         var events: [Event] = []

@@ -3,7 +3,7 @@ internal import MusterModel
 /// Decides which events follow from an input. The membership rules are its methods: functions of
 /// the state, the evidence and the current time. They change nothing.
 ///
-/// It is a class, because the rules pass it on, and a copy of the state takes time.
+/// It is a class, because it keeps what several rules need, and the time that they wait for.
 final class Decider {
     let cluster: ClusterState
     /// An event that `cluster` contains already, but the journal does not; usually nil. It precedes

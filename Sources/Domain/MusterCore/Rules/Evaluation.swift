@@ -1,6 +1,6 @@
 package import MusterModel
 
-/// Evaluates all wake-ups of a state. The state is copied only once, because that takes time.
+/// Evaluates all wake-ups of a state. What several of them need is computed once.
 package struct Evaluation {
     private let decider: Decider
 

@@ -1,7 +1,7 @@
 internal import MusterModel
 
 /// Carries out the current step of a seat. Each verdict advances it at most once.
-struct StepMachine {
+final class StepMachine {
     let decider: Decider
     let seat: Seat
     /// The change that asks for the seat.

@@ -93,5 +93,4 @@ extension Decider {
         }
         return verdict
     }
-
 }

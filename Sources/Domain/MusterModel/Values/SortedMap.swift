@@ -130,7 +130,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     @inlinable
     public func place(holding key: Key) -> Int? {
         let keys = allKeys.span
-        if keys.count > 8 {
+        if keys.count > 16 {
             let index = place(of: key)
             return holds(key, at: index) ? index : nil
         }

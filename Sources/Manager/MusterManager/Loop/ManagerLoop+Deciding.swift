@@ -67,7 +67,7 @@ extension ManagerLoop {
         var entry = item
         entry.basis = pipelines[index].inFlight.last?.token
         entry.own = nil
-        let at = max(clock.moment(of: item.appended, now: now), newest(index).at)
+        let at = max(clock.moment(of: item.appended, now: now), ahead(index).at)
         let answer = answer(to: item.input, at: at, index)
         let next = item.position.offset.next
         pipelines[index].considered.update(item.position.partition, default: next) {
@@ -86,7 +86,7 @@ extension ManagerLoop {
         to input: Input, at: Timestamp, _ index: Int
     ) -> (events: [Event], read: Evidence?) {
         if !settings.allowsShortRemovalDelay,
-            let refusal = input.shortDelayRefusal(look(ahead: index) { $0.requests })
+            let refusal = input.shortDelayRefusal(ahead(index).requests)
         {
             return (refusal, nil)
         }
@@ -122,7 +122,7 @@ extension ManagerLoop {
     private mutating func lookAround(_ index: Int) {
         for (up, heard) in pipelines[index].later {
             let lease = lease(index)
-            let isCurrent = look(ahead: index, { $0.nodes }).isCurrent(up.identity)
+            let isCurrent = ahead(index).nodes.isCurrent(up.identity)
             pipelines[index].evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
             noteInPast(heard, index)
         }
@@ -140,7 +140,7 @@ extension ManagerLoop {
         if !hasRoom(index) || isBehind(index) { return }
         // After a takeover, the clock may be behind the last decision.
         let lease = lease(index)
-        let earliest = newest(index).at - lease
+        let earliest = ahead(index).at - lease
         if time < earliest { return rest(until: earliest, index) }
         if let first = pipelines[index].firstLease {
             let isSilent = pipelines[index].evidence.newest?.position == first.heard
@@ -199,7 +199,7 @@ extension ManagerLoop {
                 guard let answer else { break }
                 next = answer.place + 1
                 let subject = subjects[answer.place]
-                let at = max(time, newest(index).at)
+                let at = max(time, ahead(index).at)
 
                 current = nil
                 let input = Input(
@@ -216,7 +216,7 @@ extension ManagerLoop {
                 }
             }
             if events.isEmpty { break }
-            subjects = look(ahead: index) { $0.subjects(after: events) }
+            subjects = ahead(index).subjects(after: events)
             noteRest(index, subjects)
         }
         return due
@@ -232,13 +232,13 @@ extension ManagerLoop {
         switch pipelines[index].look {
         case .nothing: return []
         case .everything:
-            subjects = look(ahead: index) { $0.subjects(heardOf: nil) }
+            subjects = ahead(index).subjects(heardOf: nil)
             noteRest(index, subjects)
         case .groups(let groups):
             let resting = pipelines[index].restingAt
             subjects =
-                newest(index).head.hash == resting
-                ? [] : look(ahead: index) { $0.subjects(heardOf: groups) }
+                ahead(index).head.hash == resting
+                ? [] : ahead(index).subjects(heardOf: groups)
         }
         pipelines[index].look = .nothing
         if let subject = selfCheckSubject(index) { subjects.insert(subject, at: 0) }
@@ -248,7 +248,7 @@ extension ManagerLoop {
     /// Notes whether no group needs an evaluation.
     private mutating func noteRest(_ index: Int, _ subjects: [Subject]) {
         let isResting = subjects == [.liveness] || subjects == [.liveness, .placement]
-        pipelines[index].restingAt = isResting ? newest(index).head.hash : nil
+        pipelines[index].restingAt = isResting ? ahead(index).head.hash : nil
     }
 
     // MARK: Appending
@@ -260,7 +260,7 @@ extension ManagerLoop {
         _ events: [Event], _ read: Evidence?, to input: Input, _ cause: Decision.Cause,
         at: Timestamp, _ index: Int
     ) -> UInt64? {
-        let origin = look(ahead: index) { input.origin(of: events, in: $0) }
+        let origin = input.origin(of: events, in: ahead(index))
         let decision = Decision(
             at: at, cause: cause, considered: consideredBeyond(index), evidence: read,
             principal: origin.principal, correlation: origin.correlation,
@@ -275,7 +275,7 @@ extension ManagerLoop {
     /// Up to where the inputs of this cluster were considered, for each input partition where the
     /// state does not include this yet.
     private func consideredBeyond(_ index: Int) -> [Position] {
-        let next = look(ahead: index) { $0.next }
+        let next = ahead(index).next
         return pipelines[index].considered.compactMap { partition, offset in
             let passed = next[partition] ?? .zero
             return offset > passed ? Position(partition, offset) : nil
@@ -284,8 +284,8 @@ extension ManagerLoop {
 
     /// Drops the evidence about groups that have ended, after a decision of any manager.
     mutating func applyBreaks(_ index: Int) {
-        let (breaks, engineSince) = look(ahead: index) { ($0.breaks, $0.engineSince) }
-        pipelines[index].evidence.apply(breaks, engineSince: engineSince)
+        let state = ahead(index)
+        pipelines[index].evidence.apply(state.breaks, engineSince: state.engineSince)
     }
 
     /// Writes the record and appends it.
@@ -294,7 +294,7 @@ extension ManagerLoop {
     /// follow from one definition. Simulations compare this state with that of other readers.
     mutating func send(_ decision: Decision, _ index: Int) throws(Unwritable) -> UInt64 {
         let cluster = reader.clusters.span[index].state.id
-        let head = newest(index).head
+        let head = ahead(index).head
         var record = JournalRecord(JournalEnvelope(extending: head, of: cluster), decision)
         let bytes = record.encode()
         let limit = settings.recordBytesMax

@@ -64,10 +64,9 @@ extension ManagerLoop {
 
     /// Adds a heartbeat to the evidence.
     private mutating func hear(_ heartbeat: Heartbeat, _ heard: Evidence.Heard, _ place: Int) {
-        // The state is large: it is accessed without a copy.
         let lease = lease(place)
         let counts = pipelines[place].evidence.hear(heartbeat, heard, lease: lease)
-        if !counts, look(ahead: place, { $0.nodes }).isCurrent(heartbeat.identity) {
+        if !counts, ahead(place).nodes.isCurrent(heartbeat.identity) {
             pipelines[place].evidence.hear(heartbeat, heard, lease: lease, isCurrent: true)
         }
         noteInPast(heard, place)
@@ -93,27 +92,20 @@ extension ManagerLoop {
     }
 
     /// Whether a heartbeat may lead to events. In a cluster without changes, one of a node that is
-    /// up does not. The state is read field by field, because a copy would take longer.
+    /// up does not.
     private func mayMatter(_ identity: NodeIdentity, _ place: Int) -> Bool {
-        let clusters = reader.clusters.span
-        if !pipelines.span[place].inFlight.isEmpty || clusters[place].state.freeze != nil
-            || !clusters[place].state.changes.isEmpty
+        let state = ahead(place)
+        if !pipelines.span[place].inFlight.isEmpty || state.freeze != nil || !state.changes.isEmpty
         {
             return true
         }
-        let tombstones = clusters[place].state.tombstones
-        if !tombstones.isEmpty, tombstones[identity.store]?.stopped == false { return true }
-        return !clusters[place].state.nodes.isUp(identity)
+        return state.tombstones[identity.store]?.stopped == false || !state.nodes.isUp(identity)
     }
 
     /// Adds a report about groups to the evidence.
     private mutating func hear(_ report: GroupsReport, _ heard: Evidence.Heard, _ place: Int) {
         let report = pipelines[place].evidence.marked.complete(report, at: heard.appended)
-        let credible =
-            pipelines[place].inFlight.isEmpty
-            ? reader.clusters.span[place].state.credible(report, said: heard.appended)
-            : ahead(place).credible(report, said: heard.appended)
-        guard let credible else { return }
+        guard let credible = ahead(place).credible(report, said: heard.appended) else { return }
         hear(credible: credible, heard, place)
         if !isResting(place) { pipelines[place].look(at: report) }
     }

@@ -25,31 +25,31 @@ extension ManagerLoop {
     }
 
     private func wrong(in index: Int) -> [String] {
-        let (pipeline, cluster) = (pipelines[index], reader.clusters[index])
+        let (pipeline, state) = (pipelines[index], reader.clusters[index].state)
+        let waiting = pipeline.waiting.indices.map { pipeline.waiting[$0].position }
         var found: [String] = []
-        let head = newest(index).head
-        let sequence = cluster.state.head.sequence.value + UInt64(pipeline.inFlight.count)
+        let head = ahead(index).head
+        let sequence = state.head.sequence.value + UInt64(pipeline.inFlight.count)
         if head.sequence.value != sequence {
             found.append("ahead is at \(head.sequence), with what flies it would be \(sequence)")
         }
         if let last = pipeline.inFlight.last, last.hash != head.hash {
             found.append("ahead does not end with what was appended last")
         }
-        if let front = pipeline.inFlight.first, front.previous != cluster.state.head.hash {
+        if let front = pipeline.inFlight.first, front.previous != state.head.hash {
             found.append("what is in flight does not extend what was read back")
         }
         for (partition, offset) in pipeline.considered {
-            let waits = pipeline.waiting.last { $0.position.partition == partition }
+            let waits = waiting.last { $0.partition == partition }
             let known = max(
-                pipeline.settled[partition] ?? .zero, cluster.state.next[partition] ?? .zero,
-                waits?.position.offset.next ?? .zero)
+                pipeline.settled[partition] ?? .zero, state.next[partition] ?? .zero,
+                waits?.offset.next ?? .zero)
             if offset > known { found.append("\(offset) is called considered, and is not kept") }
         }
         if pipeline.isResetting && !pipeline.inFlight.isEmpty { found.append("appends in a reset") }
         if pipeline.isResetting && !pipeline.waiting.isEmpty { found.append("waits in a reset") }
-        for entry in pipeline.waiting {
-            let position = entry.position
-            if position.offset < cluster.state.next[position.partition] ?? .zero {
+        for position in waiting {
+            if position.offset < state.next[position.partition] ?? .zero {
                 found.append("waits for \(position.offset), which is covered")
             }
             if position.offset >= pipeline.considered[position.partition] ?? .zero {
@@ -60,21 +60,28 @@ extension ManagerLoop {
         where offset > pipeline.considered[partition] ?? .zero {
             found.append("\(offset) is settled and was not considered")
         }
-        return found + disorder(in: pipeline.waiting + pipeline.queue.all)
+        return found + disorder(in: waiting + pipeline.queue.all.map(\.position))
     }
 
     /// The inputs of one partition must be considered in order.
-    private func disorder(in entries: [ClusterPipeline.Waiting]) -> [String] {
-        var last: [TopicPartition: Offset] = [:]
+    private func disorder(in positions: [Position]) -> [String] {
+        var last = SortedMap<TopicPartition, Offset>()
         var found: [String] = []
-        for entry in entries {
-            let position = entry.position
+        for position in positions {
             if let before = last[position.partition], before >= position.offset {
                 found.append("\(position.offset) waits behind \(before)")
             }
             last[position.partition] = position.offset
         }
         return found
+    }
+
+    /// A number that grows while the loop makes progress; nil if `flying` is empty.
+    package var progress: UInt64? {
+        let isBusy = pipelines.contains {
+            !$0.inFlight.isEmpty || !$0.queue.isEmpty || $0.isResetting
+        }
+        return isBusy ? counts.decided + counts.resets : nil
     }
 
     /// The clusters with decisions in flight, waiting inputs or a reset, as sentences.

@@ -52,10 +52,8 @@ extension ManagerLoop {
 
     /// What a cluster must be informed of; nil if it is up to date.
     func selfCheckSubject(_ index: Int) -> Subject? {
-        let (lease, isBlind) = look(ahead: index) {
-            ($0.storedPolicy.wrappedValue?.lease, $0.blind != nil)
-        }
-        guard let lease else { return nil }
+        guard let lease = ahead(index).policy?.lease else { return nil }
+        let isBlind = ahead(index).blind != nil
         if let blindness = selfCheck.blindness { return isBlind ? nil : .blindness(blindness) }
         return isBlind && now - selfCheck.clearSince >= lease ? .blindness(nil) : nil
     }
@@ -77,7 +75,7 @@ extension ManagerLoop {
     private var leases: [Duration] {
         let clusters = reader.clusters.span
         return pipelines.indices.compactMap {
-            isLive($0) ? clusters[$0].state.storedPolicy.wrappedValue?.lease : nil
+            isLive($0) ? clusters[$0].state.policy?.lease : nil
         }
     }
 
@@ -91,7 +89,7 @@ extension ManagerLoop {
         for index in pipelines.indices where isLive(index) {
             // The decisions in flight hardly change the count.
             let nodes = reader.clusters.span[index].state.nodes
-            guard let policy = reader.clusters.span[index].state.storedPolicy.wrappedValue else {
+            guard let policy = reader.clusters.span[index].state.policy else {
                 continue
             }
             let counts = nodes.countSilent(

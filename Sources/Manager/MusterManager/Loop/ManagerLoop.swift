@@ -241,25 +241,12 @@ package struct ManagerLoop {
     /// The state that decisions are based on.
     @inline(__always)
     package func ahead(_ index: Int) -> ClusterState {
-        let ahead = reader.clusters.span[index].ahead
-        return ahead.isEmpty ? reader.clusters.span[index].state : ahead.span[0]
+        reader.clusters.span[index].ahead ?? reader.clusters.span[index].state
     }
 
     /// The lease of a cluster.
     func lease(_ index: Int) -> Duration {
-        reader.clusters.span[index].state.storedPolicy.wrappedValue?.lease ?? Policy().lease
-    }
-
-    /// The newest decision in that state, and its time.
-    func newest(_ index: Int) -> (head: Head, at: Timestamp) {
-        look(ahead: index) { ($0.head, $0.at) }
-    }
-
-    /// Reads the state that decisions are based on in place.
-    @inline(__always)
-    func look<Result>(ahead index: Int, _ body: (borrowing ClusterState) -> Result) -> Result {
-        let ahead = reader.clusters.span[index].ahead
-        return ahead.isEmpty ? body(reader.clusters.span[index].state) : body(ahead.span[0])
+        reader.clusters.span[index].state.policy?.lease ?? Policy().lease
     }
 
     /// Works on a limited number of clusters, so that their decisions are sent while the next

@@ -1,0 +1,108 @@
+/// The state of a node.
+package struct NodeState: Hashable, Sendable {
+    var fields: CopyOnWrite<Fields>
+
+    /// Each field has a property in `NodeState+Fields`.
+    struct Fields: Hashable, Sendable {
+        var identity: NodeIdentity
+        var boot: BootID
+        var role: Role
+        /// Whether a request has set the role. Then the node's own settings do not change it.
+        var roleIsSet = false
+        var blank: Bool
+        @Boxed var engine: EngineIdentity?
+        var address: String
+        var zone: String
+        var groupsVersion: UInt64
+        /// In order.
+        var groups: [NodeGroup]
+        /// What its agent reports that a person should know, the most important first.
+        var problems: [NodeProblem] = []
+        var liveness = Liveness.up
+        /// When `liveness` last changed.
+        var livenessSince: Timestamp
+        /// When the newest start of the node was appended.
+        var started: Timestamp
+        /// When another node last reported the silent node as up; nil: never.
+        var seenUp: Timestamp?
+        /// When it last returned from silence or a stop (rule 3.5).
+        var returned: Timestamp?
+        /// Whether its current start has announced its stop.
+        var stopAnnounced = false
+        /// Whether its current start has asked to leave.
+        var leaving = false
+        /// The hold of the node. It has no effect after its end.
+        @Boxed var hold: Interval?
+        /// The flap score (rule 3.8).
+        var flaps = FlapScore()
+        @Boxed var conflict: Refusal?
+        /// The current start when the conflict was last seen; nil without a conflict.
+        var conflictStart: Incarnation?
+        /// Why its store counts as lost: acknowledged entries are missing (rule 1.5); nil otherwise.
+        @Boxed var regressed: Refusal?
+        /// The views of its servers that do not count (rule 2.8), in group order.
+        var strays: [Stray] = []
+        /// The committed entries that its store had when it became silent, in the order in which they
+        /// were noted.
+        var notes: [NotedMatch] = []
+        /// Groups from which it was removed by hand, in order. Automation does not add it again.
+        var removedFrom: [GroupID] = []
+        /// Whether a person cancelled its removal. No other removal is planned until it was heard
+        /// again.
+        var staysByRequest = false
+        /// Whether it belongs to a cluster that places replicas, even if it has none.
+        var isAdmitted = false
+        /// Since when its replicas move to other nodes by request; nil if they do not.
+        var drained: Timestamp?
+        var sync = SortedMap<GroupID, SyncStatus>()
+        @Boxed var removal: PendingRemoval?
+        /// The last recorded reason why it could not join, leave or replace its disk; nil if there is none.
+        /// It is not cleared when its cause ends: see `standingRefusal`.
+        @Boxed var refused: Refusal?
+        /// The beginnings of its last change since the node started; nil if there was none.
+        @Boxed var repetition: Repetition?
+        /// Its failures to take replicas since its last success; nil if there was none.
+        @Boxed var failedCopies: Distrust?
+        /// The same for leaderships.
+        @Boxed var failedLeads: Distrust?
+        /// The last reported space of its disk, with the moves that have ended since; nil if unknown.
+        @Boxed var space: DiskSpace?
+        var trail = Trail()
+    }
+
+    /// Whether a node is heard.
+    package enum Liveness: String, CaseIterable, Hashable, Sendable {
+        /// Known only from a configuration or a request.
+        case unknown
+        case up
+        case suspect
+        case down
+    }
+
+    package init(_ up: NodeUp, at: Timestamp) {
+        fields = CopyOnWrite(
+            Fields(
+                identity: up.identity, boot: up.boot, role: up.role, blank: up.blank,
+                engine: up.engine, address: up.address, zone: up.zone,
+                groupsVersion: up.groupsVersion, groups: up.groups, livenessSince: at, started: at))
+    }
+
+    /// A group of its list; nil if it does not list the group.
+    @inline(__always)
+    package func listed(_ group: GroupID) -> NodeGroup? { groups.entry(group) }
+}
+
+/// The deadline of a silent node.
+package struct PendingRemoval: Hashable, Sendable {
+    package var store: StoreID
+    /// When the deadline last started in full.
+    package var since: Timestamp
+    package var due: Timestamp
+    package var blocked: Refusal?
+
+    package init(store: StoreID, since: Timestamp, due: Timestamp) {
+        self.store = store
+        self.since = since
+        self.due = due
+    }
+}
