@@ -33,7 +33,7 @@ package struct SimulatedLog {
     package func batch(
         of partition: TopicPartition, from: Offset, upTo limit: Int = 256
     ) -> RecordBatch? {
-        guard from < end(of: partition), let all = records[partition] else { return nil }
+        guard let all = records[partition], from.value < all.count else { return nil }
         return .copying(Array(all[Int(from.value)...].prefix(limit)), of: partition, start: from)
     }
 

@@ -39,7 +39,7 @@ extension World {
         if reference.state.nodes.values.contains(where: { $0.removal != nil }) {
             found.insert(.removalDue)
         }
-        let owners = managers.filter { $0.loop != nil && $0.share.contains(reference.home) }
+        let owners = managers.filter { $0.process != nil && $0.share.contains(reference.home) }
         if owners.isEmpty { found.insert(.takingOver) }
         if found.isEmpty { found.insert(.quiet) }
         return WorldSituation.allCases.filter(found.contains)

@@ -14,7 +14,7 @@ struct NodeSeat {
     var durable = 0
     /// Whether the process of the servers runs.
     var isUp = false
-    var loop: AgentLoop?
+    var process: SimulatedProcess<AgentLoop>?
     /// Counts the processes of the agent. Events of an earlier one are ignored.
     var epoch: UInt64 = 0
     var inbox: [AgentInput] = []
@@ -48,12 +48,12 @@ extension World {
 
     /// The monotonic clock of the agent, which may be slightly wrong.
     func clock(ofAgent index: Int) -> Duration {
-        sinceDawn * options.rates[managers.count + index] / 1000
+        clock(rate: options.rates[managers.count + index])
     }
 
     /// Starts a new process of the agent on the same disk.
     mutating func beginAgent(_ index: Int) {
-        guard nodes[index].loop == nil else { return }
+        guard nodes[index].process == nil else { return }
         nodes[index].epoch += 1
         nodes[index].identity.start = nodes[index].identity.start.next
         let journal = LocalJournal.Content(nodes[index].journal)
@@ -68,10 +68,11 @@ extension World {
         if options.rough.replicas.contains(index) { settings.role = .replica }
         settings.heartbeatInterval = paced(1500)
         settings.observationInterval = paced(1500)
-        nodes[index].loop = AgentLoop(
+        let loop = AgentLoop(
             settings: settings, identity: nodes[index].identity,
             boot: Identifier(high: UInt64(index), low: nodes[index].epoch), memory: journal.memory,
             now: clock(ofAgent: index))
+        nodes[index].process = SimulatedProcess(loop)
         nodes[index].inbox = []
         nodes[index].turnAt = nil
         nodes[index].commandsFrom = commandsRead.count
@@ -81,9 +82,9 @@ extension World {
     }
 
     mutating func crashAgent(_ index: Int) {
-        guard nodes[index].loop != nil else { return }
+        guard nodes[index].process != nil else { return }
         tell("the agent of \(nodes[index].identity.node) crashes")
-        nodes[index].loop = nil
+        nodes[index].process = nil
         nodes[index].epoch += 1
         nodes[index].inbox = []
         loseUnsaid(index)
@@ -110,7 +111,7 @@ extension World {
     }
 
     mutating func turnAgent(_ index: Int) throws {
-        guard nodes[index].turnAt == now, nodes[index].loop != nil else { return }
+        guard nodes[index].turnAt == now, nodes[index].process != nil else { return }
         nodes[index].turnAt = nil
         if nodes[index].pausedUntil > now {
             return wakeAgent(index, in: nodes[index].pausedUntil - now)
@@ -120,22 +121,22 @@ extension World {
         // The agent is informed of everything that it has written.
         nodes[index].durable = nodes[index].journal.count
         if max(logAwayUntil, nodes[index].agentCutUntil) <= now { inputs += hear(index) }
-        guard var loop = nodes[index].loop.take() else { return }
-        let effects = loop.handle(inputs, now: clock(ofAgent: index))
-        let wake = loop.wakeUp
-        nodes[index].loop = consume loop
+        guard let process = nodes[index].process else { return }
+        let effects = process.loop.handle(inputs, now: clock(ofAgent: index))
+        let wake = process.loop.wakeUp
         for effect in effects { try perform(effect, ofAgent: index) }
-        if nodes[index].loop != nil, let wake {
+        if nodes[index].process != nil, let wake {
             wakeAgent(index, in: max(.milliseconds(5), wake - clock(ofAgent: index)))
         }
     }
 
     private mutating func hear(_ index: Int) -> [AgentInput] {
-        let inputs =
-            commandsRead[nodes[index].commandsFrom...] + membersRead[nodes[index].membersFrom...]
+        var inputs: [AgentInput] = []
+        for case let input? in commandsRead[nodes[index].commandsFrom...] { inputs.append(input) }
+        for case let input? in membersRead[nodes[index].membersFrom...] { inputs.append(input) }
         nodes[index].commandsFrom = commandsRead.count
         nodes[index].membersFrom = membersRead.count
-        return inputs.compactMap { $0 }
+        return inputs
     }
 
     /// Reads the records for agents once for all of them. Agents ignore unreadable ones.

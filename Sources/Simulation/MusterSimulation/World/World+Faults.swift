@@ -65,7 +65,7 @@ extension World {
                 assign(index, [0, 1], division: managers[index].divisions)
             }
         case .producerReplaced:
-            guard managers[manager].loop != nil else { return }
+            guard managers[manager].process != nil else { return }
             managers[manager].inbox.append(.producerReplaced)
             wakeManager(manager, in: .milliseconds(1))
         case .nodeCrash: crashNode(node)
@@ -104,7 +104,7 @@ extension World {
         let node = fault.victim % nodes.count
         switch fault.kind {
         case .managerCrash:
-            for index in managers.indices where managers[index].loop == nil {
+            for index in managers.indices where managers[index].process == nil {
                 add(.beginManager(index), in: dice.time(1, 500))
             }
         case .ownershipOverlap: share()
@@ -144,7 +144,7 @@ extension World {
 
     mutating func startNode(_ index: Int) {
         nodes[index].isUp = true
-        if nodes[index].loop == nil { add(.beginAgent(index), in: dice.time(1, 300)) }
+        if nodes[index].process == nil { add(.beginAgent(index), in: dice.time(1, 300)) }
     }
 
     /// Empties the disk of a node if the groups keep a majority without it. Nobody could recover

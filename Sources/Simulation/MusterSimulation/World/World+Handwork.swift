@@ -22,7 +22,7 @@ extension World {
     }
 
     private mutating func restartAgent(of node: NodeID) -> Bool {
-        guard let index = place(of: node), nodes[index].loop != nil else { return false }
+        guard let index = place(of: node), nodes[index].process != nil else { return false }
         crashAgent(index)
         add(.beginAgent(index), in: .milliseconds(500))
         return note("starts an agent again")

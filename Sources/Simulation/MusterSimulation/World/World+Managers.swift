@@ -10,7 +10,7 @@ internal import MusterWire
 
 /// A manager: the loop while its process runs, and the messages on their way to it.
 struct ManagerSeat {
-    var loop: ManagerLoop?
+    var process: SimulatedProcess<ManagerLoop>?
     /// Counts the processes. Events of an earlier one are ignored.
     var epoch: UInt64 = 0
     var reads = SortedMap<TopicPartition, Offset>()
@@ -25,22 +25,24 @@ struct ManagerSeat {
     var share: Set<Int32> = []
     /// How often partitions were assigned while it was running.
     var divisions = 0
-    /// A decision that stays in flight, and since when.
-    var stuck: (text: String, since: Timestamp)?
+    /// Its progress while it has work, and since when that is the same.
+    var stuck: (progress: UInt64, since: Timestamp)?
     /// Until when it does not see new records of a partition.
     var lateUntil = SortedMap<TopicPartition, Timestamp>()
     /// The earliest time at which its next append is written.
     var landsAt = World.dawn
+
+    var loop: ManagerLoop? { process?.loop }
 }
 
 extension World {
     /// The monotonic clock of the manager, which may be slightly wrong.
     func clock(ofManager index: Int) -> Duration {
-        sinceDawn * options.rates[index] / 1000 + .seconds(index * 3600)
+        clock(rate: options.rates[index]) + .seconds(index * 3600)
     }
 
     mutating func beginManager(_ index: Int) async throws {
-        guard managers[index].loop == nil else { return }
+        guard managers[index].process == nil else { return }
         let away = max(logAwayUntil, managers[index].cutUntil)
         if away > now { return queue.add(.beginManager(index), at: away + .milliseconds(50)) }
         let projection = try await ProjectionLoader().load(log.memoryLog())
@@ -53,9 +55,10 @@ extension World {
         settings.snapshotEvery = options.snapshotEvery
         settings.checkpointInterval = options.checkpointInterval
         settings.allowsShortRemovalDelay = true
-        managers[index].loop = ManagerLoop(
+        let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
             newest: projection.newest, now: clock(ofManager: index))
+        managers[index].process = SimulatedProcess(loop)
         managers[index].reads = SortedMap()
         managers[index].inbox = []
         managers[index].turnAt = nil
@@ -70,9 +73,9 @@ extension World {
 
     /// Ends the process of a manager. Records that it has sent may still be written.
     mutating func crashManager(_ index: Int) {
-        guard managers[index].loop != nil else { return }
+        guard managers[index].process != nil else { return }
         tell("M\(index) crashes")
-        managers[index].loop = nil
+        managers[index].process = nil
         managers[index].epoch += 1
         managers[index].reads = SortedMap()
         managers[index].share = []
@@ -81,7 +84,7 @@ extension World {
 
     /// Assigns the partitions to the running managers, sometimes with a delay.
     mutating func share() {
-        let living = managers.indices.filter { managers[$0].loop != nil }
+        let living = managers.indices.filter { managers[$0].process != nil }
         for (place, index) in living.enumerated() {
             let own = (0..<Self.partitions).filter { Int($0) % living.count == place }
             managers[index].divisions += 1
@@ -94,7 +97,8 @@ extension World {
     /// After the faults have stopped, only the newest assignment counts, even if it arrives first.
     /// Otherwise a partition could stay without an owner.
     mutating func assign(_ index: Int, _ partitions: Set<Int32>, division: Int) {
-        guard managers[index].loop != nil, !isCalm || division == managers[index].divisions else {
+        guard managers[index].process != nil, !isCalm || division == managers[index].divisions
+        else {
             return
         }
         managers[index].share = partitions
@@ -110,7 +114,7 @@ extension World {
     }
 
     mutating func turnManager(_ index: Int) throws {
-        guard managers[index].turnAt == now, managers[index].loop != nil else { return }
+        guard managers[index].turnAt == now, managers[index].process != nil else { return }
         managers[index].turnAt = nil
         if managers[index].pausedUntil > now {
             return wakeManager(index, in: managers[index].pausedUntil - now)
@@ -140,25 +144,25 @@ extension World {
         if let text = loop.violations.first {
             throw violation(.booksAreRight, "M\(index): \(text)")
         }
-        let breach = disagreement(with: loop, whole: false) ?? unsaid(by: index) ?? stuck(index)
+        let breach =
+            disagreement(with: loop, whole: false) ?? unsaid(by: loop) ?? stuck(index, loop)
         try demand(breach, of: index)
     }
 
     private mutating func read(_ index: Int, _ batch: RecordBatch) throws {
         let isHome = batch.partition == TopicPartition(.journal, reference.home)
         let mayReset = !isHome || neighbour != nil || mayReset(index, batch)
-        let before = managers[index].loop?.counts.resets
+        let before = managers[index].process?.loop.counts.resets
         try handle(index, [.records(batch)])
-        if !mayReset, managers[index].loop?.counts.resets != before {
+        if !mayReset, managers[index].process?.loop.counts.resets != before {
             throw violation(
                 .noStorm, "M\(index) takes back what it decided, and none of it is lost")
         }
     }
 
     private mutating func handle(_ index: Int, _ inputs: [LoopInput]) throws {
-        guard var loop = managers[index].loop.take() else { return }
-        let effects = loop.handle(inputs, now: clock(ofManager: index))
-        managers[index].loop = consume loop
+        guard let process = managers[index].process else { return }
+        let effects = process.loop.handle(inputs, now: clock(ofManager: index))
         for effect in effects { try perform(effect, index) }
     }
 

@@ -14,7 +14,7 @@ extension World {
     }
 
     /// The policy that people finally want.
-    var wantedPolicy: PolicyPatch {
+    var firstPolicy: PolicyPatch {
         var patch = PolicyPatch()
         patch.joinPolicy = .open
         patch.votersMin = options.votersMin
@@ -90,7 +90,7 @@ extension World {
     private mutating func actSeldom(_ node: NodeID) {
         switch dice.pick(8) {
         case 0:
-            guard let index = place(of: node), nodes[index].loop != nil else { return }
+            guard let index = place(of: node), nodes[index].process != nil else { return }
             give(index, .stop(leave: true, reason: "fewer are needed"), in: .milliseconds(1))
         case 1:
             let state = reference.state

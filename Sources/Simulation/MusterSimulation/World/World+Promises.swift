@@ -13,8 +13,8 @@ extension World {
     /// EveryCommandIsPublished, checked at every step: the manager that publishes for the cluster
     /// has published each command that is outstanding in the state it has read, or is publishing
     /// it.
-    func unsaid(by index: Int) -> Breach? {
-        guard let loop = managers[index].loop, loop.publishes(reference.home),
+    func unsaid(by loop: ManagerLoop) -> Breach? {
+        guard loop.publishes(reference.home),
             let state = loop.reader.state(of: Self.cluster)
         else { return nil }
         let open = state.outstandingCommands.map(\.id).filter { reference.published[$0] == nil }
@@ -56,15 +56,15 @@ extension World {
     }
 
     /// After the faults have stopped, no decision stays in flight.
-    mutating func stuck(_ index: Int) -> Breach? {
-        guard isCalm, let text = managers[index].loop?.flying.first else {
+    mutating func stuck(_ index: Int, _ loop: ManagerLoop) -> Breach? {
+        guard isCalm, let progress = loop.progress else {
             managers[index].stuck = nil
             return nil
         }
-        if let (before, since) = managers[index].stuck, before == text {
-            return now - since < .seconds(30) ? nil : Breach(.nobodyWaitsForNothing, text)
+        if let (before, since) = managers[index].stuck, before == progress {
+            return now - since < .seconds(30) ? nil : Breach(.nobodyWaitsForNothing, loop.flying[0])
         }
-        managers[index].stuck = (text, now)
+        managers[index].stuck = (progress, now)
         return nil
     }
 
@@ -80,7 +80,7 @@ extension World {
 
     /// At the end, commands begun by a dead agent process also have a result.
     var unanswered: Breach? {
-        for node in nodes where node.loop != nil {
+        for node in nodes where node.process != nil {
             let lost = node.begun.filter { $0.value != node.epoch }.keys.sorted()
             for id in lost where !reference.book.answered.contains(id) {
                 let text = "\(node.identity.node) began \(id), and never said how it ended"

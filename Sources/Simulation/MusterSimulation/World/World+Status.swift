@@ -68,7 +68,7 @@ extension World {
             add(.beginManager(index), in: .milliseconds(100))
         }
         for (node, known) in state.nodes where state.isMember(node) && !known.leaving {
-            guard let index = place(of: node), nodes[index].loop != nil else { continue }
+            guard let index = place(of: node), nodes[index].process != nil else { continue }
             crashAgent(index)
             add(.beginAgent(index), in: .milliseconds(100))
         }

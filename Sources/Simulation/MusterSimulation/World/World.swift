@@ -9,7 +9,7 @@ internal import MusterTesting
 internal import MusterViews
 internal import MusterWire
 
-/// Muster with one cluster, as a value with its own clock: the real loops of managers and agents, a
+/// Muster with one cluster and its own clock: the real loops of managers and agents, a
 /// simulated log and a model of Raft groups. One seed determines everything random.
 package struct World {
     /// A broken promise and its time.
@@ -73,6 +73,8 @@ package struct World {
     /// Until when the log is unreachable.
     var logAwayUntil = World.dawn
     var requests = 0
+    /// The policy that people want.
+    private(set) var wantedPolicy = PolicyPatch()
     var settledSince: Timestamp?
     /// When a person last did something that Muster leaves to people.
     var personActedAt = World.dawn
@@ -123,6 +125,7 @@ package struct World {
         }
         managers = (0..<options.managers).map { _ in ManagerSeat() }
         addNodes()
+        wantedPolicy = firstPolicy
     }
 
     private mutating func addNodes() {
@@ -150,6 +153,11 @@ package struct World {
     mutating func identifier() -> Identifier { Identifier(high: dice.next(), low: dice.next()) }
 
     var sinceDawn: Duration { now - Self.dawn }
+
+    /// A clock that began at dawn, and counts so many microseconds in a millisecond.
+    func clock(rate: Int) -> Duration {
+        Duration(attoseconds: Int128(sinceDawn.milliseconds * Int64(rate)) * 1_000_000_000_000)
+    }
 
     /// The time of the log's clock, which records carry.
     var logNow: Timestamp { now + leap }
@@ -228,8 +236,8 @@ package struct World {
     /// Whether the check was replaced by a later one.
     private func isStale(_ event: WorldEvent) -> Bool {
         switch event {
-        case .manager(let index): managers[index].turnAt != now || managers[index].loop == nil
-        case .agent(let index): nodes[index].turnAt != now || nodes[index].loop == nil
+        case .manager(let index): managers[index].turnAt != now || managers[index].process == nil
+        case .agent(let index): nodes[index].turnAt != now || nodes[index].process == nil
         default: false
         }
     }
@@ -304,9 +312,9 @@ package struct World {
             guard case .command(let read)?? = commandsRead.last,
                 let index = place(of: read.command.executor.node)
             else { return }
-            if nodes[index].loop != nil { wakeAgent(index, in: dice.time(5, 150)) }
+            if nodes[index].process != nil { wakeAgent(index, in: dice.time(5, 150)) }
         case .members:
-            for index in nodes.indices where nodes[index].loop != nil {
+            for index in nodes.indices where nodes[index].process != nil {
                 wakeAgent(index, in: dice.time(50, 800))
             }
         default: return

@@ -25,16 +25,16 @@ enum WorldEvent {
     /// An agent handles its messages and its clock.
     case agent(Int)
     case beginAgent(Int)
-    case land(NewRecord, from: RecordSender = .nobody)
+    indirect case land(NewRecord, from: RecordSender = .nobody)
     case raft
     /// A copy or a change continues.
-    case work(Int, epoch: UInt64, UnderWay)
+    indirect case work(Int, epoch: UInt64, UnderWay)
     case fault
-    case over(WorldFault)
+    indirect case over(WorldFault)
     case operators
     case neighbour
     case wish
-    case planned(WorldFault)
+    indirect case planned(WorldFault)
     case policy
     case calm
     /// Checks whether everything has converged.
