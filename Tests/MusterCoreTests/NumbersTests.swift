@@ -15,7 +15,7 @@ struct NumbersTests {
     @Test(
         arguments: [0, 1, 999, 604_462_909, 604_462_910, 1 << 62] as [Int64], [1, -1] as [Int64])
     func `durations are cut to whole milliseconds`(count: Int64, sign: Int64) {
-        let length = Timestamp(milliseconds: count * sign) - .zero
+        let length = Timestamp(milliseconds: count * sign) - Timestamp.zero
         #expect(length == .milliseconds(count * sign))
         #expect(length.milliseconds == count * sign)
         #expect((length + .nanoseconds(999_999 * sign)).milliseconds == count * sign)
