@@ -346,7 +346,7 @@ import Testing
         try run("data old\ncluster n1 n2\npolicy\nwait 5s\nanew n2 other\nwait 20s")
         #expect(problems == [])
         try run("silence n1\nwait 1m")
-        #expect(problems.contains { $0.contains("`muster adopt n2`") }, "\(problems)")
+        #expect(problems.contains { $0.contains("`muster adopt --identity-of n2`") }, "\(problems)")
         try run("request adopt n2\nwait 5s")
         #expect(lastOutcome == .completed && problems == [])
     }
