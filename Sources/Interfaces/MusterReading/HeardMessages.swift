@@ -50,6 +50,9 @@ package struct HeardMessages {
         -> Evidence
     {
         var evidence = Evidence()
+        evidence.apply(state.breaks, engineSince: state.engineSince)
+        // Each group gets its place first. An insertion would move thousands of others.
+        for group in state.groups.keys { _ = evidence.groups.append(group, GroupEvidence()) }
         for (message, heard) in messages {
             let isEarly = heard.appended < recent
             var report: GroupsReport
@@ -69,6 +72,11 @@ package struct HeardMessages {
             report.groups.removeAll { isNeeded?($0.group, observer) != true }
             evidence.apply(state.breaks, engineSince: state.engineSince)
             state.hear(complete: report, heard, &evidence)
+        }
+        let places = evidence.groups
+        evidence.groups = SortedMap()
+        for (group, seen) in places where seen.oldest != nil {
+            _ = evidence.groups.append(group, seen)
         }
         return evidence
     }

@@ -32,7 +32,8 @@ extension ClusterState {
         check(trail, of: "the cluster", &found)
         if index.isKept, case let fresh = GroupIndex(groups), fresh.isKept {
             found.expect(
-                index.nodes == fresh.nodes && index.unusual == fresh.unusual,
+                index.nodes == fresh.nodes && index.unusual == fresh.unusual
+                    && index.sizes == fresh.sizes,
                 "the index differs from the groups")
         }
         if let freeze {

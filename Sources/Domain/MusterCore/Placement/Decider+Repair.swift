@@ -7,12 +7,15 @@ extension Decider {
     /// the fault of one group does not take all trials of a node.
     func repairs(atMost limit: Int, _ starter: Starter) -> Plan {
         let (doubtful, usual) = (groupsWithUnwantedMembers, cluster.replicas)
+        let groups = groups
         func isDue(_ state: borrowing GroupState, _ index: Int) -> Bool {
             let wanted = state.ownReplicas == nil ? usual : cluster.replicas(of: state)
             if !doubtful[index] && state.hasVoters(wanted) { return false }
             return state.move == nil && !state.has(wanted, as: placement)
         }
-        let due = (0..<groups.count).filter { index in groups.look(at: index) { isDue($0, index) } }
+        let suspects =
+            areSizesRight ? doubtful.indices.filter { doubtful[$0] } : Array(doubtful.indices)
+        let due = suspects.filter { index in groups.look(at: index) { isDue($0, index) } }
         let ranked = due.map { index in
             groups.look(at: index) {
                 (tried(by: $0).isEmpty ? 0 : $0.repetition?.count ?? 0, spare(in: $0.voters), index)
@@ -22,6 +25,16 @@ extension Decider {
             group, state, placement in
             repair(of: state, placement, retries: starter == .person).map(Need.choice)
                 ?? .wait(waitForTarget(in: group, placement))
+        }
+    }
+
+    /// Whether the index shows that each group without a move has its number of voters, and no learner.
+    private var areSizesRight: Bool {
+        guard cluster.index.isKept, let policy else { return false }
+        return cluster.index.sizes.keys.allSatisfy { size in
+            let asked = size.ownReplicas.map { min($0, policy.votersMax) } ?? policy.replicas
+            let dependsOnNodes = size.isAtMost && asked > policy.replicas
+            return size.voters == asked && size.learners == 0 && !dependsOnNodes
         }
     }
 

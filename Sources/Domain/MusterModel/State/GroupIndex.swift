@@ -11,6 +11,28 @@ package struct GroupIndex: Equatable, Sendable {
     package private(set) var nodes = SortedMap<NodeID, Holding>()
     /// The groups that are not plain: see `GroupState.isPlain`.
     package private(set) var unusual = SortedMap<GroupID, Bool>()
+    /// How many of the groups without a move have each size.
+    package private(set) var sizes = SortedMap<Size, Int>()
+
+    /// How many members a group has, and how many it asks for.
+    package struct Size: Comparable, Sendable {
+        package let voters: Int
+        package let learners: Int
+        package let ownReplicas: UInt32?
+        package let isAtMost: Bool
+
+        fileprivate init(_ group: borrowing GroupState, _ members: [Member]) {
+            voters = members.count { $0.role == .voter }
+            learners = members.count - voters
+            (ownReplicas, isAtMost) = (group.ownReplicas, group.isAtMost)
+        }
+
+        private var order: (Int, Int, Int, Int) {
+            (voters, learners, ownReplicas.map { Int($0) } ?? -1, isAtMost ? 1 : 0)
+        }
+
+        package static func < (left: Self, right: Self) -> Bool { left.order < right.order }
+    }
 
     /// The part of one node in all groups.
     package struct Holding: Equatable, Sendable {
@@ -37,11 +59,14 @@ package struct GroupIndex: Equatable, Sendable {
         fileprivate var leader: NodeID?
         fileprivate var members: [Member]
         fileprivate let isPlain: Bool
+        /// Nil during a move.
+        fileprivate var size: Size?
 
         package init(_ group: borrowing GroupState) {
             leader = group.leader
             members = group.configuration?.members ?? []
             isPlain = group.isPlain
+            size = group.move == nil ? Size(group, members) : nil
         }
     }
 
@@ -69,21 +94,21 @@ package struct GroupIndex: Equatable, Sendable {
         old.members = before == after ? [] : before.filter { !after.contains($0) }
         new.members = before == after ? [] : after.filter { !before.contains($0) }
         if old.leader == new.leader { (old.leader, new.leader) = (nil, nil) }
+        if old.size == new.size { (old.size, new.size) = (nil, nil) }
         count(old, of: group, -1)
         count(new, of: group, 1)
     }
 
     private mutating func count(_ entry: Entry, of group: GroupID, _ gain: Int) {
         if !entry.isPlain { unusual[group] = gain > 0 ? true : nil }
+        if let size = entry.size { sizes.add(gain, to: size) }
         if let leader = entry.leader { change(leader) { $0.tally.leads += gain } }
         for member in entry.members {
             change(member.node) { holding in
                 holding.groups[group] = gain > 0 ? true : nil
                 holding.tally.votes += member.role == .voter ? gain : 0
                 holding.tally.learns += member.role == .learner ? gain : 0
-                guard let store = member.store else { return }
-                let count = (holding.stores[store] ?? 0) + gain
-                holding.stores[store] = count == 0 ? nil : count
+                if let store = member.store { holding.stores.add(gain, to: store) }
             }
         }
     }
@@ -103,5 +128,13 @@ extension GroupState {
     /// Whether its members and its leader are known and undisputed, and no replica moves.
     package var isPlain: Bool {
         move == nil && disputed == nil && configuration != nil && leader != nil
+    }
+}
+
+extension SortedMap where Value == Int {
+    /// Changes a count. One that becomes zero is removed.
+    fileprivate mutating func add(_ gain: Int, to key: Key) {
+        let count = (self[key] ?? 0) + gain
+        self[key] = count == 0 ? nil : count
     }
 }

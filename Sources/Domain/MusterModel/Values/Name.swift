@@ -76,7 +76,7 @@ public enum NameOrder {
     @inlinable
     static func restIsEqual(_ left: String, _ right: String) -> Bool {
         let count = left.utf8.count
-        return count == right.utf8.count && (count <= 8 || areEqual(left, right))
+        return count == right.utf8.count && (count <= 8 || compareRest(left, right) == 0)
     }
 
     /// The order of two texts whose first eight bytes are equal.
@@ -85,7 +85,17 @@ public enum NameOrder {
         let (leftCount, rightCount) = (left.utf8.count, right.utf8.count)
         // The shorter one is the beginning of the other.
         if leftCount <= 8 || rightCount <= 8 { return leftCount < rightCount }
-        return isLess(left, right)
+        return compareRest(left, right) < 0
+    }
+
+    /// Compares two texts of more than eight bytes from the ninth on. Negative: `left` comes first.
+    @inlinable
+    static func compareRest(_ left: String, _ right: String) -> Int {
+        let (a, b) = (left.utf8.span, right.utf8.span)
+        for index in 8..<min(a.count, b.count) where a[index] != b[index] {
+            return Int(a[index]) - Int(b[index])
+        }
+        return a.count - b.count
     }
 
     /// The first eight bytes, big-endian, zeros after the end.

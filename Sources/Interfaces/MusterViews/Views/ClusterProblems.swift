@@ -16,7 +16,8 @@ package struct ClusterProblems {
     package init(
         of state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool
     ) {
-        let snapshot = ClusterSnapshot(state, evidence, now: now)
+        var snapshot = ClusterSnapshot(state, evidence, now: now)
+        snapshot.computeHealth()
         let named = isAlone ? nil : state.id
         for id in state.groups.keys {
             guard let health = snapshot.provable(of: id), !health.voters.isEmpty else { continue }
@@ -39,7 +40,7 @@ package struct ClusterProblems {
             }
         }
         problems = Problem.merged(problems)
-        problems += Problem.all(of: state, evidence, now: now, isAlone: isAlone, withReports: true)
+        problems += Problem.all(in: snapshot, isAlone: isAlone, withReports: true)
         problems += Self.drift(state, now)
         checkSilence(state)
     }

@@ -5,7 +5,7 @@ package import MusterModel
 
 /// A cluster at one point in time, with the evidence for its health.
 package struct ClusterSnapshot {
-    package var state: ClusterState
+    package var state: ClusterState { didSet { known = SortedMap() } }
     /// Recent heartbeats and observations; nil for a past state, whose evidence is not stored.
     package let evidence: Evidence?
     package let now: Timestamp
@@ -14,6 +14,8 @@ package struct ClusterSnapshot {
     /// A reader is always slightly late. With short leases it would otherwise see all nodes as
     /// unhealthy. If no heartbeat arrived for three leases, the time is `now`.
     private let healthTime: Timestamp
+    /// The health of the groups, if it was computed in advance.
+    private var known = SortedMap<GroupID, GroupHealth>()
 
     package init(_ state: ClusterState, _ evidence: Evidence? = nil, now: Timestamp? = nil) {
         let now = now ?? state.at
@@ -50,7 +52,16 @@ package struct ClusterSnapshot {
 
     /// The health of a group as proofs count it. Nil for a past state.
     package func provable(of group: GroupID) -> GroupHealth? {
-        evidence.map { state.health(of: group, evidence: $0, at: healthTime) }
+        known[group] ?? evidence.map { state.health(of: group, evidence: $0, at: healthTime) }
+    }
+
+    /// Computes the health of all groups, for a caller that asks more than once.
+    mutating func computeHealth() {
+        var all = SortedMap<GroupID, GroupHealth>()
+        for group in state.groups.keys {
+            if let health = provable(of: group) { _ = all.append(group, health) }
+        }
+        known = all
     }
 
     /// Whether the group's leader has a usable view, and every voter is healthy.

@@ -50,9 +50,15 @@ package struct Problem {
         of state: ClusterState, _ evidence: Evidence, now: Timestamp, isAlone: Bool = false,
         withReports: Bool = false
     ) -> [Problem] {
-        let snapshot = ClusterSnapshot(state, evidence, now: now)
+        all(
+            in: ClusterSnapshot(state, evidence, now: now), isAlone: isAlone,
+            withReports: withReports)
+    }
+
+    static func all(in snapshot: ClusterSnapshot, isAlone: Bool, withReports: Bool) -> [Problem] {
+        let (state, evidence) = (snapshot.state, snapshot.evidence ?? Evidence())
         let verdicts = snapshot.verdicts
-        let advice = state.openAdvice(evidence: evidence, at: now, verdicts)
+        let advice = state.openAdvice(evidence: evidence, at: snapshot.now, verdicts)
         var search = ProblemSearch(
             snapshot: snapshot, evidence: evidence, verdicts: verdicts,
             cluster: isAlone ? nil : state.id,

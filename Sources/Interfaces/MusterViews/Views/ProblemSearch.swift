@@ -67,9 +67,10 @@ struct ProblemSearch {
         found += Problem.strays(in: state, cluster) { advice(on: .stray($0)) }
         for (id, node) in state.nodes { check(id, node) }
         // Held nodes do not count in proofs, but their groups are not in a worse condition.
-        var free = state
-        for id in state.nodes.keys { free.nodes.update(id) { $0.hold = nil } }
-        let health = ClusterSnapshot(free, evidence, now: snapshot.now)
+        var health = snapshot
+        for (id, node) in state.nodes where node.hold != nil {
+            health.state.nodes.update(id) { $0.hold = nil }
+        }
         for (id, group) in state.groups { check(id, group, health) }
         for change in state.nodeChanges + state.leftovers { check(change.node, change) }
         checkConcerns()
