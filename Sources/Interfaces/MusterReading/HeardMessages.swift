@@ -127,6 +127,4 @@ extension ClusterState {
         let outranked = evidence.hear(credible, heard, lease: lease)
         dropHearsay(about: outranked, from: &evidence)
     }
-
-    private var lease: Duration { policy?.lease ?? Policy().lease }
 }

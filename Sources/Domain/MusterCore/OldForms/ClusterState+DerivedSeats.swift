@@ -8,8 +8,7 @@ extension ClusterState {
     package var hasOldSteps: Bool {
         guard seats.all.isEmpty else { return false }
         if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
-        return policy?.replicas ?? 0 > 0
-            && !unusualGroups { $0.move?.change.oldSteps.isEmpty == false }.isEmpty
+        return isPlaced && !unusualGroups { $0.move?.change.oldSteps.isEmpty == false }.isEmpty
     }
 
     /// The state with seats instead of old steps.

@@ -5,9 +5,6 @@ extension ClusterState {
     /// group.
     package var isPlaced: Bool { replicas > 0 }
 
-    /// The wanted number of replicas of groups that ask for none; 0: one on every node.
-    package var replicas: Int { Int(policy?.replicas ?? 0) }
-
     /// The wanted number of replicas of a group, in a cluster that places them.
     ///
     /// - Parameter leaving: a node that is about to give up its replicas.

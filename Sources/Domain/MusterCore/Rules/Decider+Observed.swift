@@ -21,7 +21,7 @@ extension Decider {
                 events += observed(entry, GroupState(), by: node)
             case .counts:
                 if let news = groups.look(group, { observed(entry, $0, by: node) }) {
-                    events += news
+                    if events.isEmpty { events = news } else { events += news }
                 } else if let observer = nodes[node], mayFound(entry, observer) {
                     events += observed(entry, GroupState(), by: node)
                 }

@@ -96,6 +96,7 @@ package struct ManagerIdentity: Hashable, Sendable {
 }
 
 /// The end of a cluster's chain, which the next record must extend.
+@usableFromInline
 package struct Head: Hashable, Sendable {
     package var sequence: SequenceNumber
     package var hash: Hash

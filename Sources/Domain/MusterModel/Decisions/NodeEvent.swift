@@ -67,6 +67,7 @@ package enum NodeEvent: Hashable, Sendable {
 }
 
 /// Rule 1.7: the reason why a store was removed. It is kept forever.
+@usableFromInline
 package struct Tombstone: Hashable, Sendable {
     package var node: NodeID
     package var reason: Reason

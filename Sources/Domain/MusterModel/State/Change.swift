@@ -1,5 +1,6 @@
 /// The record of a change in progress: who wants what, and which requests wait. Its seats carry it
 /// out.
+@usableFromInline
 package struct Change: Hashable, Sendable {
     package var kind: Kind
     package var node: NodeID

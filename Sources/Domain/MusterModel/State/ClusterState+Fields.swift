@@ -1,22 +1,23 @@
-// Access to the fields, which `ClusterState.Fields` describes.
+// Access to the fields, which `ClusterState.Fields` describes. Those that most inputs need are
+// inlinable, so that other modules read them in place.
 
 extension ClusterState {
-    package var id: ClusterID {
+    @inlinable package var id: ClusterID {
         get { fields.shared.value.id }
         _modify { yield &fields.own.value.id }
     }
 
-    package var head: Head {
+    @inlinable package var head: Head {
         get { fields.shared.value.head }
         _modify { yield &fields.own.value.head }
     }
 
-    package var at: Timestamp {
+    @inlinable package var at: Timestamp {
         get { fields.shared.value.at }
         _modify { yield &fields.own.value.at }
     }
 
-    package var next: SortedMap<TopicPartition, Offset> {
+    @inlinable package var next: SortedMap<TopicPartition, Offset> {
         get { fields.shared.value.next }
         _modify { yield &fields.own.value.next }
     }
@@ -31,17 +32,17 @@ extension ClusterState {
         _modify { yield &fields.own.value.policy }
     }
 
-    package var engine: EngineIdentity? {
+    @inlinable package var engine: EngineIdentity? {
         get { fields.shared.value.engine }
         _modify { yield &fields.own.value.engine }
     }
 
-    package var engineSince: Timestamp? {
+    @inlinable package var engineSince: Timestamp? {
         get { fields.shared.value.engineSince }
         _modify { yield &fields.own.value.engineSince }
     }
 
-    package var nodes: SortedMap<NodeID, NodeState> {
+    @inlinable package var nodes: SortedMap<NodeID, NodeState> {
         get { fields.shared.value.nodes }
         _modify { yield &fields.own.value.nodes }
     }
@@ -51,27 +52,27 @@ extension ClusterState {
         _modify { yield &fields.own.value.announced }
     }
 
-    package var groups: SortedMap<GroupID, GroupState> {
+    @inlinable package var groups: SortedMap<GroupID, GroupState> {
         get { fields.shared.value.groups }
         _modify { yield &fields.own.value.groups }
     }
 
-    package var index: GroupIndex {
+    @inlinable package var index: GroupIndex {
         get { fields.shared.value.index }
         _modify { yield &fields.own.value.index }
     }
 
-    package var changes: SortedMap<NodeID, Change> {
+    @inlinable package var changes: SortedMap<NodeID, Change> {
         get { fields.shared.value.changes }
         _modify { yield &fields.own.value.changes }
     }
 
-    package var seats: Seats {
+    @inlinable package var seats: Seats {
         get { fields.shared.value.seats }
         _modify { yield &fields.own.value.seats }
     }
 
-    package var tombstones: SortedMap<StoreID, Tombstone> {
+    @inlinable package var tombstones: SortedMap<StoreID, Tombstone> {
         get { fields.shared.value.tombstones }
         _modify { yield &fields.own.value.tombstones }
     }
@@ -86,7 +87,7 @@ extension ClusterState {
         _modify { yield &fields.own.value.drains }
     }
 
-    package var freeze: Freeze? {
+    @inlinable package var freeze: Freeze? {
         get { fields.shared.value.freeze }
         _modify { yield &fields.own.value.freeze }
     }

@@ -2,43 +2,45 @@
 ///
 /// `decide` computes events and changes nothing. `evolve` applies them. A copy serves as rollback,
 /// snapshot and read view.
+@usableFromInline
 package struct ClusterState: Equatable, Sendable {
-    var fields: CopyOnWrite<Fields>
+    @usableFromInline var fields: CopyOnWrite<Fields>
 
     /// Each field has a property in `ClusterState+Fields`.
+    @usableFromInline
     struct Fields: Equatable, Sendable {
-        var id: ClusterID
+        @usableFromInline var id: ClusterID
         /// The last decision in this state.
-        var head: Head
+        @usableFromInline var head: Head
         /// The time of the newest decision.
-        var at = Timestamp.zero
+        @usableFromInline var at = Timestamp.zero
         /// For each input partition, the offset up to which inputs were considered.
-        var next = SortedMap<TopicPartition, Offset>()
+        @usableFromInline var next = SortedMap<TopicPartition, Offset>()
         var membershipVersion = MembershipVersion(0)
         /// Nil in a standalone cluster: facts are recorded, but there are no commands.
         @Boxed var policy: Policy?
         /// The engine's identity of the cluster; nil before the first observation.
-        var engine: EngineIdentity?
+        @usableFromInline var engine: EngineIdentity?
         /// When a person confirmed the identity of a restored cluster; nil: never. Earlier views do not
         /// count.
-        var engineSince: Timestamp?
-        var nodes = SortedMap<NodeID, NodeState>()
+        @usableFromInline var engineSince: Timestamp?
+        @usableFromInline var nodes = SortedMap<NodeID, NodeState>()
         /// Groups of announcements that were not made yet.
         var announced = SortedMap<NodeID, AnnouncedGroups>()
-        var groups = SortedMap<GroupID, GroupState>()
+        @usableFromInline var groups = SortedMap<GroupID, GroupState>()
         /// Follows from `groups`. `evolve` keeps it.
-        var index = GroupIndex()
+        @usableFromInline var index = GroupIndex()
         /// At most one for each node.
-        var changes = SortedMap<NodeID, Change>()
+        @usableFromInline var changes = SortedMap<NodeID, Change>()
         /// Where the groups and the nodes should be other than they are.
-        var seats = Seats()
-        var tombstones = SortedMap<StoreID, Tombstone>()
+        @usableFromInline var seats = Seats()
+        @usableFromInline var tombstones = SortedMap<StoreID, Tombstone>()
         /// The last requests with their outcome, oldest first; at most `requestsMax`.
         var requests: [RequestRecord] = []
         /// The requests that wait until a node has no replica, oldest first.
         var drains: [Drain] = []
         /// Set while the blindness guard suspends removals.
-        var freeze: Freeze?
+        @usableFromInline var freeze: Freeze?
         /// The pause of automation. It has no effect after its end.
         var pause: Interval?
         /// Set while the manager may be blind.
@@ -62,6 +64,11 @@ package struct ClusterState: Equatable, Sendable {
         var trail = Trail()
     }
 
+    /// How long a heartbeat counts.
+    package var lease: Duration { policy?.lease ?? Policy().lease }
+    /// The wanted number of replicas of groups that ask for none; 0: one on every node.
+    package var replicas: Int { Int(policy?.replicas ?? 0) }
+
     /// How many requests are remembered.
     package static let requestsMax = 1024
     /// How many forgotten nodes are remembered.
@@ -70,6 +77,7 @@ package struct ClusterState: Equatable, Sendable {
     package static let breaksMax = 1024
 
     /// The state of the blindness guard.
+    @usableFromInline
     package struct Freeze: Hashable, Sendable {
         package var since: Timestamp
         package var silent: [NodeID]
@@ -121,6 +129,7 @@ package struct RequestRecord: Hashable, Sendable {
 
 /// The sequence numbers of the newest decisions about a subject, oldest first. `muster why` starts
 /// from them.
+@usableFromInline
 package struct Trail: Hashable, Sendable {
     package private(set) var sequences: [SequenceNumber]
 

@@ -2,6 +2,7 @@
 /// uses only integers, so that each process computes the same score.
 ///
 /// Only the score at the last change is stored. Later values are computed from it.
+@usableFromInline
 package struct FlapScore: Hashable, Sendable {
     /// The score at `since`.
     package var points: Int64

@@ -1,6 +1,7 @@
 /// What the groups of a large cluster say about each node, so that no rule has to look at all of them.
 ///
 /// It is not stored, and does not count when states are compared.
+@usableFromInline
 package struct GroupIndex: Equatable, Sendable {
     /// So many groups are searched as fast as an index is kept.
     package static let groupsUnindexed = 16
@@ -121,6 +122,7 @@ package struct GroupIndex: Equatable, Sendable {
         if isEmpty { nodes[node] = nil }
     }
 
+    @usableFromInline
     package static func == (_: Self, _: Self) -> Bool { true }
 }
 

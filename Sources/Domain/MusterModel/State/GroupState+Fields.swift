@@ -1,4 +1,5 @@
-// Access to the fields, which `GroupState.Fields` describes.
+// Access to the fields, which `GroupState.Fields` describes. Those that most inputs need are
+// inlinable, so that other modules read them in place.
 
 extension GroupState {
     package var incarnation: GroupIncarnation? {
@@ -6,22 +7,22 @@ extension GroupState {
         _modify { yield &fields.own.value.incarnation }
     }
 
-    package var leader: NodeID? {
+    @inlinable package var leader: NodeID? {
         get { fields.shared.value.leader }
         _modify { yield &fields.own.value.leader }
     }
 
-    package var term: Term {
+    @inlinable package var term: Term {
         get { fields.shared.value.term }
         _modify { yield &fields.own.value.term }
     }
 
-    package var configuration: Configuration? {
+    @inlinable package var configuration: Configuration? {
         get { fields.shared.value.configuration }
         _modify { yield &fields.own.value.configuration }
     }
 
-    package var disputed: ConfigurationVersion? {
+    @inlinable package var disputed: ConfigurationVersion? {
         get { fields.shared.value.disputed }
         _modify { yield &fields.own.value.disputed }
     }
@@ -36,12 +37,12 @@ extension GroupState {
         _modify { yield &fields.own.value.closedAt }
     }
 
-    package var desired: UInt32 {
+    @inlinable package var desired: UInt32 {
         get { fields.shared.value.desired }
         _modify { yield &fields.own.value.desired }
     }
 
-    package var ownReplicas: UInt32? {
+    @inlinable package var ownReplicas: UInt32? {
         get { fields.shared.value.ownReplicas }
         _modify { yield &fields.own.value.ownReplicas }
     }
@@ -76,7 +77,7 @@ extension GroupState {
         _modify { yield &fields.own.value.bytes }
     }
 
-    package var trail: Trail {
+    @inlinable package var trail: Trail {
         get { fields.shared.value.trail }
         _modify { yield &fields.own.value.trail }
     }

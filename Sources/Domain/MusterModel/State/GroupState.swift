@@ -1,28 +1,30 @@
 /// The state of a group. Its replication progress is part of `Evidence`.
+@usableFromInline
 package struct GroupState: Hashable, Sendable {
-    var fields: CopyOnWrite<Fields>
+    @usableFromInline var fields: CopyOnWrite<Fields>
 
     /// Each field has a property in `GroupState+Fields`.
+    @usableFromInline
     struct Fields: Hashable, Sendable {
         /// Nil until a report states it.
         var incarnation: GroupIncarnation?
         /// The leader of the highest known term.
-        var leader: NodeID?
-        var term = Term(0)
+        @usableFromInline var leader: NodeID?
+        @usableFromInline var term = Term(0)
         /// The last committed configuration that was observed; nil before the first.
-        var configuration: Configuration?
+        @usableFromInline var configuration: Configuration?
         /// The version that was reported with two different lists of members; nil if there is none
         /// (rule 2.4).
-        var disputed: ConfigurationVersion?
+        @usableFromInline var disputed: ConfigurationVersion?
         /// The beginning of its last dispute; nil if it never had one.
         var disputedSince: Timestamp?
         /// Set after a change: the group is closed until a confirmed view has a higher version (rule
         /// 2.3).
         var closedAt: ConfigurationVersion?
         /// The wanted number of voters (rule 4.3).
-        var desired: UInt32 = 0
+        @usableFromInline var desired: UInt32 = 0
         /// The number of replicas that its engine's settings ask for; nil if they do not.
-        var ownReplicas: UInt32?
+        @usableFromInline var ownReplicas: UInt32?
         /// Whether that number is an upper limit (rule 8.1).
         var isAtMost = false
         /// The move in progress, in a cluster that places replicas.
@@ -35,10 +37,11 @@ package struct GroupState: Hashable, Sendable {
         @Boxed var givenLeadership: GivenLeadership?
         /// The size of its leader's replica; 0 if it is unknown or small.
         var bytes: UInt64 = 0
-        var trail = Trail()
+        @usableFromInline var trail = Trail()
     }
 
     /// A committed configuration.
+    @usableFromInline
     package struct Configuration: Hashable, Sendable {
         package var version: ConfigurationVersion
         /// In node order.

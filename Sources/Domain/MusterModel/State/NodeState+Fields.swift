@@ -1,7 +1,8 @@
-// Access to the fields, which `NodeState.Fields` describes.
+// Access to the fields, which `NodeState.Fields` describes. Those that most inputs need are
+// inlinable, so that other modules read them in place.
 
 extension NodeState {
-    package var identity: NodeIdentity {
+    @inlinable package var identity: NodeIdentity {
         get { fields.shared.value.identity }
         _modify { yield &fields.own.value.identity }
     }
@@ -11,7 +12,7 @@ extension NodeState {
         _modify { yield &fields.own.value.boot }
     }
 
-    package var role: Role {
+    @inlinable package var role: Role {
         get { fields.shared.value.role }
         _modify { yield &fields.own.value.role }
     }
@@ -21,7 +22,7 @@ extension NodeState {
         _modify { yield &fields.own.value.roleIsSet }
     }
 
-    package var blank: Bool {
+    @inlinable package var blank: Bool {
         get { fields.shared.value.blank }
         _modify { yield &fields.own.value.blank }
     }
@@ -56,37 +57,37 @@ extension NodeState {
         _modify { yield &fields.own.value.problems }
     }
 
-    package var liveness: Liveness {
+    @inlinable package var liveness: Liveness {
         get { fields.shared.value.liveness }
         _modify { yield &fields.own.value.liveness }
     }
 
-    package var livenessSince: Timestamp {
+    @inlinable package var livenessSince: Timestamp {
         get { fields.shared.value.livenessSince }
         _modify { yield &fields.own.value.livenessSince }
     }
 
-    package var started: Timestamp {
+    @inlinable package var started: Timestamp {
         get { fields.shared.value.started }
         _modify { yield &fields.own.value.started }
     }
 
-    package var seenUp: Timestamp? {
+    @inlinable package var seenUp: Timestamp? {
         get { fields.shared.value.seenUp }
         _modify { yield &fields.own.value.seenUp }
     }
 
-    package var returned: Timestamp? {
+    @inlinable package var returned: Timestamp? {
         get { fields.shared.value.returned }
         _modify { yield &fields.own.value.returned }
     }
 
-    package var stopAnnounced: Bool {
+    @inlinable package var stopAnnounced: Bool {
         get { fields.shared.value.stopAnnounced }
         _modify { yield &fields.own.value.stopAnnounced }
     }
 
-    package var leaving: Bool {
+    @inlinable package var leaving: Bool {
         get { fields.shared.value.leaving }
         _modify { yield &fields.own.value.leaving }
     }
@@ -96,7 +97,7 @@ extension NodeState {
         _modify { yield &fields.own.value.hold }
     }
 
-    package var flaps: FlapScore {
+    @inlinable package var flaps: FlapScore {
         get { fields.shared.value.flaps }
         _modify { yield &fields.own.value.flaps }
     }
@@ -136,7 +137,7 @@ extension NodeState {
         _modify { yield &fields.own.value.staysByRequest }
     }
 
-    package var isAdmitted: Bool {
+    @inlinable package var isAdmitted: Bool {
         get { fields.shared.value.isAdmitted }
         _modify { yield &fields.own.value.isAdmitted }
     }
@@ -181,7 +182,7 @@ extension NodeState {
         _modify { yield &fields.own.value.space }
     }
 
-    package var trail: Trail {
+    @inlinable package var trail: Trail {
         get { fields.shared.value.trail }
         _modify { yield &fields.own.value.trail }
     }

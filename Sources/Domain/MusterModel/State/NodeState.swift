@@ -1,15 +1,17 @@
 /// The state of a node.
+@usableFromInline
 package struct NodeState: Hashable, Sendable {
-    var fields: CopyOnWrite<Fields>
+    @usableFromInline var fields: CopyOnWrite<Fields>
 
     /// Each field has a property in `NodeState+Fields`.
+    @usableFromInline
     struct Fields: Hashable, Sendable {
-        var identity: NodeIdentity
+        @usableFromInline var identity: NodeIdentity
         var boot: BootID
-        var role: Role
+        @usableFromInline var role: Role
         /// Whether a request has set the role. Then the node's own settings do not change it.
         var roleIsSet = false
-        var blank: Bool
+        @usableFromInline var blank: Bool
         @Boxed var engine: EngineIdentity?
         var address: String
         var zone: String
@@ -18,23 +20,23 @@ package struct NodeState: Hashable, Sendable {
         var groups: [NodeGroup]
         /// What its agent reports that a person should know, the most important first.
         var problems: [NodeProblem] = []
-        var liveness = Liveness.up
+        @usableFromInline var liveness = Liveness.up
         /// When `liveness` last changed.
-        var livenessSince: Timestamp
+        @usableFromInline var livenessSince: Timestamp
         /// When the newest start of the node was appended.
-        var started: Timestamp
+        @usableFromInline var started: Timestamp
         /// When another node last reported the silent node as up; nil: never.
-        var seenUp: Timestamp?
+        @usableFromInline var seenUp: Timestamp?
         /// When it last returned from silence or a stop (rule 3.5).
-        var returned: Timestamp?
+        @usableFromInline var returned: Timestamp?
         /// Whether its current start has announced its stop.
-        var stopAnnounced = false
+        @usableFromInline var stopAnnounced = false
         /// Whether its current start has asked to leave.
-        var leaving = false
+        @usableFromInline var leaving = false
         /// The hold of the node. It has no effect after its end.
         @Boxed var hold: Interval?
         /// The flap score (rule 3.8).
-        var flaps = FlapScore()
+        @usableFromInline var flaps = FlapScore()
         @Boxed var conflict: Refusal?
         /// The current start when the conflict was last seen; nil without a conflict.
         var conflictStart: Incarnation?
@@ -51,7 +53,7 @@ package struct NodeState: Hashable, Sendable {
         /// again.
         var staysByRequest = false
         /// Whether it belongs to a cluster that places replicas, even if it has none.
-        var isAdmitted = false
+        @usableFromInline var isAdmitted = false
         /// Since when its replicas move to other nodes by request; nil if they do not.
         var drained: Timestamp?
         var sync = SortedMap<GroupID, SyncStatus>()
@@ -67,10 +69,11 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var failedLeads: Distrust?
         /// The last reported space of its disk, with the moves that have ended since; nil if unknown.
         @Boxed var space: DiskSpace?
-        var trail = Trail()
+        @usableFromInline var trail = Trail()
     }
 
     /// Whether a node is heard.
+    @usableFromInline
     package enum Liveness: String, CaseIterable, Hashable, Sendable {
         /// Known only from a configuration or a request.
         case unknown

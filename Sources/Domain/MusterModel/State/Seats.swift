@@ -1,5 +1,6 @@
 /// The seats of a cluster, at most one for each group and node. They are ordered by group and node.
 /// Those of whole nodes come first.
+@usableFromInline
 package struct Seats: Hashable, Sendable {
     package private(set) var all: [Seat] = []
 

@@ -22,9 +22,8 @@ package struct ClusterSnapshot {
         self.state = state
         self.evidence = evidence
         self.now = now
-        let lease = state.policy?.lease ?? Policy().lease
         guard let evidence, let newest = evidence.newest?.appended,
-            now - newest <= lease * Policy.downLeases
+            now - newest <= state.lease * Policy.downLeases
         else {
             healthTime = now
             return

@@ -138,7 +138,7 @@ struct ProblemSearch {
             return
         }
         let signs = [(known.identity.store, known.heard), known.rival.map { ($0.store, $0.heard) }]
-        let since = snapshot.now - (state.policy ?? Policy()).lease
+        let since = snapshot.now - state.lease
         for case let (store, heard)? in signs
         where store != node.identity.store && heard.appended >= since {
             add(
@@ -211,9 +211,8 @@ struct ProblemSearch {
 
     /// Nodes that send heartbeats, and were never announced or are forgotten. They have no effect.
     private mutating func checkStrangers() {
-        let lease = (state.policy ?? Policy()).lease
         for (id, known) in evidence.nodes
-        where state.nodes[id] == nil && snapshot.now - known.heard.appended <= lease {
+        where state.nodes[id] == nil && snapshot.now - known.heard.appended <= state.lease {
             if !state.forgotten.contains(id) {
                 add(
                     "\(id.text) sends heartbeats, but has never announced itself, so they have no "

@@ -84,7 +84,7 @@ extension ManagerLoop {
     private func oldestDeadline(_ partition: Int32) -> Timestamp? {
         var oldest: Timestamp?
         for cluster in reader.clusters where cluster.partition == partition {
-            let lease = cluster.state.policy?.lease ?? Policy().lease
+            let lease = cluster.state.lease
             for node in cluster.state.nodes.values {
                 guard let removal = node.removal else { continue }
                 let since =

@@ -246,7 +246,7 @@ package struct ManagerLoop {
 
     /// The lease of a cluster.
     func lease(_ index: Int) -> Duration {
-        reader.clusters.span[index].state.policy?.lease ?? Policy().lease
+        reader.clusters.span[index].state.lease
     }
 
     /// Works on a limited number of clusters, so that their decisions are sent while the next
