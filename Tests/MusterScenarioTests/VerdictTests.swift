@@ -330,7 +330,7 @@ import Testing
         try run("cluster n1 n2 n3 groups g1\npolicy join=open learnersMax=1\nwait 5s")
         try run("up n4 role=replica\nwait 1m\nup n5\nwait 10s")
         #expect(problems.map { $0.contains("check the server") } == [false], "\(problems)")
-        try run("lag n4 500\nwait 10s")
+        try run("lag n4 500\nwait 30s")
         #expect(problems.map { $0.contains("check the server of n4") } == [true], "\(problems)")
     }
 
@@ -345,7 +345,9 @@ import Testing
     @Test mutating func `a cluster is not well if only nodes with other data are left`() throws {
         try run("data old\ncluster n1 n2\npolicy\nwait 5s\nanew n2 other\nwait 20s")
         #expect(problems == [])
-        try run("silence n1\nwait 1m")
+        try run("silence n1\nwait 15s")
+        #expect(problems == [], "n1 is only suspect")
+        try run("wait 1m")
         #expect(problems.contains { $0.contains("`muster adopt --identity-of n2`") }, "\(problems)")
         try run("request adopt n2\nwait 5s")
         #expect(lastOutcome == .completed && problems == [])

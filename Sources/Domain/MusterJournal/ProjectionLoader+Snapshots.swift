@@ -96,8 +96,8 @@ extension ProjectionLoader {
             versions[record.key, default: []].append(record)
         }
         let json = JSONReader()
-        for records in versions.values {
-            _ = records.last { Self.take($0, json, &found) }
+        for key in Array(versions.keys) {
+            _ = versions.removeValue(forKey: key)?.last { Self.take($0, json, &found) }
         }
     }
 

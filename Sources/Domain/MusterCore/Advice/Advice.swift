@@ -188,9 +188,11 @@ extension Decider {
                 .add(node: other, role: .voter, groups: .list([group]), wipe: nil),
                 to: "make \(other.text) a voter of \(group.text)")
         }
-        let promotions = others.filter { groups[group]?.has($0.key) == true }.map { other, _ in
-            Advice(.promote(node: other), to: "make \(other.text) a voter")
-        }
+        let promotions = others.map(\.key)
+            .filter { prove(.promote, of: $0, in: group, mover: $0).refusal == nil }
+            .map {
+                Advice(.promote(node: $0), to: "make \($0.text) a voter of all its groups")
+            }
         return (joins + promotions).first(where: accepts).map { [$0] } ?? []
     }
 }

@@ -21,7 +21,11 @@ extension ClusterState {
     package func wrongData(of node: NodeID) -> Refusal? {
         guard let known = nodes[node], !known.blank else { return nil }
         guard isMember(node) else {
-            return known.liveness == .up && isAbandoned ? foreignness(known) : nil
+            guard known.liveness == .up, isAbandoned else { return nil }
+            let mayReturn = nodes.hasValue {
+                $0.engine == engine && ($0.liveness == .suspect || $0.hold != nil)
+            }
+            return mayReturn ? nil : foreignness(known)
         }
         if let foreign = foreignness(known) { return foreign }
         if DeliberateBug.problemOutlivesCause.isOn { return known.refused }

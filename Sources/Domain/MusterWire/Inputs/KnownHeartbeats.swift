@@ -17,7 +17,7 @@ package final class KnownHeartbeat: Sendable {
 /// is then parsed only once.
 ///
 /// A heartbeat replaces another one with the same hash. The bytes are always compared. The cache begins
-/// small, and gets its full size when it has seen more than a few nodes.
+/// small, and gets its full size when it has noted as many heartbeats as it has slots.
 struct KnownHeartbeats {
     private var slots = [KnownHeartbeat?](repeating: nil, count: 1 << 8)
     private var noted = 0

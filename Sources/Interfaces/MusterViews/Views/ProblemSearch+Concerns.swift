@@ -33,7 +33,12 @@ extension ProblemSearch {
         guard refusal.code == .learnerSlot, let seen = group.flatMap({ evidence.groups[$0] }) else {
             return []
         }
-        return refusal.nodes.filter { seen.members[$0]?.caughtUpSince == nil }
+        return refusal.nodes.filter { learner in
+            guard let member = seen.members[learner], member.caughtUpSince == nil else {
+                return false
+            }
+            return member.progressed.map { snapshot.now - $0 > state.lease } ?? true
+        }
     }
 
     private func failing(_ concern: Concern) -> Problem.Failing? {

@@ -105,15 +105,7 @@ struct ProblemSearch {
             ask(for: [.startAgent(id)])
         }
         let wrongData = state.wrongData(of: id)
-        if let foreign = wrongData, foreign.code == .foreign {
-            let advice = advice(on: .node(id))
-            let noun = state.isMember(id) ? "member" : "node"
-            add(
-                "\(noun) \(id.text) does not count: \(Messages.sentence(foreign))"
-                    + (advice.isEmpty
-                        ? "; its server belongs to the wrong cluster: start it with an empty data "
-                            + "directory" : Messages.help(advice, in: cluster)))
-        }
+        if let foreign = wrongData, foreign.code == .foreign { report(foreign, of: id) }
         if let changed = wrongData, changed.code == .storeChanged {
             add(
                 "member \(id.text) does not count: \(Messages.explained(changed, state))"
@@ -126,6 +118,19 @@ struct ProblemSearch {
         }
         add("the removal of \(id.text) is blocked: \(advised(obstacle, id))")
         excuse(ifHeld: [id])
+    }
+
+    private mutating func report(_ foreign: Refusal, of id: NodeID) {
+        let words = "\(id.text) does not count: \(Messages.sentence(foreign))"
+        let advice = advice(on: .node(id))
+        let help = Messages.help(advice, in: cluster)
+        guard state.isMember(id) else {
+            return add(
+                "node \(words); no node with the known data is up, so start one if you can\(help)")
+        }
+        let clear =
+            "; its server belongs to the wrong cluster: start it with an empty data directory"
+        add("member " + words + (advice.isEmpty ? clear : help))
     }
 
     private func advised(_ refusal: Refusal, _ node: NodeID) -> String {
@@ -211,8 +216,7 @@ struct ProblemSearch {
 
     /// Nodes that send heartbeats, and were never announced or are forgotten. They have no effect.
     private mutating func checkStrangers() {
-        for (id, known) in evidence.nodes
-        where state.nodes[id] == nil && snapshot.now - known.heard.appended <= state.lease {
+        for id in evidence.nodes.keys where state.nodes[id] == nil && isHeard(id) {
             if !state.forgotten.contains(id) {
                 add(
                     "\(id.text) sends heartbeats, but has never announced itself, so they have no "
@@ -223,6 +227,10 @@ struct ProblemSearch {
                 ask(for: [.startAgent(id)])
             }
         }
+    }
+
+    private func isHeard(_ node: NodeID) -> Bool {
+        evidence.nodes[node].map { snapshot.now - $0.heard.appended <= state.lease } ?? false
     }
 
     // MARK: Groups
@@ -315,7 +323,7 @@ struct ProblemSearch {
 
     private mutating func checkOpenTasks() {
         if state.hasNoServer { return add(Messages.firstServer(of: state), .notice) }
-        for node in state.allNodes where state.nodes[node] == nil && evidence.nodes[node] == nil {
+        for node in state.allNodes where state.nodes[node] == nil && !isHeard(node) {
             add("member \(node.text) has never sent a heartbeat; start its agent", .notice)
         }
         let waiting = state.proposals.filter { $0.withheld == nil }

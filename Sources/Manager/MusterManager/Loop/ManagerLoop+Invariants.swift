@@ -76,14 +76,6 @@ extension ManagerLoop {
         return found
     }
 
-    /// A number that grows while the loop makes progress; nil if `flying` is empty.
-    package var progress: UInt64? {
-        let isBusy = pipelines.contains {
-            !$0.inFlight.isEmpty || !$0.queue.isEmpty || $0.isResetting
-        }
-        return isBusy ? counts.decided + counts.resets : nil
-    }
-
     /// The clusters with decisions in flight, waiting inputs or a reset, as sentences.
     package var flying: [String] {
         var found: [String] = []

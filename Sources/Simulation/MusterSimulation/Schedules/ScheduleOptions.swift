@@ -128,9 +128,15 @@ package struct ScheduleOptions: Sendable {
     /// How far clocks may differ from the log's clock between two records.
     package var tolerance: Duration {
         if rates.allSatisfy({ $0 == 1000 }) { return .zero }
-        // Clocks are wrong by up to one in two hundred, and nothing corrects them while no heartbeat
-        // arrives. Faults that follow each other can last until the calm, and an agent needs a moment then.
-        return max(.milliseconds(100), (calmAfter + .seconds(5)) / 200)
+        // Clocks are wrong by up to one in two hundred, and nothing corrects them while the log is
+        // unreachable.
+        return .milliseconds(100) + (outage?.length ?? .zero) / 200
+    }
+
+    /// How far a manager's estimate of the log's time may be ahead. Only heartbeats correct it, and
+    /// faults that follow each other can stop all of them until shortly after the calm.
+    var toleranceOfManagers: Duration {
+        tolerance == .zero ? .zero : max(tolerance, (calmAfter + .seconds(5)) / 200)
     }
 
     /// Adds long races and short deadlines.

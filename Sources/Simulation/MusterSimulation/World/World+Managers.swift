@@ -25,8 +25,8 @@ struct ManagerSeat {
     var share: Set<Int32> = []
     /// How often partitions were assigned while it was running.
     var divisions = 0
-    /// Its progress while it has work, and since when that is the same.
-    var stuck: (progress: UInt64, since: Timestamp)?
+    /// A decision that stays in flight, and since when.
+    var stuck: (text: String, since: Timestamp)?
     /// Until when it does not see new records of a partition.
     var lateUntil = SortedMap<TopicPartition, Timestamp>()
     /// The earliest time at which its next append is written.

@@ -57,14 +57,14 @@ extension World {
 
     /// After the faults have stopped, no decision stays in flight.
     mutating func stuck(_ index: Int, _ loop: ManagerLoop) -> Breach? {
-        guard isCalm, let progress = loop.progress else {
+        guard isCalm, let text = loop.flying.first else {
             managers[index].stuck = nil
             return nil
         }
-        if let (before, since) = managers[index].stuck, before == progress {
-            return now - since < .seconds(30) ? nil : Breach(.nobodyWaitsForNothing, loop.flying[0])
+        if let (before, since) = managers[index].stuck, before == text {
+            return now - since < .seconds(30) ? nil : Breach(.nobodyWaitsForNothing, text)
         }
-        managers[index].stuck = (progress, now)
+        managers[index].stuck = (text, now)
         return nil
     }
 

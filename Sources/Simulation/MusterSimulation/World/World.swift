@@ -111,13 +111,13 @@ package struct World {
         let header = JournalHeader(
             log: Identifier(high: 7, low: seed), partitions: UInt32(Self.partitions))
         reference = JournalReference(
-            header: header, cluster: Self.cluster, tolerance: options.tolerance)
+            header: header, cluster: Self.cluster, tolerance: options.toleranceOfManagers)
         log = SimulatedLog(
             width: options.rough.isGrown ? Self.partitionsGrown : Self.partitions)
         if options.rough.hasNeighbour {
             let name = Self.neighbour(of: reference.home)
             neighbour = JournalReference(
-                header: header, cluster: name, tolerance: options.tolerance)
+                header: header, cluster: name, tolerance: options.toleranceOfManagers)
         }
         for partition in 0..<Self.partitions {
             let record = header.outgoing(partition: UInt32(partition))
