@@ -55,7 +55,7 @@ def main() -> None:
         print(f"{bug:32} {f'seed {found[0]}: {found[1][:150]}' if found else 'NOT FOUND'}", flush=True)
     if missed:
         sys.exit(f"not found in {SCHEDULES} schedules: {', '.join(missed)}")
-    print(f"{len(declared)} passed, 0 failed")
+    print(f"{len(sys.argv[2:] or declared)} passed, 0 failed")
 
 
 if __name__ == "__main__":
