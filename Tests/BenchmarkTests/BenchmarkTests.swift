@@ -78,7 +78,7 @@ import Testing
         let page = URL(filePath: #filePath).appending(path: "../../../docs/BENCHMARKS.md")
         let text = try String(contentsOf: page.standardized, encoding: .utf8)
         let rows = text.split(separator: "\n").map { $0.components(separatedBy: " | ") }
-        return rows.filter { $0.count == 6 && $0[4].hasPrefix("at ") }
+        return rows.filter { $0.count == 5 && $0[4].hasPrefix("at ") }
             .map { String($0[0].dropFirst(2)) }
     }
 
