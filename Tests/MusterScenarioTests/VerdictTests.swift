@@ -353,6 +353,16 @@ import Testing
         #expect(lastOutcome == .completed && problems == [])
     }
 
+    @Test mutating func `a person can accept a majority that came back with shorter logs`() throws {
+        try run("cluster n1 n2 n3 groups g1\npolicy\nwait 10s\nsilence n2\nsilence n3\nwait 45s")
+        try run("regress n2 900\nregress n3 900\nwait 30s")
+        let loss = try #require(problems.first)
+        #expect(loss.contains("may have lost writes") && loss.contains("--identity-of n2"))
+        try run("request adopt n2\nwait 5m")
+        #expect(lastOutcome == .completed && problems == [])
+        #expect(state.tombstones.values.map(\.node.text) == ["n3"], "the other disk is replaced")
+    }
+
     @Test mutating func `moves whose target is taken away have not failed`() throws {
         try run(Self.placed(groups: 1) + "carry off\nrequest drain n3\nwait 1s")
         for _ in 1...5 {

@@ -20,6 +20,8 @@ package struct OpenAdvice: Hashable, Sendable {
         case disk(NodeID)
         /// The server of the node leads a separate group. Only a person knows which one is right.
         case stray(NodeID)
+        /// The node had lost entries, and has caught up. Only a person knows whether writes are lost.
+        case shortLog(NodeID)
     }
 
     package var subject: Subject
@@ -59,6 +61,10 @@ extension ClusterState {
             }
             if let refusal = known.strays.first?.refusal(of: node) {
                 add(.stray(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
+            }
+            if decider.mayAcceptLog(of: node) {
+                let accept = Advice(.adopt(node: node), to: "let \(node.text) count again")
+                add(.shortLog(node), known.regressed, [accept].filter(decider.accepts))
             }
             if groupOnUnknownDisk(of: node) != nil {
                 let remove = Advice(.remove(node: node), to: "remove \(node.text)")

@@ -26,7 +26,8 @@ extension ClusterState {
         case .drained(let node, _, let request):
             if let request { drains.append(Drain(node: node, request: request)) }
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
-            .seenUp, .refused, .identityConflict, .conflictEnded, .matchNoted, .syncChanged,
+            .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
+            .syncChanged,
             .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved:
             // These change only the state of the node.
             break

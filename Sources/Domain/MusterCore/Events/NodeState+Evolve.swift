@@ -28,6 +28,7 @@ extension NodeState {
         case .identityConflict(_, let refusal):
             (conflict, conflictStart) = (refusal, identity.start)
         case .conflictEnded: (conflict, conflictStart) = (nil, nil)
+        case .logAccepted: (regressed, refused, notes) = (nil, nil, [])
         case .matchNoted(_, _, let matches): note(matches, at: now)
         case .held(_, let interval): hold = interval
         case .released(_, let why):

@@ -20,6 +20,9 @@ package struct GroupHealth: Hashable, Sendable {
     package var working: [NodeID]
     /// The voters whose agents say that their servers run, in node order.
     package var running: [NodeID]
+    /// The voters of a lost group that had lost entries and have caught up, so that a person can
+    /// accept them.
+    package var acceptable: [NodeID]
 
     /// Whether a group works.
     package enum Condition: Hashable, Sendable {
@@ -54,7 +57,9 @@ extension ClusterState {
             needed: Proof.quorum(of: context.voters.count),
             observed: context.observation?.heard.appended, unusable: unusable,
             condition: context.condition, working: context.workingVoters,
-            running: context.voters.filter(context.isSeenRunning))
+            running: context.voters.filter(context.isSeenRunning),
+            acceptable: unusable?.code == .quorumLost
+                ? context.voters.filter(context.decider.mayAcceptLog) : [])
     }
 
     /// The zone that holds so many of these voters that the others are no majority. Nil when there

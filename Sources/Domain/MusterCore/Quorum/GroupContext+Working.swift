@@ -18,6 +18,14 @@ extension GroupContext {
             .map(\.member.node)
     }
 
+    /// Whether the disk has the entries of a leader that a majority has just confirmed.
+    func isInStep(_ identity: NodeIdentity) -> Bool {
+        guard freshView?.view.confirmed == true, let view = view(of: identity.node) else {
+            return false
+        }
+        return view.member.isOn(identity.store) && keepsUp(view) == true
+    }
+
     /// Not seen is not lost: a silent agent says nothing about its server.
     var condition: GroupHealth.Condition {
         let needed = Proof.quorum(of: voters.count)

@@ -19,6 +19,16 @@ extension Decider {
 
     // MARK: The shorter log
 
+    /// Whether a request may let a disk count again that had lost entries: a group has too few other
+    /// voters to replace it, and it has caught up with a confirmed leader wherever it votes.
+    func mayAcceptLog(of node: NodeID) -> Bool {
+        guard let known = nodes[node], cluster.isShort(known) else { return false }
+        let own = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
+            .map { GroupContext(self, $0, mover: nil) }
+        return own.contains { $0.quorumLost != nil }
+            && own.allSatisfy { $0.isInStep(known.identity) }
+    }
+
     /// When a node becomes silent: the last committed entry of each group that its store has. Other
     /// entries do not count, because a new leader may remove them.
     ///

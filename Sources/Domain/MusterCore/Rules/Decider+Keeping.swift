@@ -155,7 +155,7 @@ extension Decider {
     // MARK: Adopt and forget
 
     /// Makes the observed state the desired one: the number of voters of each group and, if a node
-    /// is named, the identity of its data or the stray views of its servers.
+    /// is named, the identity of its data, the stray views of its servers or its shorter log.
     private func adopt(_ node: NodeID?) throws(Obstacle) -> [Event] {
         try refuse(standalone ?? node.flatMap(absent))
         var events: [Event] = []
@@ -163,6 +163,8 @@ extension Decider {
             events.append(.cluster(.identified(own)))
         } else if let node, nodes[node]?.strays.isEmpty == false {
             return try acceptStrays(of: node)
+        } else if let node, mayAcceptLog(of: node) {
+            return [.node(.logAccepted(node))]
         }
         for (group, state) in groups where state.configuration != nil && !cluster.isPlaced {
             let voters = UInt32(clamping: state.voters.count)

@@ -23,6 +23,8 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case identityConflict(NodeID, Refusal)
     /// A newer start of the node was alone for a lease.
     case conflictEnded(NodeID)
+    /// A person has accepted that its disk had lost entries. It counts again.
+    case logAccepted(NodeID)
     /// Rule 2.8: the node's server leads with a view that does not count.
     indirect case strayObserved(NodeID, Stray)
     /// The server does not report such a view any more.
@@ -58,6 +60,7 @@ package enum NodeEvent: Hashable, Sendable {
             .stopAnnounced(let node), .leaveAnnounced(let node, _), .suspected(let node, _, _),
             .down(let node, _), .returned(let node), .seenUp(let node, _),
             .refused(let node, _, _), .identityConflict(let node, _), .conflictEnded(let node),
+            .logAccepted(let node),
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _), .joinRefused(let node, _, _), .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _):

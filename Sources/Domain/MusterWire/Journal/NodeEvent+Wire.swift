@@ -15,6 +15,7 @@ extension NodeEvent: EventPart {
         .syncChanged(.zero, .zero, .notStarted), .joined(.zero),
         .removed(.zero, store: .zero, reason: .request), .strayObserved(.zero, .zero),
         .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero), .spaceObserved(.zero, nil),
+        .logAccepted(.zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -27,6 +28,9 @@ extension NodeEvent: EventPart {
         case .syncChanged, .drained, .held, .released, .forgotten, .joinRefused, .joined, .removed:
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
+        case .logAccepted(var node):
+            try field.kind("logAccepted", &node, "Its disk had lost entries, and counts again.")
+            field.set(&self, to: .logAccepted(node))
         case .spaceObserved(var node, var space):
             try field.kind("spaceObserved", &node, "Its agent reports another space of its disk.")
             try field("space", &space, "The space; absent if the reported values are impossible.")

@@ -160,7 +160,7 @@ export function changes(cluster, all) {
 const tones = [
   ['bad', /^(nodeDown|frozen|blinded|requestRejected|sagaStalled|stepFailed|commandFailed|driftDetected|configurationDisputed|identityConflict|strayObserved|nodeRefused|joinRefused)$/],
   ['warning', /^(nodeSuspected|removalScheduled|removalRescheduled|removalBlocked|nodeProblemsChanged|changeWithheld|nodeRemoved|commandInDoubt|timeGap|nodeStopAnnounced|nodeLeaveAnnounced)$/],
-  ['good', /^(nodeStarted|nodeJoined|nodeReturned|nodeSeenUp|removalCancelled|thawed|sighted|calmed|conflictEnded|strayEnded|requestCompleted)$/],
+  ['good', /^(nodeStarted|nodeJoined|nodeReturned|nodeSeenUp|removalCancelled|thawed|sighted|calmed|conflictEnded|logAccepted|strayEnded|requestCompleted)$/],
 ];
 
 /** Returns the severity of an event, which determines its colour. */

@@ -28,7 +28,7 @@ package struct ClusterProblems {
             } else if health.condition == .lost {
                 add("\(name) \(Self.loss(health, named))", state, isLoss: true)
                 let away = health.voters.filter { !health.running.contains($0) }
-                problems[problems.count - 1].place = (id, "lost \(away)")
+                problems[problems.count - 1].place = (id, "lost \(away) \(health.acceptable)")
                 problems[problems.count - 1].handwork =
                     away.map(Handwork.checkServer) + [.recover(id)]
             } else if health.condition == .unknown, state.policy != nil {
@@ -78,6 +78,13 @@ package struct ClusterProblems {
             health.working.contains($0) || health.running.contains($0)
         }
         func list(_ nodes: [NodeID]) -> String { nodes.map(\.text).joined(separator: " ") }
+        if let first = health.acceptable.first {
+            return
+                "may have lost writes: \(list(health.acceptable)) came back without entries that "
+                + "were acknowledged, and the other voters are no majority. It has a leader, but "
+                + "Muster does not change it; check its data, then run "
+                + "`\(CommandText(.adopt(node: first), of: cluster))`"
+        }
         let source = running.first.map { " from \($0.text)" } ?? ""
         let recovery =
             "; if disks are lost, recover the group\(source) with the tools of the engine, then run "

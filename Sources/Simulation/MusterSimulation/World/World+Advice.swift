@@ -13,6 +13,7 @@ extension World {
         let open = state.openAdvice(evidence: heard, at: logNow)
         let next = open.first { each in
             if case .stray(let node) = each.subject { return isRightToAccept(node) }
+            if case .shortLog(let node) = each.subject { return hasAllEntries(node) }
             // Only a person knows which data is the right one.
             if case .adopt(let node?) = each.advice.action { return hasTheRightData(node) }
             // Here every server returns.

@@ -68,6 +68,11 @@ extension World {
         shortLogs[store]?.contains(where: \.isByFault) ?? false
     }
 
+    /// Whether somebody who checks the data of the node finds that its disk has lost nothing.
+    func hasAllEntries(_ node: NodeID) -> Bool {
+        place(of: node).map { shortLogs[nodes[$0].identity.store] == nil } ?? false
+    }
+
     /// Whether a running voter lacks committed entries that it had acknowledged.
     func hasShortVoter(_ group: GroupID) -> Bool {
         guard !shortLogs.isEmpty, let model = groups[group] else { return false }
