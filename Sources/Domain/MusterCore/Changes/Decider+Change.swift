@@ -6,19 +6,19 @@ internal import MusterModel
 extension Decider {
     /// Judges the proposals about a node, its change, and what is wanted of its servers and its disk.
     func judgeChange(of node: NodeID, _ listen: Listener) {
-        guard policy != nil, listen(.proposals(node), .settled(unless: endedProposals(of: node)))
+        guard isManaged, listen(.proposals(node), .settled(unless: endedProposals(of: node)))
         else {
             return
         }
-        let change = changes[node]
+        let intent = changes.look(node) { Intent.ofNode(copy $0) }
         // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
-        if let change, change.kind.isSuperseded,
-            nodes.look(node, { $0.leaving && $0.liveness == .up }) == true,
+        if nodes.look(node, { $0.leaving && $0.liveness == .up }) == true,
+            let change = intent?.change, change.kind.isSuperseded,
             !listen(.removal(node), removeByItself(node, .leave, after: change))
         {
             return
         }
-        let verdict = change.map { self.verdict(on: .ofNode($0)) } ?? begin(node)
+        let verdict = intent.map { self.verdict(on: $0) } ?? begin(node)
         guard listen(.change(node), verdict), let chore = seats[node, nil], cluster.isWorking(chore)
         else {
             return
@@ -31,7 +31,7 @@ extension Decider {
         guard !change.kind.isRemoval, isOnAnotherDisk(change), let known = nodes[change.joiner.node]
         else { return nil }
         // Clearing a disk gives it another store. That step ends first.
-        if let chore = own.first, chore.step.name == .clear, chore.step.outstanding != nil {
+        if let chore = own.first, chore.step.name == .clear, chore.step.hasCommand {
             return wait(for: chore)
         }
         if change.kind == .join, !own.contains(where: \.step.added) {
@@ -59,7 +59,7 @@ extension Decider {
             let stays = change.kind == .join ? seat.step.name == .promote : change.kind.isSuperseded
             if stays || seat.group == nil { return .act(stall(change, refusal)) }
             // The other groups get the successor first, above all those that lost the old member.
-            let failed = own.filter { $0.step.failure != nil }.map(\.group)
+            let failed = own.filter { $0.step.hasFailed }.map(\.group)
             let isReplacing = change.showing(own).steps.contains { group, step in
                 step.name != .done && !failed.contains(group)
                     && (step.removed || step.blocked == nil)
@@ -194,7 +194,7 @@ extension Decider {
     func hasBegun(_ change: Change) -> Bool {
         seats.all.contains { seat in
             seat.node == change.node && seat.owner == .change(change.node)
-                && (seat.isDone || seat.group == nil || seat.step.outstanding != nil)
+                && (seat.isDone || seat.group == nil || seat.step.hasCommand)
         }
     }
 

@@ -27,7 +27,7 @@ extension Decider {
     }
 
     func stall(_ change: Change, _ refusal: Refusal) -> Events {
-        let delay = policy?.stallRetry ?? Policy().stallRetry
+        let delay = limits.stallRetry
         return Events(.change(.stalled(change.node, refusal, retryAt: now + delay))).then(
             answers(change, refusal))
     }

@@ -44,7 +44,7 @@ extension Decider {
         switch intent {
         case .ofNode(let change):
             // A change that has failed first takes back what it has added.
-            return change.isStalled ? wait(forAnyOf: own.filter(cluster.isOpen)) : nil
+            return change.isStalled ? wait(forAnyOf: own, where: cluster.isOpen) : nil
         case .move(let move, let group):
             // The outcome of a command decides what the group needs.
             if let busy = own.first(where: { $0.step.outstanding?.command.require != nil }) {
@@ -68,7 +68,7 @@ extension Decider {
     /// A wait for the seats in groups that are not reality yet; nil if all are.
     private func waitForSeats(of intent: Intent, _ own: [Seat]) -> Verdict? {
         switch intent {
-        case .ofNode: wait(forAnyOf: own.filter { $0.group != nil && cluster.isOpen($0) })
+        case .ofNode: wait(forAnyOf: own) { $0.group != nil && cluster.isOpen($0) }
         case .move(let move, let group):
             wait(forAnyOf: own).map { hasTurn(group) ? $0 : waitForTurn(of: move) }
         }

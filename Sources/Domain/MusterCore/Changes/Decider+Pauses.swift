@@ -5,7 +5,7 @@ internal import MusterModel
 extension Decider {
     /// The pause after the owner's last attempt has failed; nil if there is none.
     func pause(afterFailureOf owner: Seat.Owner) -> Wait? {
-        let policy = policy ?? Policy()
+        let policy = limits
         switch owner {
         case .change(let node):
             guard let change = changes[node],

@@ -81,7 +81,7 @@ extension Decider {
     /// leaves when the newcomer votes. So the newcomer's first step is proved instead of the removal.
     func proveReplacement(_ change: Change, in group: GroupID, _ request: Request?) -> Proof {
         var (operation, subject) = (Proof.Change.replaceVoter, change.node)
-        let canGrow = (policy ?? Policy()).votersMax > 1
+        let canGrow = limits.votersMax > 1
         if canGrow, groups[group]?.voters == [change.node], !change.isInPlace,
             let step = seats(for: change, in: group, owner: .change(change.node)).last?.step.name,
             step.isEntry

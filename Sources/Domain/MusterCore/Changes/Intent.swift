@@ -1,7 +1,7 @@
 internal import MusterModel
 
 /// What a person or a rule wants of the groups. Its record lasts exactly as long as it is unmet.
-enum Intent {
+indirect enum Intent {
     /// A node is to join, to leave or to get another role, in all its groups.
     case ofNode(Change)
     /// One replica or the leadership of a group is to move.

@@ -4,7 +4,7 @@ extension ClusterState {
     /// Each seat replaces the one at its place. A command in progress stays.
     mutating func want(_ wanted: [Seat]) {
         for var seat in wanted {
-            if let step = seats[seat.node, seat.group]?.step, step.outstanding != nil {
+            if let step = seats[seat.node, seat.group]?.step, step.hasCommand {
                 seat.step = step
             }
             seat.step.blockedSince = seat.step.blocked.map { _ in at }
@@ -128,7 +128,7 @@ extension Seat {
     /// Whether there is a reason to keep it: a change, a command that may still change something,
     /// or something to clean up.
     fileprivate var isNeeded: Bool {
-        owner != nil || step.outstanding != nil && step.name != .transfer
+        owner != nil || step.hasCommand && step.name != .transfer
             || isCleanup && !isDone && step.failure == nil
     }
 }

@@ -33,7 +33,7 @@ extension Decider {
         nodes.eachValue { known in
             for distrust in [known.failedCopies, known.failedLeads] {
                 if let distrust {
-                    wake(at: distrust.endOfTrial(policy ?? Policy()) ?? distrust.until)
+                    wake(at: distrust.endOfTrial(limits) ?? distrust.until)
                 }
             }
         }

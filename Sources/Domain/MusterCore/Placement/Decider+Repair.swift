@@ -53,7 +53,7 @@ extension Decider {
 
     /// The nodes that could not take the group's replica in its present series of moves.
     private func tried(by state: borrowing GroupState) -> [NodeID] {
-        state.repetition.flatMap { $0.isRecent(at: now, policy ?? Policy()) ? $0.tried : nil } ?? []
+        state.repetition.flatMap { $0.isRecent(at: now, limits) ? $0.tried : nil } ?? []
     }
 
     /// The most useful repair of a group; nil if there is none. Learners that somebody else has added
@@ -98,13 +98,13 @@ extension Decider {
         let failed = state.setback.flatMap { $0.isOfLeader || hasCome($0.until) ? nil : $0 }
         if let choice = choice(without: failed?.node) { return choice }
         // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
-        guard let failed, retries || hasCome(failed.again(policy ?? Policy())) else { return nil }
+        guard let failed, retries || hasCome(failed.again(limits)) else { return nil }
         return choice(without: nil)
     }
 
     /// What a group waits for if no node can take its replica now.
     func waitForTarget(in group: GroupID, _ placement: Placement) -> Wait {
-        let (state, policy) = (groups[group] ?? GroupState(), policy ?? Policy())
+        let (state, policy) = (groups[group] ?? GroupState(), limits)
         let staying = (state.configuration?.members ?? []).filter(placement.keeps).map(\.node)
         let others = placement.hosts.filter { node, host in
             // Copies that are on their way count twice, so there may be room when they have arrived.

@@ -11,7 +11,7 @@ extension Decider {
 
     /// What a move waits for that does not have its turn.
     func waitForTurn(of move: Move) -> Verdict {
-        let policy = policy ?? Policy()
+        let policy = limits
         let sameNode = turns.holders.filter { $0.node == move.newNode }
         guard let node = move.newNode, turns.holders.count < Int(policy.movesMax), !sameNode.isEmpty
         else {
@@ -59,7 +59,7 @@ extension Decider {
     }
 
     func nextTurns() -> Turns {
-        let policy = policy ?? Policy()
+        let policy = limits
         let (limit, limitOfNode) = (Int(policy.movesMax), policy.copiesPerNode)
         var (waiting, result): ([Copy], Turns) = ([], Turns())
         for copy in seats.all.compactMap(copy(for:)) {

@@ -61,6 +61,6 @@ extension Decider {
     /// The maximum number of learners of the group: the lower limit of engine and policy.
     func learnerSlots(of group: GroupID, for newcomer: NodeID?) -> Int {
         let capabilities = capabilities(of: group, for: newcomer)
-        return Int(min(policy?.learnersMax ?? Policy().learnersMax, capabilities.learnersMax))
+        return Int(min(limits.learnersMax, capabilities.learnersMax))
     }
 }

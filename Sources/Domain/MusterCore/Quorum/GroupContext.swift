@@ -5,7 +5,6 @@ internal import MusterModel
 final class GroupContext {
     let decider: Decider
     let group: GroupID
-    let policy: Policy
     let register: GroupState
     let seen: GroupEvidenceReader
     /// The node that asks. The command in progress for its seat does not block it.
@@ -25,7 +24,6 @@ final class GroupContext {
         self.mover = mover
         self.subject = subject
         self.reliesOnDamped = reliesOnDamped
-        policy = decider.policy ?? Policy()
         register = decider.groups[group] ?? GroupState()
         seen = decider.evidence.group(group)
     }
@@ -33,6 +31,7 @@ final class GroupContext {
     var cluster: ClusterState { decider.cluster }
     var nodes: SortedMap<NodeID, NodeState> { decider.nodes }
     var evidence: EvidenceReader { decider.evidence }
+    var policy: Policy { @inline(__always) _read { yield decider.limits } }
     var now: Timestamp { decider.now }
     /// The seats of the group.
     var seats: ArraySlice<Seat> { decider.seats.of(group) }

@@ -12,7 +12,7 @@ extension ClusterState {
         var result: [Subject] = heard == nil ? [.liveness] : []
         let disputed = unusualGroups { $0.disputed != nil }
         result += disputed.filter { heard?.contains($0) ?? true }.map(Subject.seats)
-        if policy == nil { return result }
+        guard case .some = policy else { return result }
 
         var ofNodes: [Subject] = []
         for (node, known) in nodes {

@@ -124,7 +124,7 @@ extension Decider {
             return [.node(.groupsChanged(node, version: up.groupsVersion, groups: up.groups))]
         }
         if isReplaced(up.identity, said: said) { return [] }
-        let lease = policy?.lease ?? Policy().lease
+        let lease = limits.lease
         let heard = evidence.node(node).flatMap {
             $0.identity.store == known.identity.store ? $0.heard.appended : nil
         }

@@ -8,7 +8,7 @@ extension Decider {
     func settle(_ request: Request) throws(Obstacle) -> [Event] {
         switch request.action {
         case .configure(let patch):
-            let new = patch.applied(to: policy ?? Policy())
+            let new = patch.applied(to: limits)
             try refuse(new.invalidity)
             // Afterwards the nodes join all groups, also those of the moves.
             if cluster.isPlaced, new.replicas == 0, let (group, move) = cluster.movesByGroup.first {
@@ -195,7 +195,7 @@ extension Decider {
         if let node = nodes.first(where: { $0.value.liveness == .up && !$0.value.stopAnnounced }) {
             throw Obstacle(.stillUp(node.key))
         }
-        if policy != nil, let node = nodes.keys.first(where: { cluster.isMember($0) }) {
+        if isManaged, let node = nodes.keys.first(where: { cluster.isMember($0) }) {
             throw Obstacle(.stillMember(node))
         }
         let reason = Refusal.supersededBy(nil, request.text)

@@ -15,7 +15,7 @@ extension Decider {
             if let events = guardAgainstBlindness(policy) { return events }
         }
         // Liveness is evaluated without a policy, too. Then it has no consequences.
-        let policy = policy ?? Policy()
+        let policy = limits
         lazy var silent = silentBesideOthers()
         var events: [Event] = []
         for (node, known) in nodes where events.count < Self.eventsMax && !isSteady(known, policy) {
@@ -45,7 +45,7 @@ extension Decider {
         }
         if !isLarger { return [] }
         return groups.compactMap { group, state in
-            if seats.of(group).contains(where: { $0.step.outstanding != nil }) { return nil }
+            if seats.of(group).contains(where: { $0.step.hasCommand }) { return nil }
             let staying = cluster.stayingVoters(state.voters, of: group)
             return staying > Int(state.desired)
                 ? .group(.desiredChanged(group, UInt32(staying))) : nil
@@ -98,7 +98,7 @@ extension Decider {
 
     /// Rule 6.7: each member that is down has a deadline, unless a person cancelled its removal.
     private func schedule(_ node: NodeID, _ known: NodeState, _ policy: Policy) -> [Event] {
-        guard self.policy != nil, known.removal == nil, !known.staysByRequest,
+        guard isManaged, known.removal == nil, !known.staysByRequest,
             cluster.isMember(node), !isTakenCareOf(node)
         else { return [] }
         return [

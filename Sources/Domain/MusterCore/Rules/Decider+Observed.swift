@@ -201,7 +201,7 @@ extension Decider {
             return true
         }
         let step = seat.step
-        let isCommanded = step.outstanding != nil || step.attempt > 1
+        let isCommanded = step.hasCommand || step.attempt > 1
         switch difference {
         case .appeared: return step.added && !seat.isDone
         case .vanished: return isCommanded && [.remove, .takeBack].contains(step.name)

@@ -52,7 +52,7 @@ extension Decider {
 
     private func isHeard(_ known: NodeState) -> Bool {
         known.liveness == .up
-            && now - known.lastHeard(evidence) <= (policy?.lease ?? Policy().lease)
+            && now - known.lastHeard(evidence) <= limits.lease
     }
 }
 

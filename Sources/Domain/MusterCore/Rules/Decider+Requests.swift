@@ -57,7 +57,7 @@ extension Decider {
     }
 
     /// The refusal if there is no policy; nil otherwise.
-    var standalone: Refusal? { policy == nil ? Refusal.standalone() : nil }
+    var standalone: Refusal? { isManaged ? nil : Refusal.standalone() }
 
     func absent(_ node: NodeID) -> Refusal? {
         nodes[node] == nil && !cluster.isMember(node) ? Refusal.unknownNode(node) : nil
@@ -112,7 +112,7 @@ extension Decider {
     private func clock(for appended: Timestamp) -> Timestamp {
         guard let newest = evidence.newest?.appended else { return now }
         let last = evidence.behind?.appended ?? newest
-        let lease = policy?.lease ?? Policy().lease
+        let lease = limits.lease
         let isBehind = last < max(cluster.heard, newest) - lease && appended <= last + lease
         return isBehind ? last : max(now, newest)
     }

@@ -10,6 +10,10 @@ final class Decider {
     /// the events of the decision.
     let unrecorded: Event?
     let evidence: EvidenceReader
+    /// Whether the cluster has a policy.
+    let isManaged: Bool
+    /// The policy, or the default one.
+    let limits: Policy
     /// The time of the decision, in the log's time.
     let now: Timestamp
     /// The correlation of the request, for the change that it starts; empty for other inputs.
@@ -29,6 +33,11 @@ final class Decider {
         cluster: consuming ClusterState, evidence: EvidenceReader, now: Timestamp,
         unrecorded: Event? = nil
     ) {
+        if let policy = cluster.policy {
+            (isManaged, limits) = (true, policy)
+        } else {
+            (isManaged, limits) = (false, Policy())
+        }
         self.cluster = cluster
         self.unrecorded = unrecorded
         self.evidence = evidence
@@ -40,7 +49,7 @@ final class Decider {
     var changes: SortedMap<NodeID, Change> { cluster.changes }
     var seats: Seats { cluster.seats }
     var tombstones: SortedMap<StoreID, Tombstone> { cluster.tombstones }
-    var policy: Policy? { cluster.policy }
+    var policy: Policy? { isManaged ? limits : nil }
 
     /// Whether a moment has come. If it has not, the manager evaluates the cluster again then, so a
     /// rule that asks the clock in this way needs no timer.

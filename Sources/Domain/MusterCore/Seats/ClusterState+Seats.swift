@@ -24,7 +24,7 @@ extension ClusterState {
 
     /// Whether a seat is wanted, is not reality yet, and has not failed.
     package func isOpen(_ seat: Seat) -> Bool {
-        if seat.isDone || seat.step.failure != nil { return false }
+        if seat.isDone || seat.step.hasFailed { return false }
         guard case .change(let node)? = seat.owner else {
             return seat.owner != nil || seat.isCleanup
         }
@@ -33,7 +33,7 @@ extension ClusterState {
     }
 
     /// Whether the step of a seat may make a move. The outcome of a command counts in any case.
-    func isWorking(_ seat: Seat) -> Bool { seat.step.outstanding != nil || isOpen(seat) }
+    func isWorking(_ seat: Seat) -> Bool { seat.step.hasCommand || isOpen(seat) }
 
     /// By how many voters the group grows when the seat becomes reality.
     func gain(of seat: Seat) -> Int {

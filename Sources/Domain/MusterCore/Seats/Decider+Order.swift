@@ -8,14 +8,17 @@ extension Decider {
     ///
     /// - Parameter owner: the change whose seats count; nil: all.
     func judgeSeats(of group: GroupID, only owner: Seat.Owner? = nil, _ listen: Listener) {
-        let move = groups.look(group) { $0.move } ?? nil
+        let move = groups.look(group) { $0.move.map { Intent.move($0, in: group) } } ?? nil
         guard listen(.dispute(group), verdict(onDisputeIn: group)),
-            listen(.move(group), move.map { verdict(on: .move($0, in: group)) } ?? .settled)
+            listen(.move(group), move.map { verdict(on: $0) } ?? .settled)
         else { return }
-        var machines = seats.of(group)
-            .filter { cluster.isWorking($0) && (owner == nil || $0.owner == owner) }
-            .filter { $0.owner != .move(group) || hasTurn(group) }
-            .map { StepMachine(self, $0) }
+        var machines: [StepMachine] = []
+        for seat in seats.of(group) where cluster.isWorking(seat) {
+            let isMeant = owner == nil || seat.owner == owner
+            if isMeant && (seat.owner != .move(group) || hasTurn(group)) {
+                machines.append(StepMachine(self, seat))
+            }
+        }
         machines.sort { ($0.rank, $0.change.began, $0.node) < ($1.rank, $1.change.began, $1.node) }
         for machine in machines where !listen(Matter(machine.seat), machine.verdict) { return }
     }
@@ -37,7 +40,7 @@ extension StepMachine {
     }
 
     fileprivate var rank: Rank {
-        if step.outstanding != nil { return .commandInProgress }
+        if step.hasCommand { return .commandInProgress }
         switch step.name {
         case .clear, .seed, .start, .catchUp, .stop, .done: return .onNode
         case .promote: return .promotion
@@ -54,7 +57,7 @@ extension StepMachine {
         guard let name = seat.instead, name != node, let other = decider.seats[name, group],
             other.owner == seat.owner, !other.isDone
         else { return nil }
-        if seat.want == .out && other.step.failure != nil { return other }
+        if seat.want == .out && other.step.hasFailed { return other }
         let (old, new) = seat.want == .out ? (seat, other) : (other, seat)
         guard old.want == .out, new.want.isEntry, context.isVoter(old.node) else { return nil }
         let first = successorGoesFirst(new, insteadOf: old) ? new : old

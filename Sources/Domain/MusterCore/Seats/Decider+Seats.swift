@@ -71,7 +71,7 @@ extension Decider {
             seat.step.name = SeatPlan(seat, GroupContext(self, group, mover: who.node)).next
             // A learner that is promoted by request runs already.
             if change.kind == .promote && !seat.isDone { seat.step.name = .promote }
-            if let busy = seats[who.node, group]?.step, busy.outstanding != nil { seat.step = busy }
+            if let busy = seats[who.node, group]?.step, busy.hasCommand { seat.step = busy }
             return seat
         }
         switch change.kind {
@@ -112,7 +112,7 @@ extension Decider {
             let isLearner = member?.role == .learner && member?.isOn(seat.store) == true
             // A successor that is needed comes in again with its new disk, whoever has added it.
             let isLost = hasLeft && nodes[seat.node]?.identity.store != seat.store
-            guard isLearner || seat.step.outstanding != nil, seat.step.added || isLost else {
+            guard isLearner || seat.step.hasCommand, seat.step.added || isLost else {
                 return nil
             }
             var given = seat

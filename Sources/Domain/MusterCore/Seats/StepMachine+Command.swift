@@ -151,7 +151,7 @@ extension StepMachine {
         // The start for another group is enough.
         if capabilities.sharesServer,
             let other = decider.seats.all.first(where: {
-                $0.node == node && $0.step.name == .start && $0.step.outstanding != nil
+                $0.node == node && $0.step.name == .start && $0.step.hasCommand
             })
         {
             return decider.wait(for: other)

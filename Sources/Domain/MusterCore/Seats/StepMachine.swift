@@ -15,7 +15,7 @@ final class StepMachine {
         context = GroupContext(decider, seat.group ?? GroupID(unchecked: ""), mover: seat.node)
     }
 
-    var step: Step { seat.step }
+    var step: Step { @inline(__always) _read { yield seat.step } }
     var node: NodeID { seat.node }
     /// Nil: the step is for the whole node.
     var group: GroupID? { seat.group }
@@ -26,7 +26,7 @@ final class StepMachine {
         return step.outstanding?.command.store ?? lost?.store ?? seat.store
     }
 
-    var policy: Policy { context.policy }
+    var policy: Policy { @inline(__always) _read { yield decider.limits } }
     var cluster: ClusterState { decider.cluster }
     var evidence: EvidenceReader { decider.evidence }
     var now: Timestamp { decider.now }

@@ -4,7 +4,7 @@ import MusterModel
 
 extension Decider {
     /// When a wait for evidence that began at that moment needs a person.
-    func overdue(_ since: Timestamp) -> Timestamp { since + (policy ?? Policy()).catchUpTimeout }
+    func overdue(_ since: Timestamp) -> Timestamp { since + limits.catchUpTimeout }
 
     /// A wait for a refusal that the journal does not record.
     ///
@@ -39,18 +39,22 @@ extension Decider {
 
     /// A wait for a seat. If its step has failed, its change decides what follows.
     func wait(for seat: Seat) -> Verdict {
-        if seat.step.failure != nil, case .change(let node)? = seat.owner {
+        if seat.step.hasFailed, case .change(let node)? = seat.owner {
             return .wait(Wait(.seat(seat), until: .others([.change(node)])))
         }
         return .wait(Wait(.seat(seat), until: .others([Matter(seat)])))
     }
 
-    /// A wait for those of the seats that are worked on; nil if none is.
-    func wait(forAnyOf own: [Seat]) -> Verdict? {
-        let working = own.filter(cluster.isWorking)
-        return working.first.map {
-            .wait(Wait(.seat($0), until: .others(working.map(Matter.init))))
+    /// A wait for those of the seats that are meant and worked on; nil if none is.
+    func wait(forAnyOf own: [Seat], where isMeant: (Seat) -> Bool = { _ in true }) -> Verdict? {
+        let all = own.span
+        var first: Int?
+        var matters: [Matter] = []
+        for place in all.indices where isMeant(all[place]) && cluster.isWorking(all[place]) {
+            first = first ?? place
+            matters.append(Matter(all[place]))
         }
+        return first.map { .wait(Wait(.seat(own[$0]), until: .others(matters))) }
     }
 
     /// A wait for the change in which the node takes part; nil if there is none.
@@ -71,7 +75,7 @@ extension Decider {
         guard let known = nodes[node] else { return .wait(wait(for: .nodeDown(node), since: now)) }
         // Heartbeats that do not end the wait do not put it off either.
         let heard = known.lastHeard(evidence)
-        let isHeard = now - heard <= (policy ?? Policy()).lease
+        let isHeard = now - heard <= limits.lease
         let since = isHeard ? max(known.started, known.livenessSince) : heard
         return .wait(wait(for: .nodeDown(node), since: since))
     }
@@ -90,7 +94,7 @@ extension Decider {
         guard let known = refusal.nodes.first.flatMap({ nodes[$0] }) else { return nil }
         if refusal.code == .held { return known.hold?.until }
         if refusal.code == .damped { return known.flaps.calm(after: now) }
-        return known.returned.map { $0 + (policy ?? Policy()).trustDelay }
+        return known.returned.map { $0 + limits.trustDelay }
     }
 
     /// The seats or changes of the nodes that have the turn; nil if they have none.

@@ -5,7 +5,7 @@ package enum Verdict: Sendable {
     /// Nothing is wanted that is not so.
     case settled
     case act(Events)
-    case wait(Wait)
+    indirect case wait(Wait)
 
     /// What it waits for; nil if it does not wait.
     package var wait: Wait? { if case .wait(let wait) = self { wait } else { nil } }

@@ -64,6 +64,16 @@ extension Step {
         }
     }
 
+    /// Whether a command is in progress.
+    package var hasCommand: Bool {
+        switch phase {
+        case .issued, .inDoubt: true
+        case .ready, .failed: false
+        }
+    }
+
+    package var hasFailed: Bool { if case .failed = phase { true } else { false } }
+
     /// Why the step has failed; nil if it has not.
     package var failure: Refusal? {
         if case .failed(let refusal) = phase { refusal } else { nil }

@@ -117,27 +117,6 @@ package struct GroupEvidence: Hashable, Sendable {
     /// The evidence about each member.
     package var members = SortedMap<NodeID, MemberEvidence>()
 
-    /// A leader's view, with its place in the log.
-    package struct Observation: Hashable, Sendable {
-        package var heard: Evidence.Heard
-        package var leader: NodeIdentity
-        package var term: Term
-        package var view: LeaderView
-        /// The commit index of the previous confirmed view of the same term; nil for the first.
-        package var commitBefore: LogIndex?
-
-        package init(
-            heard: Evidence.Heard, leader: NodeIdentity, term: Term, view: LeaderView,
-            commitBefore: LogIndex?
-        ) {
-            self.heard = heard
-            self.leader = leader
-            self.term = term
-            self.view = view
-            self.commitBefore = commitBefore
-        }
-    }
-
     package init() {}
 }
 

@@ -34,7 +34,7 @@ package struct Seats: Hashable, Sendable {
     /// The seats that a change asks for.
     package func of(_ owner: Seat.Owner) -> [Seat] {
         if case .move(let group) = owner { return of(group).filter { $0.owner == owner } }
-        return all.filter { $0.owner == owner }
+        return all.allSatisfy { $0.owner == owner } ? all : all.filter { $0.owner == owner }
     }
 
     /// Whether the next step of the group's move begins a copy.

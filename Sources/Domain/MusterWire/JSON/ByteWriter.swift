@@ -111,6 +111,17 @@ extension ByteWriter {
         return place + count
     }
 
+    /// The same for a text that is usually short. Two parts that may overlap save a call.
+    @inline(__always)
+    static func copy(word source: UnsafePointer<UInt8>, _ count: Int, to place: Place) -> Place {
+        func copyBothEnds(_ size: Int) -> Place {
+            _ = copy(source, size, to: place)
+            return copy(source + count - size, size, to: place + count - size)
+        }
+        if count < 4 || count > 16 { return copy(source, count, to: place) }
+        return count < 8 ? copyBothEnds(4) : copyBothEnds(8)
+    }
+
     /// How much room `digits` needs.
     static let digitsMax = 20
 

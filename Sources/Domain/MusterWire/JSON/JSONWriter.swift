@@ -105,7 +105,7 @@ extension JSONWriter {
         let (source, length) = (name.utf8Start, name.utf8CodeUnitCount)
         value(atMost: length &+ 3) { place in
             place[0] = UInt8(ascii: "\"")
-            let end = ByteWriter.copy(source, length, to: place + 1)
+            let end = ByteWriter.copy(word: source, length, to: place + 1)
             end[0] = UInt8(ascii: "\"")
             end[1] = UInt8(ascii: ":")
             return end + 2
@@ -142,7 +142,7 @@ extension JSONWriter {
     /// A text that needs no escapes.
     package mutating func string(word: StaticString) {
         let (source, length) = (word.utf8Start, word.utf8CodeUnitCount)
-        quoted(atMost: length) { ByteWriter.copy(source, length, to: $0) }
+        quoted(atMost: length) { ByteWriter.copy(word: source, length, to: $0) }
     }
 
     /// An integer as a string of digits.

@@ -71,7 +71,7 @@ extension JournalRecord: WireObject {
 }
 
 /// Why an accepted record cannot be read. The cluster stops there.
-package enum DecisionError: Error, Hashable, Sendable {
+package indirect enum DecisionError: Error, Hashable, Sendable {
     /// The format is unknown. A newer program reads it.
     case upgrade(format: String)
     /// A later version wrote something unknown.

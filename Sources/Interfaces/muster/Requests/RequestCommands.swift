@@ -311,7 +311,8 @@ enum RequestCommands {
             Sets the target size of every group to its current number of voters. With \
             --identity-of, the cluster also takes its identity from that node's data, for instance \
             after a restored backup. If the node's server leads a separate group with a known name, \
-            that group takes the place of the known one.
+            that group takes the place of the known one. If a group has no majority because \
+            the node has lost entries, the node counts again once it has caught up.
             """,
         examples: [
             .init("adopt --reason \"shrunk by hand\"", "accept the current sizes of the groups"),

@@ -187,6 +187,8 @@ extension ManagerLoop {
         var due = pipelines[index].due
         var subjects = takeSubjects(index)
         var answered = 0
+        // So many subjects at the end of the list lead to no events in the present state.
+        var known = 0
         while !subjects.isEmpty {
             // Only a list of all subjects contains this one.
             if subjects.contains(.liveness) { due = nil }
@@ -194,14 +196,14 @@ extension ManagerLoop {
             while next < subjects.count {
                 let evaluation = current ?? evaluation(index, time)
                 current = evaluation
-                let answer = evaluation.firstAnswer(to: subjects[next...])
+                let answer = evaluation.firstAnswer(to: subjects[next...].dropLast(known))
                 if let soonest = evaluation.due { due = min(due ?? soonest, soonest) }
                 guard let answer else { break }
                 next = answer.place + 1
                 let subject = subjects[answer.place]
                 let at = max(time, ahead(index).at)
 
-                current = nil
+                (current, known) = (nil, 0)
                 let input = Input(
                     cluster: reader.clusters.span[index].state.id, source: .manager,
                     content: .wake(subject))
@@ -216,8 +218,10 @@ extension ManagerLoop {
                 }
             }
             if events.isEmpty { break }
+            let judged = subjects[next...]
             subjects = ahead(index).subjects(after: events)
             noteRest(index, subjects)
+            known = zip(judged.reversed(), subjects.reversed()).prefix(while: ==).count
         }
         return due
     }
