@@ -23,13 +23,14 @@ let logs = [
     module("Logs/MusterLog", ["MusterRuntime", "MusterModel", "MusterWire", "CLibcrypto"]),
     module("Logs/MusterSQLite", messages, ["CSQLite"]),
     module("Logs/MusterKafka", messages, ["CLibrdkafka"]),
-    module("Logs/MusterLogChoice", messages, ["MusterSQLite", "MusterKafka"]),
+    module("Logs/MusterRemote", messages, ["CLibcurl"]),
+    module("Logs/MusterLogChoice", messages, ["MusterSQLite", "MusterKafka", "MusterRemote"]),
 ]
 
 let manager = [
     module("Manager/MusterManager", rules, ["MusterLogChoice"]),
     module("Manager/MusterBacktest", rules, ["MusterManager"]),
-    module("Manager/MusterBackup", rules, ["CZstd"]),
+    module("Manager/MusterBackup", rules, ["MusterSQLite", "CZstd"]),
 ]
 
 let agents = [
@@ -45,17 +46,18 @@ let interfaces = [
     module("Interfaces/MusterViews", rules, ["MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
     module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
+    module("Interfaces/MusterGateway", rules, ["MusterRemote", "MusterAgent", "MusterHTTP"]),
     module(
         "Interfaces/MusterConsole", ["MusterHTTP", "CConsoleFiles"],
         exclude: ["Page", "CConsoleFiles"]),
     .target(name: "CConsoleFiles", path: "Sources/Interfaces/MusterConsole/CConsoleFiles"),
     module(
         "Interfaces/MusterAPI", results, services,
-        ["MusterReading", "MusterHTTP", "MusterConsole"]),
+        ["MusterReading", "MusterHTTP", "MusterConsole", "MusterGateway", "MusterRemote"]),
     program(
         "muster", in: "Sources/Interfaces/muster", results, services,
         ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
-        ["MusterReading", "MusterHTTP", "MusterAPI"],
+        ["MusterReading", "MusterHTTP", "MusterAPI", "MusterGateway", "MusterRemote"],
         ["MusterFleet", "MusterDemos", "MusterSimulateCommand"], usesJemalloc: true),
 ]
 
@@ -104,7 +106,7 @@ let benchmarks: [Target] = [
     module(
         "MusterBenchmarks", under: "Benchmarks", rules,
         ["MusterSQLite", "MusterKafka", "MusterManager", "MusterAgent", "MusterTools"],
-        ["CMalloc", "CSQLite", "CBareKafka"]),
+        ["MusterRemote", "MusterGateway", "CMalloc", "CSQLite", "CBareKafka"]),
     program(
         "muster-benchmarks", in: "Benchmarks/muster-benchmarks", ["MusterBenchmarks"],
         usesJemalloc: true),
@@ -130,7 +132,9 @@ let suites = [
     tests("MusterCoreTests"),
     tests("MusterWireTests", exclude: ["golden"]),
     tests("MusterSchemaTests", ["MusterCommandLine"]),
-    tests("MusterLogTests", ["MusterSQLite", "MusterKafka", "CLibrdkafka"]),
+    tests(
+        "MusterLogTests", ["MusterSQLite", "MusterKafka", "CLibrdkafka"],
+        ["MusterRemote", "MusterGateway", "MusterHTTP"]),
     tests("MusterSQLiteTests", ["MusterSQLite", "CSQLite", "muster-log-torture"]),
     tests("MusterLogChoiceTests", ["MusterLogChoice"]),
     tests(

@@ -365,6 +365,10 @@ components:
             type: string
             minLength: 1
             description: "W3C trace context, passed through."
+          ce_authenticated:
+            type: string
+            minLength: 1
+            description: "Whose credential the server of the log has checked."
           content-type:
             const: application/json
   messages:

@@ -80,7 +80,7 @@ package struct BenchmarkRun {
                 .benchmark(count: 1_000_000 / settings.divisor),
             LargeClusterBenchmark.benchmark(
                 directory: directory, program: program, divisor: settings.divisor),
-        ]
+        ] + ServedBenchmark(directory: directory, program: program, divisor: settings.divisor).all
     }
 
     private func fold() -> [Figure] {

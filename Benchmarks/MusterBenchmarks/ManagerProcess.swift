@@ -13,12 +13,12 @@ final class ManagerProcess {
     /// - Parameters:
     ///   - program: the path of `muster`.
     ///   - url: the log.
-    init(_ program: String, log url: String, partitions: Int32 = 1) throws {
+    init(_ program: String, log url: String, partitions: Int32 = 1, options: [String] = []) throws {
         process = try Tool(
             [
                 program, "manager", "--log", url, "--partitions", "\(partitions)", "--log-level",
                 "info",
-            ],
+            ] + options,
             environment: ProcessInfo.processInfo.environment.merging(
                 ["MUSTER_KAFKA_SESSION_TIMEOUT_MS": "\(Int(Self.sessionMilliseconds))"]
             ) { $1 })

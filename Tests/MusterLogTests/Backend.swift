@@ -17,18 +17,29 @@ enum Backend: String, CaseIterable, CustomTestStringConvertible, Sendable {
     case mock
     /// A real Apache Kafka. `MUSTER_TEST_KAFKA` is its address (host:port).
     case kafka
+    /// A client of a server in front of these backends.
+    case httpsToSQLite, httpsToKafka
+
+    /// The backend that keeps the records.
+    var storage: Backend {
+        self == .httpsToSQLite ? .sqlite : self == .httpsToKafka ? .kafka : self
+    }
 
     /// The address of the Kafka for tests; nil if there is none.
     static let servers = ProcessInfo.processInfo.environment["MUSTER_TEST_KAFKA"]
 
     /// The backends that implement the whole contract and can run here.
-    static let all = allCases.filter { $0 != .mock && ($0 != .kafka || servers != nil) }
+    static let all = allCases.filter { $0 != .mock && ($0.storage != .kafka || servers != nil) }
     /// All backends that can run here. Some can only append and read.
     static let plain = all + [.mock]
     /// The backends that use the clock of the test.
-    static let withTestClock = allCases.filter { $0 != .kafka && $0 != .mock }
+    static let withTestClock = allCases.filter { $0.storage != .kafka && $0 != .mock }
     /// The backends that delete old records. The memory log keeps all of them.
-    static let deleting = all.filter { $0 == .sqlite || $0 == .kafka }
+    static let deleting = all.filter { $0.storage == .sqlite || $0.storage == .kafka }
+    /// The backends whose retention and compaction a test can run.
+    static let maintained = all.filter { $0.storage == .sqlite }
+    /// The backends for managers, which create topics and share partitions.
+    static let direct = all.filter { $0.storage == $0 }
 
     var testDescription: String { rawValue }
 
@@ -36,7 +47,7 @@ enum Backend: String, CaseIterable, CustomTestStringConvertible, Sendable {
     func withLog(
         partitions: Int32 = 2, _ body: (LogUnderTest) async throws -> Void
     ) async throws {
-        let log = try LogUnderTest(self)
+        let log = try LogUnderTest(storage)
         do {
             let handle = try await log.open()
             if self == .mock {
@@ -44,6 +55,7 @@ enum Backend: String, CaseIterable, CustomTestStringConvertible, Sendable {
             } else {
                 try await handle.createTopics(TopicSettings.standard(partitions: partitions))
             }
+            if storage != self { try await log.serve() }
             try await body(log)
         } catch {
             try await log.clear()
@@ -62,6 +74,7 @@ actor LogUnderTest {
     private let mock: MockBrokers?
     private let prefix = "t-\(UUID().uuidString.prefix(13))"
     private var handles: [any EventLog] = []
+    private var server: OpenServer?
 
     init(_ backend: Backend) throws {
         self.backend = backend
@@ -78,11 +91,21 @@ actor LogUnderTest {
     /// The handle that was opened first.
     var handle: any EventLog { handles[0] }
 
+    /// Puts a server in front of the first handle. All handles are its clients from now on.
+    func serve() async throws {
+        server = try await OpenServer(handles.removeFirst())
+        _ = try await open()
+    }
+
     func open() async throws -> any EventLog {
+        if let client = try server?.connect() {
+            handles.append(client)
+            return client
+        }
         let handle: any EventLog
         switch backend {
         case .memory: handle = MemoryLog(store)
-        case .kafka:
+        case .kafka, .httpsToKafka:
             var options = try KafkaOptions(
                 url: "kafka://\(Backend.servers ?? "")/\(prefix)")
             options.sessionTimeout = .seconds(10)
@@ -92,7 +115,7 @@ actor LogUnderTest {
                 KafkaOptions(url: "kafka://\(mock?.servers ?? "")/\(prefix)"))
         case .faultyWithoutFaults:
             handle = FaultyLog(MemoryLog(store))
-        case .sqlite:
+        case .sqlite, .httpsToSQLite:
             var options = SQLiteLog.Options()
             options.clock = { [clock] in clock.now }
             options.lease = .seconds(10)
@@ -131,12 +154,13 @@ actor LogUnderTest {
 
     /// Runs the retention and compaction of SQLite.
     func maintain() async throws {
-        let log = try #require(handle as? SQLiteLog)
+        let log = try #require((server?.log ?? handle) as? SQLiteLog)
         try await log.maintain()
     }
 
     func clear() async throws {
         for handle in handles { await handle.close() }
+        await server?.stop()
         if backend == .sqlite { try FileManager.default.removeItem(at: directory) }
     }
 }

@@ -9,7 +9,7 @@ import Testing
 /// and closing.
 @Suite(.timeLimit(.minutes(30)))
 struct ContractKeepingTests {
-    @Test(arguments: Backend.all)
+    @Test(arguments: Backend.direct)
     func `topics are described in order, and only their retention can be changed`(backend: Backend)
         async throws
     {
@@ -33,6 +33,33 @@ struct ContractKeepingTests {
             #expect(
                 try await handle.describeTopics().map(\.partitions) == Array(repeating: 3, count: 8)
             )
+        }
+    }
+
+    @Test(arguments: Backend.all)
+    func `all descriptions of the topics agree`(backend: Backend) async throws {
+        try await backend.withLog(partitions: 3) { log in
+            let handle = await log.handle
+            #expect(try await handle.describeTopics() == TopicSettings.standard(partitions: 3))
+            #expect(try await handle.partitions(of: .quarantine) == 0..<3)
+            let report = try await handle.inspect()
+            #expect(report.topics.map(\.topic) == Topic.allCases)
+            #expect(report.topics.allSatisfy { $0.partitions == 3 && !$0.settings.isEmpty })
+        }
+    }
+
+    @Test(arguments: [Backend.httpsToSQLite])
+    func `a client passes a gap at the end of a compacted partition`(backend: Backend) async throws
+    {
+        try await backend.withLog { log in
+            let handle = await log.handle
+            _ = try await handle.append(NewRecord(members, key: Array("b".utf8), value: nil))
+            log.clock.advance(by: .seconds(25 * 60 * 60))
+            try await log.maintain()
+            let isWhole = try await handle.eachRecord(of: members) { _, _ in
+                Issue.record("it is deleted")
+            }
+            #expect(isWhole)
         }
     }
 
@@ -141,7 +168,7 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Backend.sqlite])
+    @Test(arguments: Backend.maintained)
     func `retention deletes the oldest records, and offsets continue`(backend: Backend) async throws
     {
         try await backend.withLog { log in
@@ -175,7 +202,7 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Backend.sqlite])
+    @Test(arguments: Backend.maintained)
     func `compaction keeps the newest record of each key at its offset`(backend: Backend)
         async throws
     {
@@ -204,7 +231,7 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: [Backend.sqlite])
+    @Test(arguments: Backend.maintained)
     func `a reader skips the gaps that compaction leaves`(backend: Backend) async throws {
         try await backend.withLog { log in
             let handle = await log.handle
@@ -254,7 +281,7 @@ struct ContractKeepingTests {
         }
     }
 
-    @Test(arguments: Backend.all)
+    @Test(arguments: Backend.direct)
     func `partitions are shared in a group, and reassigned when a member leaves`(backend: Backend)
         async throws
     {

@@ -128,7 +128,7 @@ struct ContractTests {
     {
         try await backend.withLog { log in
             let handle = await log.handle
-            let limit = backend == .kafka ? NewRecord.bytesMax : NewRecord.storedBytesMax
+            let limit = backend.storage == .kafka ? NewRecord.bytesMax : NewRecord.storedBytesMax
             let big = (1..<limit).map { UInt8(truncatingIfNeeded: $0 / 251) }
             _ = try await handle.append(NewRecord(journal, key: [1], value: big))
             let tooBig = NewRecord(journal, key: [1, 2], value: big)
@@ -179,7 +179,7 @@ struct ContractTests {
             }
             var seen: Set<Int32> = []
             // Brokers return many records of one partition at a time.
-            for _ in 0..<(backend == .kafka ? 8 : 4) {
+            for _ in 0..<(backend.storage == .kafka ? 8 : 4) {
                 for batch in try await reader.next(max: 50, waitingUpTo: .patience) {
                     seen.insert(batch.partition.partition)
                 }

@@ -191,7 +191,7 @@ enum GoldenMessages {
         return [("decision", full)] + others + [
             ("decision.later", later), ("decision.seats", seats),
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
-            ("decision.log", Sample.decision(cause, [.node(.logAccepted(Sample.n3))], full: false)),
+            ("decision.log", Sample.decision(cause, Sample.logEvents, full: false)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
         ]
     }()

@@ -90,7 +90,9 @@ extension Sample {
     }()
 
     /// At least one event of each type.
-    static let events = firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents
+    static let events =
+        firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents + logEvents
+    static let logEvents: [Event] = [.node(.logAccepted(n3))]
 
     /// The events of the first release. Their golden file never changes.
     static let firstEvents: [Event] =

@@ -1,8 +1,10 @@
 package import MusterCommandLine
+package import MusterGateway
 package import MusterHTTP
 import MusterJournal
 import MusterLogChoice
 import MusterModel
+import MusterRemote
 package import MusterRuntime
 import MusterViews
 
@@ -12,6 +14,8 @@ package struct ConsoleServer: Sendable {
     let log: SharedLog
     /// The persons who may send requests; nil if the server accepts none.
     let tokens: TokenFile?
+    /// Nil if the log itself is not served. Otherwise every client needs a credential.
+    private let gateway: Gateway?
     private let call: Invocation
     private let cache: AnswerCache
     private let process: ProcessMetrics
@@ -19,7 +23,11 @@ package struct ConsoleServer: Sendable {
     /// The description of the API. It never changes while the server runs.
     private let description: HTTPResponse
 
-    package init(_ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?) {
+    package init(
+        _ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?,
+        gateway: Gateway? = nil
+    ) {
+        self.gateway = gateway
         self.call = call
         self.router = router
         self.log = log
@@ -27,7 +35,8 @@ package struct ConsoleServer: Sendable {
         cache = AnswerCache(call.program, log)
         process = ProcessMetrics(call: call)
         let document = OpenAPIDocument(
-            version: call.program.version, base: router.base, commands: router.commands)
+            version: call.program.version, base: router.base, commands: router.commands,
+            servesLog: router.servesLog)
         description = .json(document.value)
     }
 
@@ -37,7 +46,13 @@ package struct ConsoleServer: Sendable {
     package func services(
         _ server: HTTPServer, begin: @escaping @Sendable () -> Void = {}
     ) -> [Service] {
-        [
+        let ofLog = gateway.map { gateway in
+            [
+                Service("gateway") { await gateway.run() },
+                Service("credentials") { await gateway.keeper.watch(server) },
+            ]
+        }
+        return (ofLog ?? []) + [
             Service("log") { await log.run() },
             Service("server") {
                 begin()
@@ -60,22 +75,41 @@ package struct ConsoleServer: Sendable {
     /// Answers a request and counts the response by its route.
     package func reply(to request: HTTPRequest) -> HTTPServer.Reply {
         let route = router.route(request)
-        switch reply(to: route) {
-        case .prompt(let response):
-            counts.note(route.name, status: response.status, after: .zero)
-            return .prompt(response.secured)
-        case .later(let answer):
-            return .later { request in
-                let begin = ContinuousClock.now
-                let response = await answer(request)
-                counts.note(route.name, status: response.status, after: .now - begin)
-                return response.secured
+        let reply =
+            if let gateway, !router.isProbe(request) {
+                gateway.keeper.reply(to: request) { self.reply(to: route, for: $0, gateway) }
+            } else {
+                self.reply(to: route)
             }
+        return reply.map { [counts, name = route.name] response, length in
+            // The time that a reader waits for records says nothing about the server.
+            counts.note(name, status: response.status, after: name == "log-fetch" ? nil : length)
+            return response.secured
         }
+    }
+
+    /// What each role may do with each route.
+    private func reply(to route: ServeRouter.Route, for grant: Grant, _ gateway: Gateway)
+        -> HTTPServer.Reply
+    {
+        let holder = grant.holder
+        switch route {
+        case .log(let operation): return gateway.reply(to: operation, grant)
+        case .publish: return gateway.publish(as: grant)
+        case .answer, .openAPI: return reply(to: route)
+        case .request(let command, let arguments):
+            if holder.role == .operator {
+                return .later { await ask(command, arguments, $0, as: holder.name) }
+            }
+        case .readiness, .metrics, .server, .query, .events:
+            if !holder.role.isOfCluster { return reply(to: route) }
+        }
+        return .prompt(.problem(403, "the \(holder) may not use \(route.name)"))
     }
 
     private func reply(to route: ServeRouter.Route) -> HTTPServer.Reply {
         switch route {
+        case .log, .publish: .prompt(.problem(404, "the log is not served here"))
         case .answer(let response): .prompt(response)
         case .readiness(let isVerbose): .prompt(readiness(isVerbose: isVerbose))
         case .server: .prompt(server)
@@ -101,10 +135,7 @@ package struct ConsoleServer: Sendable {
         guard words.count == 2, words[0].lowercased() == "bearer" else {
             return .problem(401, "requests need a bearer token").with("WWW-Authenticate", "Bearer")
         }
-        let type = (request.header("content-type") ?? "").lowercased().prefix { $0 != ";" }
-        guard type == "application/json" else {
-            return .problem(415, "the body of a request is application/json")
-        }
+        if let refusal = Self.refusal(ofBody: request) { return refusal }
         do throws(CommandError) {
             guard let owner = try tokens?.owner(of: String(words[1])) else {
                 call.logger.warning(
@@ -112,6 +143,24 @@ package struct ConsoleServer: Sendable {
                 return .problem(401, "the token is not known")
                     .with("WWW-Authenticate", "Bearer error=\"invalid_token\"")
             }
+            return await ask(command, arguments, request, as: owner)
+        } catch {
+            return .problem(error)
+        }
+    }
+
+    private static func refusal(ofBody request: HTTPRequest) -> HTTPResponse? {
+        let type = (request.header("content-type") ?? "").lowercased().prefix { $0 != ";" }
+        return type == "application/json"
+            ? nil : .problem(415, "the body of a request is application/json")
+    }
+
+    private func ask(
+        _ command: MusterCommandLine.Command, _ arguments: [String], _ request: HTTPRequest,
+        as owner: Principal
+    ) async -> HTTPResponse {
+        if let refusal = Self.refusal(ofBody: request) { return refusal }
+        do throws(CommandError) {
             let asked = try APICall(
                 command, arguments: arguments, try RequestBody.fields(request.body),
                 fixed: ["--as=\(owner.text)"])
@@ -135,7 +184,7 @@ package struct ConsoleServer: Sendable {
     private var server: HTTPResponse {
         .json([
             "version": .text(call.program.version), "now": .time(SystemClock.wallMilliseconds()),
-            "allowsRequests": .flag(tokens != nil),
+            "allowsRequests": .flag(tokens != nil || gateway != nil),
         ])
     }
 
@@ -178,7 +227,9 @@ package struct ConsoleServer: Sendable {
         case .loading(let done, let total):
             .readiness(false, isVerbose, "the journal is being read: \(done) of \(total) records")
         case .listening: .readiness(false, isVerbose, "the newest heartbeats are being read")
-        case .following: .readiness(true, isVerbose, "the projection is up to date")
+        case .following:
+            gateway?.trouble.map { .readiness(false, isVerbose, $0) }
+                ?? .readiness(true, isVerbose, "the projection is up to date")
         case .failing(let error, let since):
             .readiness(false, isVerbose, "since \(Messages.moment(since)): \(error.message.text)")
         }
@@ -187,9 +238,7 @@ package struct ConsoleServer: Sendable {
 
 extension HTTPResponse {
     static func json(_ value: ResultValue, status: Int = 200) -> HTTPResponse {
-        HTTPResponse(
-            status, headers: [.init("Content-Type", "application/json")],
-            .whole(HTTPBody(Array((JSONRendering.line(value) + "\n").utf8))))
+        HTTPResponse(status, json: Array((JSONRendering.line(value) + "\n").utf8))
     }
 
     static func readiness(_ isReady: Bool, _ isVerbose: Bool, _ detail: String) -> HTTPResponse {

@@ -45,27 +45,37 @@ package enum ListenOptions {
     ].map(\.asSetting)
 
     /// Returns the settings of the server; nil if no address was given.
-    package static func settings(_ call: Invocation) throws -> HTTPSettings? {
-        guard let text = call.text("listen") else { return nil }
+    ///
+    /// - Parameters:
+    ///   - option: the one with the address.
+    ///   - own: makes the certificate and the key if the options name none.
+    package static func settings(
+        _ call: Invocation, option: String = "listen",
+        own: ((ListenAddress) throws -> HTTPSettings.Security)? = nil
+    ) throws -> HTTPSettings? {
+        guard let text = call.text(option) else { return nil }
         guard let address = ListenAddress(text) else {
             throw CommandError.usage(
-                "--listen needs HOST:PORT, not \"\(text)\"",
+                "--\(option) needs HOST:PORT, not \"\(text)\"",
                 advice: "use for example \(standard), or 0.0.0.0:6878 for all networks")
         }
         var settings = HTTPSettings(address: address)
-        settings.security = try security(call)
+        let made = call.text("listen-certificate") == nil ? try own?(address) : nil
+        settings.security = try security(call, made)
         if settings.security != nil {
-            settings.readSecurity = { try security(call) }
+            settings.readSecurity = { try security(call, made) }
             settings.logger = call.logger
         }
         return settings
     }
 
-    private static func security(_ call: Invocation) throws -> HTTPSettings.Security? {
+    private static func security(_ call: Invocation, _ made: HTTPSettings.Security?) throws
+        -> HTTPSettings.Security?
+    {
         func read(_ option: String) throws(CommandError) -> [UInt8]? {
             try call.text(option).map(call.context.read)
         }
-        guard let certificate = try read("listen-certificate") else {
+        guard let certificate = try read("listen-certificate") ?? made?.certificate else {
             if let option = ["listen-key", "listen-authority"].first(where: { call.text($0) != nil }
             ) {
                 throw CommandError.usage("--\(option) needs --listen-certificate")
@@ -73,7 +83,7 @@ package enum ListenOptions {
             return nil
         }
         return HTTPSettings.Security(
-            certificate: certificate, key: try read("listen-key") ?? certificate,
+            certificate: certificate, key: try read("listen-key") ?? made?.key ?? certificate,
             authorities: try read("listen-authority"))
     }
 

@@ -32,12 +32,14 @@ package final class MonitoringServer: Sendable {
     /// Runs the work until the command is stopped. The server listens only if the command has the
     /// option for it.
     ///
-    /// - Parameter log: the process is ready only while this log answers.
+    /// - Parameters:
+    ///   - log: the process is ready only while this log answers.
+    ///   - others: services that stop before the work.
     package func run(
         _ name: String, on log: (any EventLog)? = nil, stopLimit: Duration? = .seconds(30),
-        _ work: @escaping @Sendable () async throws -> Void
+        beside others: [Service] = [], _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
-        var services = [Service(name, run: work)]
+        var services = [Service(name, run: work)] + others
         if let settings = try ListenOptions.settings(call) {
             let listener = try HTTPServer.start(settings) { [self] in
                 .prompt(answer($0).secured)
@@ -84,7 +86,8 @@ package final class MonitoringServer: Sendable {
             page.add("muster_ready", .gauge, "Whether the process is at work.", isReady ? 1 : 0)
             write(&page)
             return HTTPResponse(200, "text/plain; version=0.0.4", page.text)
-        case .server, .openAPI, .query, .request, .events: return .problem(404, "not served here")
+        case .server, .openAPI, .query, .request, .events, .publish, .log:
+            return .problem(404, "not served here")
         }
     }
 }
@@ -92,14 +95,14 @@ package final class MonitoringServer: Sendable {
 extension HTTPServer {
     /// Starts to listen. An error is converted to an error of a command.
     package static func start(
-        _ settings: HTTPSettings, _ handler: @escaping Handler
+        _ settings: HTTPSettings, option: String = "listen", _ handler: @escaping Handler
     ) throws -> HTTPServer {
         do throws(HTTPServerError) {
             return try HTTPServer(settings, handler)
         } catch {
             throw CommandError(
                 .failed, "\(error.description)",
-                advice: error.isTaken ? "give another port with --listen" : nil)
+                advice: error.isTaken ? "give another port with --\(option)" : nil)
         }
     }
 }

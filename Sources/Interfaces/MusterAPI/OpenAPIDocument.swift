@@ -8,6 +8,7 @@ struct OpenAPIDocument {
     /// The segments before the path of the API.
     let base: [String]
     let commands: APICommands
+    let servesLog: Bool
 
     var value: ResultValue {
         let queries = commands.queries.map { path($0, under: "") }
@@ -24,7 +25,8 @@ struct OpenAPIDocument {
             "servers": .array([
                 ["url": .text("/" + (base + ["api", "v1"]).joined(separator: "/"))]
             ]),
-            "paths": .object(queries + requests + [events]),
+            "paths": .object(queries + requests + [events] + (servesLog ? [Self.publish] : [])),
+            "security": servesLog ? .array([["token": .array([])]]) : nil,
             "components": [
                 "schemas": ["problem": Self.problem],
                 "securitySchemes": ["token": ["type": "http", "scheme": "bearer"]],
@@ -84,7 +86,8 @@ struct OpenAPIDocument {
     ) -> ResultValue {
         var result = command.shape?.schema ?? [:]
         if command.layout == nil { result = ["type": "array", "items": result] }
-        let responses = statuses.map { status -> ResultValue.Member in
+        let all = Set(statuses + (servesLog ? [401, 403, 429] : [])).sorted()
+        let responses = all.map { status -> ResultValue.Member in
             let problem: ResultValue = ["$ref": "#/components/schemas/problem"]
             var content: [ResultValue.Member] = []
             // A rejected request has a result, too.
@@ -136,7 +139,7 @@ struct OpenAPIDocument {
         parameter(argument.name, argument.summary, schema(argument.kind), isInPath: true)
     }
 
-    private static func parameter(
+    static func parameter(
         _ name: String, _ summary: String?, _ schema: ResultValue, isInPath: Bool = false
     ) -> ResultValue {
         [
@@ -175,7 +178,7 @@ struct OpenAPIDocument {
         "required": .texts(["title", "status", "detail"]),
     ]
 
-    private static func meaning(_ status: Int) -> String {
+    static func meaning(_ status: Int) -> String {
         switch status {
         case 200: "the result"
         case 202: "sent; the outcome is still to come"
@@ -186,6 +189,7 @@ struct OpenAPIDocument {
         case 409: "refused: the cluster's state does not allow it"
         case 413: "the body is too long"
         case 415: "the body is no JSON"
+        case 429: "the credential has too many requests or connections"
         default: "the log does not answer, or too many clients ask"
         }
     }

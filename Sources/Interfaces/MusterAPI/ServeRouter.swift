@@ -1,6 +1,7 @@
 package import MusterCommandLine
 import MusterConsole
 package import MusterHTTP
+package import MusterRemote
 import MusterRuntime
 import MusterViews
 
@@ -27,6 +28,10 @@ package struct ServeRouter: Sendable {
         /// A request for a change, with its parameters in the body.
         case request(Command, arguments: [String])
         case events(cluster: String?)
+        /// CloudEvents of a service.
+        case publish
+        /// A question of a program that has this server as its log.
+        case log(LogQuestion.Operation)
 
         /// A label for metrics. It never contains text from the client.
         package var name: String {
@@ -39,6 +44,8 @@ package struct ServeRouter: Sendable {
             case .query(let call): call.words.first ?? ""
             case .request(let command, _): command.name
             case .events: "events"
+            case .publish: "publish"
+            case .log(let operation): "log-" + operation.rawValue
             }
         }
     }
@@ -46,8 +53,9 @@ package struct ServeRouter: Sendable {
     let scope: Scope
     /// The segments before every path, unless a proxy removes them.
     let base: [String]
-    let hosts: HTTPGuard
-    let needsCertificate: Bool
+    private var hosts: HTTPGuard
+    private var needsCertificate: Bool
+    private(set) var servesLog = false
 
     package init(
         _ scope: Scope, base: [String] = [], hosts: HTTPGuard = HTTPGuard(names: []),
@@ -59,6 +67,14 @@ package struct ServeRouter: Sendable {
         self.needsCertificate = needsCertificate
     }
 
+    /// The same with the routes of the log. Credentials take the place of the checks of host names and
+    /// certificates.
+    package var withLog: ServeRouter {
+        var router = self
+        (router.hosts, router.needsCertificate, router.servesLog) = (hosts.forAnyName, false, true)
+        return router
+    }
+
     /// The commands of the API; none if it is not served.
     var commands: APICommands {
         guard case .console(let commands, _) = scope else { return .init(among: [], requests: []) }
@@ -67,10 +83,18 @@ package struct ServeRouter: Sendable {
 
     package var home: String { "/" + base.map { HTTPTarget.encode($0) + "/" }.joined() }
 
+    /// Whether the request is a health check whose answer discloses nothing.
+    func isProbe(_ request: HTTPRequest) -> Bool {
+        request.query.isEmpty && [["livez"], ["readyz"]].contains(path(of: request))
+    }
+
+    private func path(of request: HTTPRequest) -> [String] {
+        Array(request.path.trimmingPrefix(base))
+    }
+
     /// Returns the route of a request.
     package func route(_ request: HTTPRequest) -> Route {
-        var path = request.path
-        if !base.isEmpty, path.starts(with: base) { path.removeFirst(base.count) }
+        let path = path(of: request)
         // Orchestrators use any host name and have no certificate. The responses disclose nothing.
         if path == ["livez"] {
             return Self.ifRead(request, .answer(HTTPResponse(200, "text/plain", "ok\n")))
@@ -79,13 +103,16 @@ package struct ServeRouter: Sendable {
             let isVerbose = request.query.contains { $0.name == "verbose" }
             return Self.ifRead(request, .readiness(isVerbose: isVerbose))
         }
-        if needsCertificate, !request.hasCertificate {
+        if needsCertificate, request.certificateName == nil {
             return .answer(.problem(403, "this server needs a client certificate that it trusts"))
         }
         if let refusal = hosts.refusal(of: request) { return .answer(refusal) }
         if path == ["metrics"] { return Self.ifRead(request, .metrics) }
         guard case .console(_, let allowsRequests) = scope else {
             return .answer(Self.absent(path, "this process serves /livez, /readyz and /metrics"))
+        }
+        if servesLog, let route = Self.ofLog(path) {
+            return request.method == "POST" ? route : .answer(Self.wrongMethod("POST"))
         }
         if path.starts(with: ["api", "v1"]) {
             return api(Array(path.dropFirst(2)), request, allowsRequests)
@@ -103,7 +130,13 @@ package struct ServeRouter: Sendable {
 
     /// Returns the route if the request only reads. Other methods are rejected.
     private static func ifRead(_ request: HTTPRequest, _ route: Route) -> Route {
-        ["GET", "HEAD"].contains(request.method) ? route : .answer(wrongMethod("GET, HEAD"))
+        request.isReading ? route : .answer(wrongMethod("GET, HEAD"))
+    }
+
+    private static func ofLog(_ path: [String]) -> Route? {
+        if path == ["api", "v1", "publish"] { return .publish }
+        guard let last = path.last, path.dropLast() == LogQuestion.path[...] else { return nil }
+        return LogQuestion.Operation(rawValue: last).map(Route.log)
     }
 
     // MARK: API

@@ -1,7 +1,8 @@
 package import MusterCommandLine
+package import MusterGateway
 import MusterLog
 package import MusterModel
-import MusterReading
+package import MusterRemote
 import MusterRuntime
 
 /// The persons who may send requests: a file with a name and a token on each line.
@@ -27,6 +28,11 @@ package struct TokenFile: Sendable {
     ///
     /// - Returns: whether the file contains a token.
     package func check() throws(CommandError) -> Bool { try !read().isEmpty }
+
+    /// The persons as credentials with this role.
+    package func grants(as role: Holder.Role) throws(CommandError) -> [Grant] {
+        try read().map { Grant(Holder(role, $0.value), tokenHash: $0.key, created: .zero) }
+    }
 
     func owner(of token: String) throws(CommandError) -> Principal? {
         try read()[SHA256.hash(of: Array(token.utf8))]

@@ -34,15 +34,18 @@ public struct Cluster: Sendable {
     /// The cluster need not exist. It is created by the first message about it.
     ///
     /// - Parameter url: `kafka://HOST:PORT[,HOST:PORT]/PREFIX` (librdkafka's properties in the
-    ///   environment, as `MUSTER_KAFKA_…`), or `sqlite:PATH`.
+    ///   environment, as `MUSTER_KAFKA_…`), `sqlite:PATH`, or `https://HOST:PORT` (with the file
+    ///   that `MUSTER_CREDENTIAL` names).
     /// - Throws: `ClientError`: `invalid` for an invalid name, or an error of the log.
     public init(_ name: String, log url: String) async throws {
+        try await self.init(name, log: url, credential: nil)
+    }
+
+    /// The same with the file of `muster token create`, for a log over HTTPS.
+    public init(_ name: String, log url: String, credential: String?) async throws {
         let id: ClusterID = try ClientError.name(name, "cluster")
         let log = try await ClientError.translating {
-            // A typing error must not create a new log.
-            let existing = try await LogChoice.open(url, for: .read)
-            await existing.close()
-            return try await LogChoice.open(url, for: .write)
+            try await LogChoice.open(url, for: .publish, credential: credential)
         }
         self.init(id, log: log, logger: Logger(level: .warning))
     }
@@ -61,9 +64,15 @@ public struct Cluster: Sendable {
 
     /// The current membership.
     public func membership() async throws -> Membership {
-        try await ClientError.translating {
-            let follower = try await ClusterFollower(id, log, readers)
-            return Membership(follower.state, id)
+        try await ClientError.translating { try await follow().membership }
+    }
+
+    /// Reads the journal, or the members view if a server allows no more.
+    func follow() async throws -> any MembershipFollower {
+        do {
+            return try await ClusterFollower(id, log, readers)
+        } catch LogError.permission where log.generation != nil {
+            return try await ViewFollower(id, log, readers)
         }
     }
 

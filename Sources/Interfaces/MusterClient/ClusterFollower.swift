@@ -4,7 +4,7 @@ internal import MusterLog
 internal import MusterModel
 
 /// Follows the journal of one cluster. Used by one task at a time.
-final class ClusterFollower {
+final class ClusterFollower: MembershipFollower {
     private let id: ClusterID
     private let pool: ReaderPool
     private let reader: any LogReader
@@ -34,6 +34,10 @@ final class ClusterFollower {
     var state: ClusterState? {
         projection.reader.state(of: id).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
     }
+
+    var membership: Membership { Membership(state, id) }
+
+    func readOn() async throws { _ = try await next(waitingUpTo: .seconds(10)) }
 
     /// The new decisions; empty at the time limit, and while the log does not answer.
     func next(waitingUpTo limit: Duration) async throws -> [HistoryEntry] {

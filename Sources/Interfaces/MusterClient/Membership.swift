@@ -5,6 +5,9 @@ internal import MusterRuntime
 internal import MusterWire
 
 /// The membership of a cluster.
+///
+/// The credential of a node or an observer shows only the nodes that have announced themselves, and their
+/// groups. `version` is 0 then, and `isFrozen` is false.
 public struct Membership: Hashable, Sendable {
     /// The cluster's name.
     public let cluster: String
@@ -84,8 +87,29 @@ public struct Membership: Hashable, Sendable {
         sequence = state?.head.sequence.value ?? 0
         version = state?.membershipVersion.value ?? 0
         isFrozen = state?.freeze != nil
-        nodes = state.map { state in state.nodes.keys.compactMap { Node(state, $0) } } ?? []
+        nodes =
+            state.map { state in
+                state.nodes.keys.compactMap { MemberRecord(state, $0).map(Node.init) }
+            } ?? []
         groups = state?.groups.map { Group($0.key, $0.value) } ?? []
+    }
+
+    /// - Parameter members: the members view, by name.
+    init(_ members: [MemberRecord], _ id: ClusterID) {
+        (cluster, version, isFrozen) = (id.text, 0, false)
+        sequence = members.map(\.sequence.value).max() ?? 0
+        nodes = members.map(Node.init)
+        let all = members.flatMap { member in member.groups.map { (node: member.node, entry: $0) } }
+        groups = Dictionary(grouping: all, by: \.entry.group).sorted { $0.key < $1.key }.map {
+            group, places in
+            // An earlier leader's record may not have been replaced yet.
+            let leader = places.filter(\.entry.leader)
+                .max { $0.entry.term ?? Term(0) < $1.entry.term ?? Term(0) }
+            return Group(
+                name: group.text, leader: leader?.node.text, term: leader?.entry.term?.value ?? 0,
+                voters: places.filter { $0.entry.role == .voter }.map(\.node.text),
+                learners: places.filter { $0.entry.role == .learner }.map(\.node.text))
+        }
     }
 
     /// Whether both are equal except for their decision.
@@ -96,9 +120,8 @@ public struct Membership: Hashable, Sendable {
 }
 
 extension Membership.Node {
-    fileprivate init?(_ state: ClusterState, _ id: NodeID) {
-        guard let record = MemberRecord(state, id) else { return nil }
-        name = id.text
+    fileprivate init(_ record: MemberRecord) {
+        name = record.node.text
         standing = Membership.Standing(record.membership)
         status = Membership.Status(record.liveness)
         role = NodeRole(record.role)

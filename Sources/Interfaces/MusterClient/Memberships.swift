@@ -17,7 +17,7 @@ public struct Memberships: AsyncSequence, Sendable {
     /// Follows the journal.
     public struct Iterator: AsyncIteratorProtocol {
         private let cluster: Cluster
-        private var follower: ClusterFollower?
+        private var follower: (any MembershipFollower)?
         private var shown: Membership?
 
         init(_ cluster: Cluster) { self.cluster = cluster }
@@ -36,24 +36,28 @@ public struct Memberships: AsyncSequence, Sendable {
         }
 
         private mutating func find() async throws -> Membership {
-            let follower = try await begin()
             while true {
-                let membership = Membership(follower.state, cluster.id)
+                let follower = try await begin()
+                let membership = follower.membership
                 if shown.map({ !$0.isLike(membership) }) ?? true {
                     shown = membership
                     return membership
                 }
-                _ = try await follower.next(waitingUpTo: .seconds(10))
+                do {
+                    try await follower.readOn()
+                } catch LogError.replaced {
+                    self.follower = nil
+                }
             }
         }
 
         /// Waits until the log answers for the first time.
-        private mutating func begin() async throws -> ClusterFollower {
+        private mutating func begin() async throws -> any MembershipFollower {
             if let follower { return follower }
             var pause = Duration.milliseconds(100)
             while true {
                 do {
-                    let begun = try await ClusterFollower(cluster.id, cluster.log, cluster.readers)
+                    let begun = try await cluster.follow()
                     follower = begun
                     return begun
                 } catch let error as LogError where error.isTransient {
@@ -63,4 +67,13 @@ public struct Memberships: AsyncSequence, Sendable {
             }
         }
     }
+}
+
+/// Keeps the membership of one cluster up to date. Used by one task at a time.
+protocol MembershipFollower: AnyObject {
+    /// The membership as far as it was read.
+    var membership: Membership { get }
+
+    /// Waits for some seconds, or until something was read.
+    func readOn() async throws
 }

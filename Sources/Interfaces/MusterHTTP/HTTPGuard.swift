@@ -4,14 +4,22 @@
 /// then sends that name as `Host`. Therefore a host name is accepted only if it was configured. An
 /// address is always accepted, because it cannot be rebound.
 package struct HTTPGuard: Sendable {
-    /// The host names under which clients may reach the server, in lower case.
-    private let names: Set<String>
+    /// The host names under which clients may reach the server, in lower case; nil: any.
+    private var names: Set<String>?
     /// The proxies that tell under which host and port a client has reached them.
     private let proxies: [AddressRange]
 
     package init(names: some Sequence<String>, proxies: [AddressRange] = []) {
         self.names = Set(names.map { $0.lowercased() })
         self.proxies = proxies
+    }
+
+    /// The same for a server with TLS that asks every client for a credential. A rebound name gains
+    /// nothing there.
+    package var forAnyName: HTTPGuard {
+        var open = self
+        open.names = nil
+        return open
     }
 
     /// Returns the error response for a request that is rejected; nil if it is accepted.
@@ -54,7 +62,7 @@ package struct HTTPGuard: Sendable {
     private func isKnown(_ host: String) -> Bool {
         let isAddress = host.contains(":") || host.allSatisfy { "0123456789.".contains($0) }
         return (isAddress && !host.isEmpty) || host == "localhost" || host.hasSuffix(".localhost")
-            || names.contains(host)
+            || names?.contains(host) ?? true
     }
 
     /// Returns the host of `HOST[:PORT]`, in lower case and without brackets.

@@ -22,8 +22,11 @@ package struct HTTPRequest: Sendable {
     package var body: [UInt8] = []
     /// The client's address, without its port.
     package var peer = ""
-    /// Whether the client presented a certificate that the server trusts.
-    package var hasCertificate = false
+    /// The common name of the client's certificate; nil if it has none that the server trusts.
+    package var certificateName: String?
+    /// Says whose the connection is, and returns how many connections this client has. Call it only
+    /// while the request is being answered.
+    package var claim: @Sendable (_ owner: String) -> Int = { _ in 1 }
 
     package init(_ method: String, _ target: HTTPTarget, headers: [Field] = []) {
         self.method = method
@@ -43,6 +46,8 @@ package struct HTTPRequest: Sendable {
     package func list(_ name: String) -> [String] {
         headers.filter { $0.name == name }.flatMap { $0.value.split(separator: ",") }.map(\.trimmed)
     }
+
+    package var isReading: Bool { method == "GET" || method == "HEAD" }
 
     var announcesBody: Bool {
         headers.contains {
@@ -92,7 +97,8 @@ package struct HTTPTarget: Hashable, Sendable {
         self.query = query
     }
 
-    private static func decode(_ text: Substring, isForm: Bool = false) -> String? {
+    /// Replaces the escape sequences of a text; nil if one is malformed or not UTF-8.
+    package static func decode(_ text: Substring, isForm: Bool = false) -> String? {
         var bytes: [UInt8] = []
         var rest = text.utf8[...]
         while let byte = rest.popFirst() {

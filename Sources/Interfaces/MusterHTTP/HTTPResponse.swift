@@ -1,8 +1,8 @@
 internal import CLibmicrohttpd
 internal import MusterRuntime
 
-/// The response to a request.
-package struct HTTPResponse: Sendable {
+/// The response to a request. A refusal may be thrown.
+package struct HTTPResponse: Sendable, Error {
     /// The content after the headers.
     package enum Content: Sendable {
         case whole(HTTPBody)
@@ -23,6 +23,12 @@ package struct HTTPResponse: Sendable {
     package init(_ status: Int, _ type: String, _ text: String) {
         let headers = [HTTPRequest.Field("Content-Type", type + "; charset=utf-8")]
         self.init(status, headers: headers, .whole(HTTPBody(Array(text.utf8))))
+    }
+
+    /// Creates a response with a JSON document.
+    package init(_ status: Int, json: [UInt8]) {
+        self.init(
+            status, headers: [.init("Content-Type", "application/json")], .whole(HTTPBody(json)))
     }
 
     /// Returns the same response with one more header.

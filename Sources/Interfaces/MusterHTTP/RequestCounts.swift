@@ -22,12 +22,12 @@ package final class RequestCounts: Sendable {
 
     package init() {}
 
-    /// Counts a response.
-    package func note(_ route: String, status: Int, after length: Duration) {
-        let seconds = length / .seconds(1)
-        let bucket = Self.limits.firstIndex { seconds <= $0 } ?? Self.limits.count
+    /// Counts a response, and its duration if it has one.
+    package func note(_ route: String, status: Int, after length: Duration?) {
         state.withLock { state in
             state.answers[Key(route: route, status: status), default: 0] += 1
+            guard let seconds = length.map({ $0 / .seconds(1) }) else { return }
+            let bucket = Self.limits.firstIndex { seconds <= $0 } ?? Self.limits.count
             state.lengths[bucket] += 1
             state.sum += seconds
         }

@@ -22,7 +22,7 @@ extension CommandError {
         let code: ExitCode =
             switch error {
             case .unavailable, .full, .missing, .notALog, .incompatible, .damaged, .unsafePlace,
-                .topicMissing, .closed, .tooLarge, .offsetOutOfRange, .refused:
+                .topicMissing, .closed, .tooLarge, .offsetOutOfRange, .refused, .replaced:
                 .unreachable
             case .permission: .notPermitted
             case .badURL, .badProperty: .usage

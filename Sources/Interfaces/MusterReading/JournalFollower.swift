@@ -41,7 +41,7 @@ package final class JournalFollower {
     /// The new decisions; empty if none arrived in time.
     package func next(waitingUpTo limit: Duration) async throws -> [Entry] {
         var entries: [Entry] = []
-        for batch in try await reader.next(max: 1024, waitingUpTo: limit) {
+        for batch in try await batches(waitingUpTo: limit) {
             var before: ClusterState?
             try projection.read(batch) { state, _ in
                 // A cluster begins with its first decision.
@@ -51,6 +51,16 @@ package final class JournalFollower {
             }
         }
         return entries
+    }
+
+    /// A server that restarts ends no wait, as little as a broker does.
+    private func batches(waitingUpTo limit: Duration) async throws -> [RecordBatch] {
+        do {
+            return try await reader.next(max: 1024, waitingUpTo: limit)
+        } catch .unavailable {
+            try await Task.sleep(for: min(limit, .milliseconds(500)))
+            return []
+        }
     }
 
     /// Closes the reader.

@@ -23,13 +23,14 @@ package enum Table {
         examples: [
             .init("status", "show the health of all clusters"), .init("nodes", "list the nodes"),
         ],
-        options: [CommonOptions.log, CommonOptions.kafka],
+        options: [CommonOptions.log, CommonOptions.credential, CommonOptions.kafka],
         sections: [
             .init(
                 "Run",
                 [
                     DevCommand.command, DemoCommand.command, ManagerCommand.command,
-                    AgentCheck.command, ServeCommand.command, SimulatorProgram.command,
+                    AgentCheck.command, ServeCommand.command, TokenCommands.command,
+                    SimulatorProgram.command,
                 ]),
             .init(
                 "Show the current state",

@@ -5,8 +5,7 @@ internal import MusterWire
 // in the partitions that follow from the number in the journal's header.
 
 extension EventLog {
-    /// The number of partitions among which the clusters are distributed; nil if there is no journal.
-    /// Needs only the permission to see the topic.
+    /// The default for backends that have to look at the journal.
     package func journalPartitionCount() async throws(LogError) -> Int32? {
         guard let count = try await partitionCounts()[.journal] else { return nil }
         if count == 1 { return count }

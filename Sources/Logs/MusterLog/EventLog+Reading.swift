@@ -92,9 +92,9 @@ extension EventLog {
 
     /// Whether there is a record at one of the offsets. Gaps at the end of a partition are short, so
     /// the search begins there.
-    private func hasRecord(
+    package func hasRecord(
         in range: Range<Offset>, of partition: TopicPartition
-    ) async throws -> Bool {
+    ) async throws(LogError) -> Bool {
         for offset in (range.lowerBound.value..<range.upperBound.value).reversed() {
             if try await readOne(Position(partition, Offset(offset))) != nil { return true }
         }

@@ -3,8 +3,8 @@ package import MusterModel
 /// The log in which Muster stores all data: topics with partitions. Each partition is an ordered
 /// sequence of records.
 ///
-/// This is the only interface between Muster and its storage. The backends are memory, SQLite and
-/// Kafka, and a wrapper that injects faults. One set of contract tests runs against all of them.
+/// This is the only interface between Muster and its storage. The backends are memory, SQLite, Kafka,
+/// HTTPS, and a wrapper that injects faults. One set of contract tests runs against all of them.
 /// Every backend guarantees:
 ///
 /// - The order of a partition is the same for every reader in every process, and never changes.
@@ -22,6 +22,10 @@ package protocol EventLog: AnyObject, Sendable {
 
     /// The library of the backend and its version, for display.
     var library: String { get }
+
+    /// Tells the log that has answered last from an earlier or restored one at the same URL; nil if
+    /// the backend cannot.
+    var generation: Hash? { get }
 
     /// Appends a record without waiting for it.
     ///
@@ -70,6 +74,10 @@ package protocol EventLog: AnyObject, Sendable {
     /// The number of partitions of each existing topic. Needs only the permission to see them.
     func partitionCounts() async throws(LogError) -> [Topic: Int32]
 
+    /// The number of partitions among which the clusters are distributed; nil if there is no journal.
+    /// Needs only the permission to see the topic.
+    func journalPartitionCount() async throws(LogError) -> Int32?
+
     /// The topics that exist, in the order of `Topic`.
     func describeTopics() async throws(LogError) -> [TopicSettings]
 
@@ -99,6 +107,8 @@ extension EventLog {
     {
         nil
     }
+
+    package var generation: Hash? { nil }
 
     package var producerReplacements: AsyncStream<Void> { AsyncStream { $0.finish() } }
 

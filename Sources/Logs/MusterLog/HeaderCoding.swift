@@ -16,10 +16,27 @@ package enum HeaderCoding {
     /// text.
     package static func encode(_ headers: [Header]) -> [UInt8]? {
         if headers.isEmpty { return nil }
-        let isText = headers.allSatisfy {
-            isUTF8($0.name) && ($0.value.map(isUTF8) ?? true)
+        var text = HeaderText()
+        for header in headers {
+            header.name.withUnsafeBytes { name in header.value.borrow { text.add(name, $0) } }
         }
-        return isText ? encodeText(headers) : frames(of: headers)
+        return text.finish() ?? frames(of: headers)
+    }
+
+    /// The same for the headers of a record, without a copy of each.
+    package static func encode(headersOf batch: RecordBatch, at index: Int) -> [UInt8]? {
+        var text = HeaderText()
+        batch.eachHeader(at: index) { text.add($0, $1) }
+        return text.finish() ?? frames(of: batch, at: index)
+    }
+
+    /// The headers that `encode` has encoded.
+    package static func decode(_ bytes: [UInt8]?) -> [Header] {
+        var headers: [Header] = []
+        bytes?.withUnsafeBytes { bytes in
+            walk(bytes) { headers.append(Header(name: Array($0), value: $1.map(Array.init))) }
+        }
+        return headers
     }
 
     /// Calls `body` with each header that `encode` has encoded, in order. Name and value are
@@ -48,8 +65,9 @@ package enum HeaderCoding {
     }
 
     /// Whether the bytes are well-formed UTF-8.
-    package static func isUTF8(_ bytes: [UInt8]) -> Bool {
-        (try? UTF8Span(validating: bytes.span)) != nil  // the position of the error is not needed
+    package static func isUTF8(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        // The position of the error is not needed.
+        bytes.withMemoryRebound(to: UInt8.self) { (try? UTF8Span(validating: $0.span)) != nil }
     }
 
     /// Encodes headers in the second form, which is faster to write and to read; nil if there are none.
@@ -89,24 +107,30 @@ package enum HeaderCoding {
         return out.count > 1 ? out : nil
     }
 
-    private static func encodeText(_ headers: [Header]) -> [UInt8] {
-        var out: [UInt8] = []
-        out.reserveCapacity(512)
-        for header in headers {
-            out.append(out.isEmpty ? UInt8(ascii: "{") : UInt8(ascii: ","))
-            quote(header.name, into: &out)
-            out.append(UInt8(ascii: ":"))
-            if let value = header.value {
-                quote(value, into: &out)
-            } else {
-                out.append(contentsOf: "null".utf8)
-            }
-        }
-        out.append(UInt8(ascii: "}"))
-        return out
+    fileprivate static let digits = [UInt8]("0123456789abcdef".utf8)
+}
+
+/// Writes headers in the first form.
+private struct HeaderText {
+    private var out: [UInt8] = []
+
+    init() { out.reserveCapacity(512) }
+
+    mutating func add(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer?) {
+        out.append(out.isEmpty ? UInt8(ascii: "{") : UInt8(ascii: ","))
+        quote(name)
+        out.append(UInt8(ascii: ":"))
+        if let value { quote(value) } else { out.append(contentsOf: "null".utf8) }
     }
 
-    private static func quote(_ bytes: [UInt8], into out: inout [UInt8]) {
+    /// Nil if there is no header, or if one is not UTF-8.
+    mutating func finish() -> [UInt8]? {
+        if out.isEmpty { return nil }
+        out.append(UInt8(ascii: "}"))
+        return out.withUnsafeBytes(HeaderCoding.isUTF8) ? out : nil
+    }
+
+    private mutating func quote(_ bytes: UnsafeRawBufferPointer) {
         out.append(UInt8(ascii: "\""))
         defer { out.append(UInt8(ascii: "\"")) }
         // Nearly all names and values need no escapes.
@@ -121,15 +145,13 @@ package enum HeaderCoding {
                 out.append(byte)
             case 0..<0x20:
                 out.append(contentsOf: "\\u00".utf8)
-                out.append(digits[Int(byte >> 4)])
-                out.append(digits[Int(byte & 15)])
+                out.append(HeaderCoding.digits[Int(byte >> 4)])
+                out.append(HeaderCoding.digits[Int(byte & 15)])
             default:
                 out.append(byte)
             }
         }
     }
-
-    fileprivate static let digits = [UInt8]("0123456789abcdef".utf8)
 }
 
 /// Finds the names and values in the output of `HeaderCoding.encode`. Rejects all other input.

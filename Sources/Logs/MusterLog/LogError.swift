@@ -17,6 +17,9 @@ package enum LogError: Error, Hashable, Sendable {
     /// A position was deleted by retention, or is beyond the end because records were lost. The
     /// reader must choose a new position.
     case offsetOutOfRange(Position, kept: Range<Offset>)
+    /// Another log has taken the place of the one that a reader began with, so its positions mean
+    /// nothing. Start again.
+    case replaced(log: String)
     /// The topic or the partition does not exist. Create the topics. Do not try again before that.
     case topicMissing(log: String, TopicPartition)
     /// A topic exists with other settings. Stop: only a person can decide.
@@ -73,6 +76,7 @@ extension LogError: CustomStringConvertible {
                 + (limit.map { "at most \($0) bytes" } ?? Self.limitOfTopic)
         case .offsetOutOfRange(let position, let kept):
             Self.describe(position, kept)
+        case .replaced(let log): "the log \(log) was replaced or restored; start again"
         case .topicMissing(let log, let partition):
             "the log \(log) has no topic \(partition.topic.name) with a partition "
                 + "\(partition.partition); \(Self.remedy(for: partition.topic))"
@@ -112,7 +116,8 @@ extension LogError: CustomStringConvertible {
     }
 
     private static func permissions(of log: String) -> String {
-        log.hasPrefix("kafka:")
+        if log.hasPrefix("https:") { return "--credential, and `muster token list` at the server" }
+        return log.hasPrefix("kafka:")
             ? "the user and its permissions on the brokers"
             : "the owner and the mode of the file and its directory"
     }

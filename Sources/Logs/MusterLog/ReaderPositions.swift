@@ -9,6 +9,8 @@ package struct ReaderPositions: Sendable {
 
     package init() {}
 
+    package var all: [Position] { positions }
+
     package mutating func assign(_ partition: TopicPartition, from offset: Offset) {
         unassign(partition)
         let place = positions.firstIndex { partition < $0.partition } ?? positions.count

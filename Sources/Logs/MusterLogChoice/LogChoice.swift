@@ -2,6 +2,7 @@ import Glibc
 import MusterKafka
 package import MusterLog
 import MusterModel
+import MusterRemote
 import MusterRuntime
 import MusterSQLite
 
@@ -9,8 +10,10 @@ import MusterSQLite
 package enum LogChoice {
     /// The purpose for which a log is opened.
     package enum Access: Sendable {
-        /// Appending and reading. A missing log is created, without topics.
+        /// Everything that a manager does. A missing log is created, without topics.
         case write
+        /// Appending and reading. A missing log is an error, so that a typing error creates none.
+        case publish
         /// Only reading. A missing log is an error. Nothing is created or changed.
         case read
     }
@@ -18,15 +21,17 @@ package enum LogChoice {
     /// Opens a log. The caller must close it.
     ///
     /// - Parameters:
-    ///   - url: `sqlite:` and a path, `kafka://` with brokers and the prefix of the topics, or
-    ///     `memory:` for a new and empty log. `sqlite:` may be omitted if the path contains a slash
-    ///     or is the name of an existing file.
+    ///   - url: `sqlite:` and a path, `kafka://` with brokers and the prefix of the topics,
+    ///     `https://` with servers, or `memory:` for a new and empty log. `sqlite:` may be omitted if
+    ///     the path contains a slash or is the name of an existing file.
     ///   - properties: librdkafka's properties for a log on Kafka; nil: those of the environment
     ///     variables `MUSTER_KAFKA_…`.
+    ///   - credential: the file for a log over HTTPS; nil: that of `MUSTER_CREDENTIAL`.
     /// - Throws: `badURL`, `badProperty`, or an error of the backend: `missing`, `notALog`,
     ///   `permission`, …
     package static func open(
-        _ url: String, for access: Access, properties: [(name: String, value: String)]? = nil
+        _ url: String, for access: Access, properties: [(name: String, value: String)]? = nil,
+        credential: String? = nil
     ) async throws(LogError) -> any EventLog {
         if isPath(url) {
             return try await open("sqlite:" + url, for: access, properties: properties)
@@ -35,6 +40,9 @@ package enum LogChoice {
         let rest = url.dropFirst(backend.count + 1)
         guard backend.count < url.count else {
             throw .badURL(url, reason: "it does not say which kind of log; \(advice)")
+        }
+        if access == .publish && backend != "https" {
+            try await open(url, for: .read, properties: properties).close()
         }
         switch backend {
         case "sqlite":
@@ -50,9 +58,20 @@ package enum LogChoice {
         case "kafka":
             return try await KafkaLog.open(
                 url, properties: properties, mustExist: access == .read)
+        case "https":
+            if access == .write { throw RemoteLog.indirect(url) }
+            return try RemoteLog(url) { () throws(LogError) in
+                try Credential(file: credential, for: url)
+            }
         default:
             throw .badURL(url, reason: "there is no kind of log \"\(backend)\"; \(advice)")
         }
+    }
+
+    /// The path of a SQLite log; nil for the URL of another kind.
+    package static func file(of url: String) throws(LogError) -> String? {
+        guard isPath(url) || url.hasPrefix("sqlite:") else { return nil }
+        return try path(String(url.trimmingPrefix("sqlite:")), of: url)
     }
 
     private static func isPath(_ url: String) -> Bool {
@@ -61,7 +80,7 @@ package enum LogChoice {
     }
 
     private static let advice =
-        "give sqlite:PATH or kafka://HOST:PORT[,HOST:PORT]/PREFIX or memory:"
+        "give sqlite:PATH or kafka://HOST:PORT[,HOST:PORT]/PREFIX or memory: or https://HOST:PORT"
 
     private static func path(_ path: String, of url: String) throws(LogError) -> String {
         if path.isEmpty {

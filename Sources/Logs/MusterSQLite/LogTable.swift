@@ -1,3 +1,4 @@
+import Glibc
 import MusterLog
 import MusterModel
 
@@ -94,6 +95,17 @@ final class LogTable {
         let statement = try statement(.insert, record.partition, offset, time.milliseconds)
         let headers = HeaderCoding.encode(record.headers)
         try statement.run(binding: (4, record.key), (5, headers), (6, record.value))
+    }
+
+    /// The same for a record of a batch, with its headers in the form of `HeaderCoding`.
+    func insert(
+        _ view: RecordView, _ headers: [UInt8]?, at partition: TopicPartition, _ offset: Int64,
+        _ time: Timestamp
+    ) throws(LogError) {
+        let statement = try statement(.insert, partition, offset, time.milliseconds)
+        statement.bind(4, borrowing: view.key)
+        statement.bind(6, borrowing: view.value)
+        try statement.run(binding: (5, headers))
     }
 
     func cut(of partition: TopicPartition) throws(LogError) -> Cut {
@@ -222,8 +234,15 @@ final class LogTable {
 }
 
 extension Statement {
-    /// Binds the values and runs the statement. A value is bound as TEXT if it is UTF-8 without
+    /// Binds bytes that stay in place until the statement has run: as TEXT if they are UTF-8 without
     /// NUL, otherwise as a BLOB.
+    fileprivate func bind(_ place: Int32, borrowing bytes: UnsafeRawBufferPointer?) {
+        guard let bytes else { return bindNull(place) }
+        let hasZero = bytes.baseAddress.map { memchr($0, 0, bytes.count) != nil } ?? false
+        bind(place, bytes, isText: !hasZero && HeaderCoding.isUTF8(bytes))
+    }
+
+    /// Binds the values in that way, and runs the statement.
     func run(binding values: (Int32, [UInt8]?)...) throws(LogError) {
         try bind(values[...])
     }
@@ -237,17 +256,8 @@ extension Statement {
         // Recursion keeps the bytes of all values in place until the innermost call has run the
         // statement.
         try value.span.withUnsafeBytes { bytes throws(LogError) in
-            let isText = !value.span.containsZero && HeaderCoding.isUTF8(value)
-            bind(place, bytes, isText: isText)
+            bind(place, borrowing: bytes)
             try bind(values.dropFirst())
         }
-    }
-}
-
-extension Span<UInt8> {
-    fileprivate var containsZero: Bool {
-        var least: UInt8 = .max
-        for index in indices { least = Swift.min(least, self[unchecked: index]) }
-        return least == 0
     }
 }

@@ -190,9 +190,9 @@ class Site:
         self.bridge.ip("link add bridge0 type bridge", "link set bridge0 up")
         self.machines: list[Machine] = []
 
-    def new_machine(self) -> Machine:
+    def new_machine(self, number: int = 0) -> Machine:
         """A machine that is switched off."""
-        self.machines.append(Machine(self, len(self.machines) + 1))
+        self.machines.append(Machine(self, number or len(self.machines) + 1))
         return self.machines[-1]
 
     def __enter__(self) -> Self:

@@ -40,7 +40,7 @@ class ExistingClusterTests(unittest.TestCase):
                            "etcd-other": old.client, "log": muster.environment["MUSTER_LOG"]}.items():
             text = re.sub(rf"(?m)^{key}: .*", f"{key}: {value}", text)
         # These servers have no TLS. test_systemd_etcd.py follows the page with TLS and with the shipped hooks.
-        text = re.sub(r"(?m)^tls-.*\n", "", text)
+        text = re.sub(r"(?m)^(tls-|credential).*\n", "", text)
         path = muster.folder / f"agent-{name}.yaml"
         path.write_text(text)
         return path

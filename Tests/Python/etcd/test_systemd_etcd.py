@@ -80,7 +80,7 @@ class Authority:
 
 
 @unittest.skipIf(systemd_machines.lack(), systemd_machines.lack())
-class SystemdTests(unittest.TestCase):
+class SystemdCase(unittest.TestCase):
     def adopt(self) -> None:
         """Starts three members, and follows the page until step 3."""
         # The agents share the manager's log as other users.
@@ -101,11 +101,13 @@ class SystemdTests(unittest.TestCase):
 
     # Machines
 
-    def machine(self) -> Machine:
+    def machine(self, number: int = 0) -> Machine:
         """A running machine with Muster's package, Debian's folder for etcd, and the example's files."""
-        machine = self.site.new_machine()
+        machine = self.site.new_machine(number)
         (machine.folder / "usr/bin/muster").hardlink_to(self.program)
-        shutil.copy(ROOT / "packaging/systemd/muster-agent@.service", machine.folder / "units")
+        for unit in ("muster-agent@.service", "muster-manager.service"):
+            shutil.copy(ROOT / "packaging/systemd" / unit, machine.folder / "units")
+        machine.path("/etc/muster").mkdir()
         shutil.copy(ROOT / "packaging/systemd/muster.sysusers", machine.path("/srv/muster.conf"))
         shutil.copytree(FILES, machine.path("/srv/files"))
         machine.write("/etc/systemd/system/muster-agent@.service.d/log.conf", f"[Service]\nReadWritePaths={SHARED}\n")
@@ -196,8 +198,8 @@ class SystemdTests(unittest.TestCase):
         started = machine.run(f"systemctl show --property ExecMainStartTimestampMonotonic --value etcd@{name}").stdout
         self.assertEqual((machine.state(f"etcd@{name}"), started), ("inactive", "0\n"))
 
-    # Tests
 
+class SystemdTests(SystemdCase):
     @on_cluster
     def test_a_running_member_leaves_only_for_a_machine_that_can_start(self) -> None:
         new = self.machine()

@@ -119,6 +119,7 @@ class InstallTests(unittest.TestCase):
                 "usr/bin/muster", "usr/libexec/muster/muster-simulate", "usr/share/bash-completion/completions/muster", "usr/share/zsh/vendor-completions/_muster",
                 "usr/share/fish/vendor_completions.d/muster.fish", "usr/lib/sysusers.d/muster.conf",
                 "usr/share/muster/muster-alerts.yaml", "usr/share/muster/muster-dashboard.json", "usr/share/muster/nginx.conf",
+                "usr/share/muster/nginx-log.conf",
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):

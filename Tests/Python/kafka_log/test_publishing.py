@@ -33,6 +33,8 @@ class PublishingTests(unittest.TestCase):
         self.world.wait_for_journal()
 
     def snippet(self, language, file):
+        if language != "python":
+            return GUIDE.parents[2] / "examples/publishers" / file
         (text,) = re.findall(rf"^```{language}\n(.*?)^```$", GUIDE.read_text(), re.MULTILINE | re.DOTALL)
         path = self.world.folder / file
         path.write_text(text)

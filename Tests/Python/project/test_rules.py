@@ -150,7 +150,7 @@ HURRY = re.compile(r"""\b(timeout|seconds)=\d{1,2}\b(?![ ]\*)|\.(wait|join|setti
     |"--timeout", "\d+s\"|(?<!\.)\bwait_for\(.*,[ ]\d+\)$""", re.X)
 UNCHECKED_LIMITS = {"console_figures.py"}
 # Files that may use pointers: the backends of the log, the JSON reader, and code for C libraries.
-MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
+MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterRemote/Curl|MusterLog|MusterJournal|MusterBackup/File
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
     |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/(DeliberateBug|Values/CopyOnWrite)
     |muster/Simulating/SimulatorProgram|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)

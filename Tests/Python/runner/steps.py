@@ -89,6 +89,7 @@ def of_every_run() -> list[Step]:
         early("kafka-takeover", PYTHON + "kafka_log/test_sharing.py {muster} -k killed", needs=KAFKA),
         # Tests of the server, the packages and the documentation.
         early("start-check", PYTHON + "agent/test_start_check.py {muster}"),
+        early("https", PYTHON + "serving/test_served_log.py {muster}"),
         early("access", PYTHON + "serving/test_access.py {muster}"),
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "project/validate.py --log {work}/dev/muster.db {specs}'"),
         early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
@@ -117,6 +118,7 @@ def of_claims() -> list[Step]:
         claim("kafka-controllers", PYTHON + "kafka_controllers/test_kraft.py {muster}"),
         claim("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
         claim("serving", PYTHON + "serving/test_serve.py {muster}"),
+        claim("https-agents", PYTHON + "serving/test_served_agents.py {muster} {build}/ClientService SQLiteTests"),
         claim("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         claim("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),
         claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
@@ -145,6 +147,7 @@ def of_installations() -> list[Step]:
 def of_etcd() -> list[Step]:
     return [
         Step("etcd-systemd", PYTHON + "etcd/test_systemd_etcd.py {muster}"),
+        Step("https-etcd", PYTHON + "etcd/test_served_etcd.py {muster}"),
         Step("etcd-servers", PYTHON + "etcd/test_etcd_servers.py {muster}"),
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),
         Step("etcd-disks", PYTHON + "etcd/test_etcd_disks.py {muster}", without="keeps_everything_beside"),
@@ -166,6 +169,7 @@ def of_kafka() -> list[Step]:
         Step("kafka-moving", PYTHON + "kafka_log/test_moving.py {muster}", needs=KAFKA),
         Step("kafka-neighbours", PYTHON + "kafka_log/test_neighbours.py {muster}", needs=KAFKA),
         Step("kafka-serving", PYTHON + "kafka_log/test_serve_kafka.py {muster}", needs=KAFKA),
+        Step("https-kafka", PYTHON + "serving/test_served_agents.py {muster} {build}/ClientService KafkaTests", needs=KAFKA),
         Step("kafka-topics", PYTHON + "kafka_log/test_kafka.py {muster} TopicTests", needs=KAFKA),
         Step("kafka-sharing", PYTHON + "kafka_log/test_sharing.py {muster}", needs=KAFKA, without="killed"),
         Step("kafka-etcd-story", ETCD_STORIES + " two_of_five_are_lost", needs=KAFKA, environment={"MUSTER_TEST_STORY_LOG": "kafka://{kafka}"}),

@@ -16,7 +16,7 @@ from patience import PATIENCE, wait_for
 class Browser:
     """One page. It records all requests, console messages and exceptions."""
 
-    def __init__(self, width: int = 1400, height: int = 900, scheme: str = "light") -> None:
+    def __init__(self, width: int = 1400, height: int = 900, scheme: str = "light", more: tuple[str, ...] = ()) -> None:
         program = shutil.which("chromium")
         assert program, "there is no chromium: scripts/setup --for test installs it"
         self.profile = tempfile.mkdtemp()
@@ -33,7 +33,7 @@ class Browser:
         flags = ["--headless=new", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--no-first-run",
                  "--disable-background-networking", "--disable-component-update", "--disable-sync",
                  f"--user-data-dir={self.profile}", f"--window-size={width},{height}", "--remote-debugging-pipe"]
-        self.process = subprocess.Popen([program, *flags, "about:blank"], close_fds=False, preexec_fn=place,
+        self.process = subprocess.Popen([program, *flags, *more, "about:blank"], close_fds=False, preexec_fn=place,
                                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         os.close(to_browser)
         os.close(from_browser)

@@ -81,11 +81,13 @@ extension Agent {
     }
 
     private func read(_ partition: Int32) async throws -> any LogReader {
-        let reader = try await log.makeReader()
         let commands = TopicPartition(.commands, partition)
         let members = TopicPartition(.members, partition)
-        reader.assign(commands, from: try await log.range(of: commands).upperBound)
-        reader.assign(members, from: try await log.range(of: members).lowerBound)
+        let end = try await log.range(of: commands).upperBound
+        let start = try await log.range(of: members).lowerBound
+        let reader = try await log.makeReader()
+        reader.assign(commands, from: end)
+        reader.assign(members, from: start)
         return reader
     }
 
@@ -305,13 +307,14 @@ extension Agent {
                 pause = .milliseconds(50)
             } catch LogError.closed {
                 return
-            } catch LogError.offsetOutOfRange(let position, let kept) {
-                guard position.offset <= kept.upperBound else {
-                    // What the agent knows of its cluster may never have happened in this log.
-                    return mailbox.send(.failed(.begunAnew("the log was replaced or restored")))
-                }
+            } catch LogError.offsetOutOfRange(let position, let kept)
+                where position.offset <= kept.upperBound
+            {
                 // Old commands are void, and the members view is written again.
                 reader.assign(position.partition, from: max(position.offset, kept.lowerBound))
+            } catch LogError.offsetOutOfRange, LogError.replaced {
+                // What the agent knows of its cluster may never have happened in this log.
+                return mailbox.send(.failed(.begunAnew("the log was replaced or restored")))
             } catch  where error.isTransient {
                 logger.warning("reading failed and will be repeated: \(error)")
                 // A cancellation ends the loop.

@@ -37,7 +37,8 @@ public struct Agent: Sendable {
     ///     files in it are named `muster-…`.
     ///   - hooks: the absolute path of the directory with the programs. Nobody else may have write
     ///     access.
-    ///   - url: the log, for example `sqlite:muster.db`.
+    ///   - url: the log, for example `sqlite:muster.db`. For `https://HOST:PORT`, the variable
+    ///     `MUSTER_CREDENTIAL` names the file with the node's credential.
     ///   - role: the role of the node.
     ///   - address: where other nodes reach it; may be empty.
     ///   - zone: its failure domain; may be empty.
@@ -59,13 +60,11 @@ public struct Agent: Sendable {
         settings.observationInterval = max(observeEvery, .milliseconds(50))
         let id = try NodeID(node)
         let programs = try HookFolder(hooks)
-        // Opened for reading first: a typing error in the URL must not create a log or count a
-        // start.
-        let existing = try await LogChoice.open(url, for: .read)
-        await existing.close()
+        // A typing error in the URL must not count a start.
+        try await LogChoice.open(url, for: .read).close()
         let folder = try NodeFolder(data, cluster: settings.cluster, node: id)
         self.init(
-            log: try await LogChoice.open(url, for: .write), settings: settings, folder: folder,
+            log: try await LogChoice.open(url, for: .publish), settings: settings, folder: folder,
             executor: HookExecutor(folder: programs, data: folder.path)
                 .beside(id, of: settings.cluster),
             logger: Logger(), leaves: leaves, closesLog: true)

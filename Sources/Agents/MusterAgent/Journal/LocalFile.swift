@@ -25,7 +25,7 @@ package struct LocalProblem: Error, Hashable, Sendable, CustomStringConvertible 
     }
 
     /// The error of the last call of the C library.
-    static func last(_ path: String) -> LocalProblem {
+    package static func last(_ path: String) -> LocalProblem {
         let code = errno
         return LocalProblem(
             "\(path): \(String(cString: strerror(code)))",
@@ -134,11 +134,14 @@ package final class LocalFile: Sendable {
     /// guaranteed once `keepNames` has succeeded.
     ///
     /// - Returns: the new file.
-    package static func replace(_ path: String, with bytes: [UInt8]) throws(LocalProblem)
+    package static func replace(
+        _ path: String, with bytes: [UInt8], owner: (user: UInt32, group: UInt32)? = nil
+    ) throws(LocalProblem)
         -> LocalFile
     {
         let new = path + ".new"
         let file = LocalFile(path, try descriptor(of: new, O_RDWR | O_CREAT | O_TRUNC))
+        if let owner, fchown(file.descriptor, owner.user, owner.group) != 0 { throw .last(new) }
         try file.write(bytes, at: 0)
         if rename(new, path) != 0 { throw .last(path) }
         return file
@@ -180,7 +183,8 @@ package final class LocalFile: Sendable {
         if mkdir(path, 0o755) != 0, errno != EEXIST { throw .last(path) }
     }
 
-    static func makeFolder(_ path: String) throws(LocalProblem) {
+    /// Creates a folder and those above it, for the owner only.
+    package static func makeFolder(_ path: String) throws(LocalProblem) {
         var folder = path.hasPrefix("/") ? "/" : ""
         for name in path.split(separator: "/") {
             folder += name + "/"

@@ -16,6 +16,8 @@ package final class RosterReader: Sendable {
         var end: Offset?
         /// The partition of the cluster.
         var home: Int32?
+        /// The log in which all this was read.
+        var generation: Hash?
     }
 
     package init(_ log: any EventLog, of cluster: ClusterID) {
@@ -24,9 +26,13 @@ package final class RosterReader: Sendable {
     }
 
     private func home() async throws -> Int32 {
-        if let known = state.withLock({ $0.home }) { return known }
+        let known = state.withLock { $0.generation == log.generation ? $0.home : nil }
+        if let known { return known }
         let found = try await log.partition(of: cluster)
-        state.withLock { $0.home = found }
+        state.withLock { state in
+            if state.generation != log.generation { state = State(generation: log.generation) }
+            state.home = found
+        }
         return found ?? 0
     }
 
@@ -35,13 +41,37 @@ package final class RosterReader: Sendable {
     /// - Throws: errors of the log; `unavailable` if the end was not reached in time.
     package func members() async throws -> SortedMap<NodeID, MemberRecord> {
         let partition = TopicPartition(.members, try await home())
+        let before = state.withLock { $0.end } ?? .zero
         let range = try await log.range(of: partition)
+        let isOtherLog = state.withLock { state in
+            let isSame = state.generation == log.generation && before <= range.upperBound
+            if !isSame { state = State() }
+            return !isSame
+        }
+        if isOtherLog { return try await members() }
         let start = max(range.lowerBound, state.withLock { $0.end } ?? range.lowerBound)
         if start >= range.upperBound { return state.withLock { $0.members } }
+        let (news, end) = try await read(start..<range.upperBound, of: partition)
+        return state.withLock { state in
+            for record in news where record.cluster == cluster {
+                // Two calls may read the same records, and records are repeated.
+                let known = state.members[record.node]
+                if known.map({ $0.sequence <= record.sequence }) ?? true {
+                    state.members[record.node] = record
+                }
+            }
+            state.end = max(state.end ?? end, end)
+            return state.members
+        }
+    }
+
+    private func read(_ range: Range<Offset>, of partition: TopicPartition) async throws
+        -> (news: [MemberRecord], end: Offset)
+    {
         let events = CloudEventReader()
-        let (news, end) = try await log.withReader { reader in
-            reader.assign(partition, from: start)
-            var (news, position): ([MemberRecord], Offset) = ([], start)
+        return try await log.withReader { reader in
+            reader.assign(partition, from: range.lowerBound)
+            var (news, position): ([MemberRecord], Offset) = ([], range.lowerBound)
             while position < range.upperBound {
                 let batches = try await reader.next(max: 1024, waitingUpTo: .seconds(2))
                 if batches.isEmpty {
@@ -57,17 +87,6 @@ package final class RosterReader: Sendable {
                 }
             }
             return (news, position)
-        }
-        return state.withLock { state in
-            for record in news where record.cluster == cluster {
-                // Two calls may read the same records, and records are repeated.
-                let known = state.members[record.node]
-                if known.map({ $0.sequence <= record.sequence }) ?? true {
-                    state.members[record.node] = record
-                }
-            }
-            state.end = max(state.end ?? end, end)
-            return state.members
         }
     }
 }

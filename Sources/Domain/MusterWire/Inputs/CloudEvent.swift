@@ -20,6 +20,8 @@ package struct CloudEvent: Hashable, Sendable {
     /// The W3C trace context. Muster passes it on.
     package var traceParent: String?
     package var traceState: String?
+    /// Whose credential the server of the log has checked; nil if it was written to the log directly.
+    package var authenticated: String?
     package var mode: Mode
 
     /// Where a record has the event.
@@ -64,7 +66,7 @@ extension CloudEvent {
     /// The headers of the event in binary mode, always in the same order.
     package var headers: [Header] {
         var headers: [Header] = []
-        headers.reserveCapacity(11)
+        headers.reserveCapacity(12)
         for attribute in Attribute.allCases {
             guard let value = self[attribute] else { continue }
             headers.append(Header(attribute, Array(value.utf8)))
@@ -108,7 +110,7 @@ extension CloudEvent {
     /// The attributes that Muster knows, in the order in which it writes them.
     enum Attribute: Int, CaseIterable {
         case specVersion, id, source, type, time, subject
-        case correlation, causation, traceParent, traceState
+        case correlation, causation, traceParent, traceState, authenticated
 
         var name: StaticString {
             switch self {
@@ -122,6 +124,7 @@ extension CloudEvent {
             case .causation: "causationid"
             case .traceParent: "traceparent"
             case .traceState: "tracestate"
+            case .authenticated: "authenticated"
             }
         }
 
@@ -143,6 +146,7 @@ extension CloudEvent {
         case .causation: causation
         case .traceParent: traceParent
         case .traceState: traceState
+        case .authenticated: authenticated
         }
     }
 
@@ -172,6 +176,8 @@ extension CloudEvent {
             subject: try checked(.subject), correlation: try checked(.correlation),
             causation: try checked(.causation), traceParent: try checked(.traceParent),
             traceState: try checked(.traceState), mode: mode)
+        // A publisher may have an extension of its own with this name, of any type.
+        authenticated = try? checked(.authenticated)
     }
 
     private static func hasControlCharacter(_ text: String) -> Bool {

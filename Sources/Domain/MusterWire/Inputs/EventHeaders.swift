@@ -3,7 +3,7 @@ package import MusterModel
 /// The CloudEvents headers of a record. Other headers are ignored.
 package struct EventHeaders {
     /// The known attributes, by their index.
-    private var values = InlineArray<10, String?>(repeating: nil)
+    private var values = InlineArray<11, String?>(repeating: nil)
     private var hasAttributes = false
     private var contentType: String?
     private var unknown: Set<[UInt8]> = []
@@ -140,7 +140,7 @@ package struct EventHeaders {
 }
 
 /// A content type.
-enum MediaType: Hashable {
+package enum MediaType: Hashable {
     /// The data of an event.
     case json
     /// A structured event.
@@ -151,7 +151,7 @@ enum MediaType: Hashable {
     case other
 
     /// Parses a content type. Its case does not matter (RFC 9110).
-    init(_ text: String) {
+    package init(_ text: String) {
         if NameOrder.areEqual(text, CloudEvent.dataContentType) {
             self = .json
             return

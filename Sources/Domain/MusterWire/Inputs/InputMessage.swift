@@ -38,7 +38,12 @@ package struct InputMessage: Hashable, Sendable {
             subject: node.map { "\(cluster)/\($0)" } ?? cluster.text,
             correlation: origin.correlation, causation: origin.causation,
             traceParent: origin.traceParent, traceState: origin.traceState)
-        return OutgoingRecord(
+        return outgoing(event)
+    }
+
+    /// The same with the attributes of an event of its type.
+    package func outgoing(_ event: CloudEvent) -> OutgoingRecord {
+        OutgoingRecord(
             topic: topic, cluster: cluster, key: Array(cluster.text.utf8), headers: event.headers,
             value: json)
     }

@@ -57,7 +57,8 @@ package final class InputReader {
         }
     }
 
-    private static func incoming(
+    /// Reads the data of an event.
+    package static func incoming(
         _ event: CloudEvent, _ data: JSONValue, on topic: Topic
     ) throws(JSONReadError) -> Incoming {
         guard let type = MessageType(name: event.type), type.topics.contains(topic) else {

@@ -26,10 +26,12 @@ extension OutgoingRecord {
         correlation: String = "", causation: [UInt8]? = nil, key: [UInt8]?, value: [UInt8]
     ) {
         // The order is that of `CloudEvent.headers`.
-        var headers = [
-            Self.specVersion, Header(.id, id), Self.source, Header(.type, type.nameBytes),
-        ]
+        var headers: [Header] = []
         headers.reserveCapacity(8)
+        headers.append(Self.specVersion)
+        headers.append(Header(.id, id))
+        headers.append(Self.source)
+        headers.append(Header(.type, type.nameBytes))
         if let subject { headers.append(Header(.subject, subject)) }
         if !correlation.isEmpty {
             headers.append(Header(.correlation, Array(correlation.utf8)))

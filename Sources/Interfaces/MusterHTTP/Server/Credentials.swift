@@ -33,7 +33,7 @@ final class Credentials: @unchecked Sendable {
     deinit { gnutls_certificate_free_credentials(handle) }
 
     /// GnuTLS copies the text.
-    private static func withText<Answer>(
+    static func withText<Answer>(
         _ bytes: [UInt8], _ body: (UnsafePointer<gnutls_datum_t>) -> Answer
     ) -> Answer {
         var bytes = bytes

@@ -9,6 +9,7 @@ final class Exchange: Sendable {
     private let connection: LibraryPointer
     private let target: String
     private let state = Mutex(State.begun)
+    private let body = Mutex<[UInt8]>([])
 
     private enum State {
         case begun
@@ -31,21 +32,25 @@ final class Exchange: Sendable {
     func proceed(_ method: String, upload: UnsafeRawBufferPointer) -> Bool {
         switch state.withLock({ $0 }) {
         case .begun: return begin(method)
-        case .reading(let request, let reply) where upload.isEmpty: return finish(request, reply)
-        case .reading(var request, .later(let answer)):
-            request.body.append(contentsOf: upload)
+        case .reading(var request, let reply):
+            if upload.isEmpty {
+                request.body = body.withLock { exchange(&$0, with: []) }
+                return finish(request, reply)
+            }
             // A body without an announced length may turn out to be too long. The rest of it is
             // discarded, because the library accepts a response only at the end.
-            let isTooLong = request.body.count > HTTPSettings.bodyMax
-            let reply: HTTPServer.Reply = isTooLong ? .prompt(tooLong) : .later(answer)
-            state.withLock { $0 = .reading(request, reply) }
-        case .reading, .answered: break
+            let isTooLong = body.withLock { body in
+                if body.count <= core.settings.bodyMax { body += upload }
+                return body.count > core.settings.bodyMax
+            }
+            if isTooLong { state.withLock { $0 = .reading(request, .prompt(tooLong)) } }
+        case .answered: break
         }
         return true
     }
 
     private var tooLong: HTTPResponse {
-        .problem(413, "a request may have \(HTTPSettings.bodyMax) bytes")
+        .problem(413, "a request may have \(core.settings.bodyMax) bytes")
     }
 
     private func begin(_ method: String) -> Bool {
@@ -62,12 +67,11 @@ final class Exchange: Sendable {
             return queue(.problem(400, "the address in the request cannot be read"))
         }
         var request = HTTPRequest(method, target, headers: headers)
-        request.peer = ListenSocket.peer(of: muster_http_socket(connection.pointer))
-        request.hasCertificate =
-            core.settings.security?.authorities != nil
-            && muster_http_has_certificate(connection.pointer) == 1
+        let peer = core.peer(of: connection)
+        (request.peer, request.certificateName) = (peer.address, peer.certificateName)
+        request.claim = { [core, connection] in core.claim(connection, for: $0) }
         let length = request.header("content-length").flatMap { Int($0) } ?? 0
-        if length > HTTPSettings.bodyMax { return queue(tooLong) }
+        if length > core.settings.bodyMax { return queue(tooLong) }
         let reply = core.handler(request)
         // A response that is sent before the body was read closes the connection.
         if case .prompt(let response) = reply, request.announcesBody { return queue(response) }
@@ -79,23 +83,28 @@ final class Exchange: Sendable {
         core.setDeadline(of: connection, in: nil, isAsking: false)
         switch reply {
         case .prompt(let response): return queue(response)
-        case .later where core.isCrowded:
+        case _ where core.isCrowded && !core.isClaimed(connection):
             return queue(.problem(503, "too many clients are connected").with("Retry-After", "5"))
-        case .later(let answer):
-            state.withLock { $0 = .answered }
-            core.suspend(connection, orWith: .problem(503, "the server stops")) {
-                await answer(request)
-            } then: { [self] response in
-                _ = queue(response)
-            }
-            return true
+        case .later(let answer): suspend { respond in Task { respond(await answer(request)) } }
+        case .direct(let answer): suspend { answer(request, $0) }
         }
+        return true
     }
+
+    private func suspend(until answer: (@escaping HTTPServer.Responder) -> Void) {
+        state.withLock { $0 = .answered }
+        core.suspend(connection, orWith: Self.stopping, until: answer) { [self] in _ = queue($0) }
+    }
+
+    private static let stopping = HTTPResponse.problem(503, "the server stops")
 
     /// - Returns: false if the library does not accept the response.
     private func queue(_ response: HTTPResponse) -> Bool {
         state.withLock { $0 = .answered }
         guard let made = make(response) else { return false }
+        if case .whole = response.content, core.isClaimed(connection) {
+            core.setDeadline(of: connection, in: HTTPSettings.responseTimeMax, isAsking: false)
+        }
         for header in response.headers {
             MHD_add_response_header(made, header.name, header.value)
         }

@@ -20,7 +20,32 @@ package final class HTTPServer: Sendable {
         case prompt(HTTPResponse)
         /// By a separate task, which receives the request with its body.
         case later(@Sendable (HTTPRequest) async -> HTTPResponse)
+        /// By a function that runs on the thread of the server when the body is read. It must not block,
+        /// and responds once, on any thread. Busy tasks cannot delay it.
+        case direct(@Sendable (HTTPRequest, _ respond: @escaping Responder) -> Void)
+
+        /// The same with other responses. `change` also gets the time that a response has taken.
+        package func map(_ change: @escaping @Sendable (HTTPResponse, Duration) -> HTTPResponse)
+            -> Reply
+        {
+            switch self {
+            case .prompt(let response): .prompt(change(response, .zero))
+            case .later(let answer):
+                .later { request in
+                    let begin = ContinuousClock.now
+                    return change(await answer(request), .now - begin)
+                }
+            case .direct(let answer):
+                .direct { request, respond in
+                    let begin = ContinuousClock.now
+                    answer(request) { respond(change($0, .now - begin)) }
+                }
+            }
+        }
     }
+
+    /// Sends the response to a request.
+    package typealias Responder = @Sendable (HTTPResponse) -> Void
 
     /// The address on which the server listens, with its actual port.
     package let address: ListenAddress
@@ -52,7 +77,7 @@ package final class HTTPServer: Sendable {
         options.notify = ServerCore.notify
         options.connections = UInt32(settings.connectionsMax / sockets.count)
         options.idle_seconds = UInt32(HTTPSettings.idleTimeMax.components.seconds)
-        options.memory = HTTPSettings.connectionMemory
+        options.memory = settings.connectionMemory
         let daemons = sockets.compactMap { socket in
             Self.start(socket.descriptor, options, settings.security).map(LibraryPointer.init)
         }
@@ -98,6 +123,9 @@ package final class HTTPServer: Sendable {
             }
         }
     }
+
+    /// Closes the claimed connections of these clients, also in the middle of a response.
+    package func disconnect(where isMeant: (_ owner: String) -> Bool) { core.disconnect(isMeant) }
 
     /// Closes connections of slow clients and renews the certificate until the task is cancelled.
     /// Then it answers the waiting requests and stops the server.

@@ -26,19 +26,21 @@ package struct HTTPSettings: Sendable {
     /// For problems with renewed certificates.
     package var logger = Logger.silent
     /// The maximum number of open connections. Some of them are reserved for prompt responses.
-    var connectionsMax = 4096
+    package var connectionsMax = 4096
 
     /// The maximum size of a request body, in bytes.
-    static let bodyMax = 64 << 10
+    package var bodyMax = 64 << 10
     /// The time limit for receiving a request.
     static let requestTimeMax: Duration = .seconds(15)
+    /// The time limit for sending a whole response to a client that has claimed its connection.
+    static let responseTimeMax: Duration = .seconds(60)
     /// How long a connection may stay open between two requests.
     static let idleTimeMax: Duration = .seconds(75)
     /// The maximum size of the address in a request, and of all headers, in bytes.
     static let headMax = 16 << 10
     /// The memory of a connection, in bytes. A request that does not fit into it gets an error from
-    /// the library. Unused pages need no memory.
-    static let connectionMemory = 128 << 10
+    /// the library.
+    package var connectionMemory = 128 << 10
 
     package init(address: ListenAddress) { self.address = address }
 }

@@ -18,8 +18,19 @@ final class ServerCore: Sendable {
     private struct State {
         var connections: [LibraryPointer: Connection] = [:]
         var suspended: [LibraryPointer: Suspension] = [:]
+        /// The number of connections of each client that has claimed some.
+        var owners: [String: Int] = [:]
         var suspensionCount: UInt64 = 0
         var isStopping = false
+
+        mutating func setOwner(of place: LibraryPointer, to owner: String?) {
+            guard let connection = connections[place], connection.owner != owner else { return }
+            if let old = connection.owner {
+                owners[old] = owners[old].flatMap { $0 > 1 ? $0 - 1 : nil }
+            }
+            if let owner { owners[owner, default: 0] += 1 }
+            connections[place]?.owner = owner
+        }
     }
 
     private struct Suspension {
@@ -37,6 +48,16 @@ final class ServerCore: Sendable {
         var isAsking = true
         /// GnuTLS uses them until the connection is closed.
         let credentials: Credentials?
+        /// The client that has claimed it last.
+        var owner: String?
+        var peer: Peer?
+    }
+
+    /// The other end of a connection.
+    struct Peer {
+        let address: String
+        let certificateName: String?
+        let checked = ContinuousClock.now
     }
 
     init(
@@ -48,7 +69,7 @@ final class ServerCore: Sendable {
         self.handler = handler
     }
 
-    /// Whether the remaining connections are reserved for prompt responses.
+    /// Whether the remaining connections are reserved for prompt responses and known clients.
     var isCrowded: Bool {
         state.withLock { $0.connections.count > settings.connectionsMax * 15 / 16 }
     }
@@ -98,7 +119,56 @@ final class ServerCore: Sendable {
                 deadline: .now + HTTPSettings.requestTimeMax, credentials: credentials)
             core.state.withLock { $0.connections[place] = entry }
         } else {
-            core.state.withLock { $0.connections[place] = nil }
+            core.state.withLock { state in
+                state.setOwner(of: place, to: nil)
+                state.connections[place] = nil
+            }
+        }
+    }
+
+    // MARK: Clients
+
+    /// Checking a certificate takes longer than most requests, so the result is kept for a minute.
+    func peer(of connection: LibraryPointer) -> Peer {
+        if let known = state.withLock({ $0.connections[connection]?.peer }),
+            .now - known.checked < .seconds(60)
+        {
+            return known
+        }
+        var name: String?
+        if settings.security?.authorities != nil,
+            muster_http_has_certificate(connection.pointer) == 1
+        {
+            var bytes = [UInt8](repeating: 0, count: 1024)
+            let count = muster_http_certificate_name(connection.pointer, &bytes, bytes.count)
+            name = String(decoding: bytes.prefix(count), as: UTF8.self)
+        }
+        let address = ListenSocket.peer(of: muster_http_socket(connection.pointer))
+        let peer = Peer(address: address, certificateName: name)
+        state.withLock { $0.connections[connection]?.peer = peer }
+        return peer
+    }
+
+    /// - Returns: the number of connections of the owner.
+    func claim(_ connection: LibraryPointer, for owner: String) -> Int {
+        state.withLock { state in
+            state.setOwner(of: connection, to: owner)
+            return state.owners[owner] ?? 0
+        }
+    }
+
+    func isClaimed(_ connection: LibraryPointer) -> Bool {
+        state.withLock { $0.connections[connection]?.owner != nil }
+    }
+
+    func disconnect(_ isMeant: (String) -> Bool) {
+        let meant = Set(state.withLock { Array($0.owners.keys) }.filter(isMeant))
+        if meant.isEmpty { return }
+        state.withLock { state in
+            for connection in state.connections.values
+            where connection.owner.map(meant.contains) == true {
+                shutdown(connection.descriptor, Int32(SHUT_RDWR))
+            }
         }
     }
 
@@ -116,9 +186,14 @@ final class ServerCore: Sendable {
     /// Closes connections whose deadline has passed. Descriptors are valid while the lock is held,
     /// because the library calls `notify` before it closes one.
     func closeLateConnections(now: ContinuousClock.Instant) {
+        let isCrowded = isCrowded
         state.withLock { state in
+            // Strangers that only hold connections make room for known clients.
+            let makesRoom = isCrowded && !state.owners.isEmpty
             for (place, connection) in state.connections {
-                guard let deadline = connection.deadline, deadline < now else { continue }
+                guard let deadline = connection.deadline,
+                    deadline < now || makesRoom && connection.owner == nil
+                else { continue }
                 state.connections[place]?.deadline = nil
                 if connection.isAsking, settings.security == nil {
                     let text = Self.timeOut
@@ -136,7 +211,7 @@ final class ServerCore: Sendable {
 
     // MARK: Tasks
 
-    /// Suspends a connection until a task has produced a value for it. The library keeps a
+    /// Suspends a connection until `make` has passed a value for it. The library keeps a
     /// suspended connection, so the pointer stays valid.
     ///
     /// - Parameters:
@@ -144,7 +219,7 @@ final class ServerCore: Sendable {
     ///   - take: receives one of the two, on any thread, before the connection resumes.
     func suspend<Value: Sendable>(
         _ connection: LibraryPointer, orWith substitute: Value,
-        until make: @escaping @Sendable () async -> Value,
+        until make: (@escaping @Sendable (Value) -> Void) -> Void,
         then take: @escaping @Sendable (Value) -> Void
     ) {
         let number = state.withLock { state in
@@ -170,7 +245,7 @@ final class ServerCore: Sendable {
             return state.isStopping
         }
         if isStopping { return proceed(substitute) }
-        Task { proceed(await make()) }
+        make(proceed)
     }
 
     /// Resumes all connections, because the library can only stop without suspended connections.

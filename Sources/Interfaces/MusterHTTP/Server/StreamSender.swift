@@ -41,7 +41,9 @@ final class StreamSender: Sendable {
             return part.count
         }
         if count == 0 {
-            core.suspend(connection, orWith: nil, until: next) { [self] part in
+            core.suspend(connection, orWith: [UInt8]?.none) { proceed in
+                Task { [next] in proceed(await next()) }
+            } then: { [self] part in
                 rest.withLock { $0 = part?[...] }
             }
         }

@@ -17,7 +17,7 @@ package struct CauseView {
     /// The node that the input concerns; nil: the cluster.
     package private(set) var node: NodeID?
     package private(set) var eventID: String?
-    /// Who sent a request, and whether its name was checked; nil if the request does not say.
+    /// Who sent the input, and whether its name was checked; nil if the input does not say.
     package private(set) var sender: String?
     /// The kind of a change to the journal itself.
     package private(set) var managerWord: String?
@@ -35,9 +35,7 @@ package struct CauseView {
             // The manager could read the input, but this version may be older.
             let incoming = try? inputs.read(position.partition.topic, causeEvent: event)
             eventID = incoming?.event.id
-            if case .request(let request)? = incoming?.message.content {
-                sender = Self.sender(of: request)
-            }
+            sender = incoming.flatMap(Self.sender)
             kind = position.partition.topic == .requests ? .request : .fact
             node = incoming.flatMap { Self.node(of: $0.message) }
             sentence = (incoming.map { Self.words($0.message) } ?? "an input") + " (\(position))"
@@ -78,14 +76,16 @@ package struct CauseView {
         }
     }
 
-    private static func sender(of request: Request) -> String? {
-        request.sender.map { sender in
-            let name = request.principal.text
-            let check = sender.isAuthenticated ? "has authenticated" : "claims the name"
-            let process = "\(sender.account) on \(sender.machine)"
-            return name == sender.account && !sender.isAuthenticated
-                ? process : "\(process), which \(check) \(name)"
+    private static func sender(of input: InputReader.Incoming) -> String? {
+        let proof = input.event.authenticated.map { "authenticated as \($0)" }
+        guard case .request(let request) = input.message.content, let sender = request.sender else {
+            return proof
         }
+        let (name, process) = (request.principal.text, "\(sender.account) on \(sender.machine)")
+        if let proof { return "\(process), \(proof)" }
+        let check = sender.isAuthenticated ? "has authenticated" : "claims the name"
+        return name == sender.account && !sender.isAuthenticated
+            ? process : "\(process), which \(check) \(name)"
     }
 
     /// The node that an input concerns; nil: the cluster.

@@ -50,7 +50,7 @@ package struct LogRow: ResultObject {
         .init("offset", "the offset of the decision's record", .wide) { $0.entry.position.offset },
         // It may be long, so it is the last column.
         .init("cause", "the input or timer that led to the decision", .wide) { $0.cause.sentence },
-        .init("sender", "the account and machine that sent the request", .hidden) {
+        .init("sender", "who sent the input: account, machine and credential", .hidden) {
             $0.cause.sender
         },
         .init("hash", "the hash of the decision's record", .hidden) { $0.entry.hash },

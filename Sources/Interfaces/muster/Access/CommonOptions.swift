@@ -6,6 +6,10 @@ enum CommonOptions {
     static let log = CommandOption(
         "log", value: "URL", .text, "the URL of the log, for example sqlite:muster.db",
         default: "sqlite:muster.db", isSetting: true)
+    static let credential = CommandOption(
+        "credential", value: "FILE", .file,
+        "the file from `muster token create`, for a log at https://HOST:PORT", isSetting: true)
+
     static let kafka = CommandOption(
         "kafka", "X", value: "KEY=VALUE", .pair,
         "a property of librdkafka, for example security.protocol=SASL_SSL", repeats: true,

@@ -29,8 +29,16 @@ extension Invocation {
         }
     }
 
-    /// Opens the log named by `--log`. The caller must close it.
-    func openLog(for access: LogChoice.Access) async throws -> any EventLog {
+    /// The path of the log; nil if it is no SQLite file.
+    func logFile() throws -> String? {
+        do {
+            return try LogChoice.file(of: logURL())
+        } catch {
+            throw CommandError.of(error)
+        }
+    }
+
+    private func logURL() throws(CommandError) -> String {
         let url = text(CommonOptions.log.name) ?? ""
         let kafka = CommonOptions.kafka.name
         if case .line = configuration[kafka].origin, !url.hasPrefix("kafka:") {
@@ -38,8 +46,15 @@ extension Invocation {
                 "--kafka is only for logs on Kafka, not for \(url)",
                 advice: "omit the option, or use --log kafka://HOST:PORT/PREFIX")
         }
-        return try await LogChoice.open(
-            url, for: access, properties: pairs(kafka).map { ($0.key, $0.value) })
+        return url
+    }
+
+    /// Opens the log named by `--log`. The caller must close it.
+    func openLog(for access: LogChoice.Access) async throws -> any EventLog {
+        try await LogChoice.open(
+            logURL(), for: access,
+            properties: pairs(CommonOptions.kafka.name).map { ($0.key, $0.value) },
+            credential: text(CommonOptions.credential.name))
     }
 
     /// Opens the copies that `CommonOptions.copies` names. Without any, or for a command without
@@ -92,8 +107,7 @@ extension Invocation {
     func withExistingLog<Result>(
         _ body: (any EventLog) async throws -> Result
     ) async throws -> Result {
-        try await withLog(for: .read) { _ in }
-        return try await withLog(for: .write, body)
+        try await withLog(for: .publish, body)
     }
 
     /// A name from the command line.

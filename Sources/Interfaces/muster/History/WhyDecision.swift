@@ -40,7 +40,7 @@ struct WhyDecision: ResultObject {
         .init("cause", "the description of the cause") { $0.cause.sentence },
         .init("event", "the id of the input") { $0.cause.eventID },
         .init("principal", "the requester") { $0.entry.decision.principal },
-        .init("sender", "the account and machine that sent the request") { $0.cause.sender },
+        .init("sender", "who sent the input: account, machine and credential") { $0.cause.sender },
         .init("correlation", "an id that all consequences of one input share") {
             $0.entry.decision.correlation.unlessEmpty
         },

@@ -5,6 +5,7 @@ import MusterLogChoice
 import MusterManager
 import MusterModel
 import MusterReading
+import MusterRemote
 import MusterRuntime
 import MusterViews
 
@@ -80,10 +81,12 @@ struct Checkup: ResultObject {
     mutating func run() async {
         let (call, start) = (call, ContinuousClock.now)
         do {
-            if call.flag("write") {
-                try await call.withExistingLog { await look(at: $0, since: start) }
-            } else {
-                try await call.withLog(for: .read) { await look(at: $0, since: start) }
+            try await call.withLog(for: call.flag("write") ? .publish : .read) { log in
+                if let holder = try await (log as? RemoteLog)?.holder() {
+                    note("rights", .ok, "\(log.url) accepts the credential of the \(holder)")
+                    if holder.role.isOfCluster { return }
+                }
+                await look(at: log, since: start)
             }
         } catch {
             fail("log", error)
@@ -102,7 +105,7 @@ struct Checkup: ResultObject {
         if let full = LogWriting(url: log.url).fullDisk { note("log", .failed, full) }
         await lookAtTopics(log)
         await lookAtRights(log)
-        if call.flag("write") {
+        if call.flag("write"), !(log is RemoteLog) {
             await lookAtClockByWriting(log)
         } else {
             do { try await lookAtClock(log) } catch { fail("clock", error) }
@@ -186,7 +189,7 @@ struct Checkup: ResultObject {
         if !readable.isEmpty {
             note("rights", .ok, "may read \(readable.joined(separator: ", "))")
         }
-        if !call.flag("write") {
+        if !call.flag("write"), !(log is RemoteLog) {
             note("rights", .skipped, "write access is only checked with --write")
         }
     }

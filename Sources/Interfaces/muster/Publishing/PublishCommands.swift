@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterCore
 import MusterJournal
+import MusterLog
 import MusterModel
 import MusterReading
 import MusterRuntime
@@ -61,18 +62,25 @@ enum PublishCommands {
                     id: id, type: message.type, cluster: cluster, position: position,
                     appended: appended))
             if case .fact(.nodeStopping(let identity)) = content {
-                var loader = ProjectionLoader()
-                loader.cluster = cluster
-                let reader = try await loader.load(log).reader
-                if let state = reader.state(of: cluster) {
-                    let evidence = try await EvidenceLoader(log: log, now: appended)
-                        .load([state])[cluster]
-                    let advice = AnnouncedStop.advice(
-                        identity.node, state, evidence ?? Evidence(), at: appended)
-                    if let advice { call.output.note(EscapedText(advice)) }
-                }
+                try await advise(onStopOf: identity.node, in: cluster, at: appended, call, log)
             }
             return .ok
+        }
+    }
+
+    private static func advise(
+        onStopOf node: NodeID, in cluster: ClusterID, at moment: Timestamp, _ call: Invocation,
+        _ log: any EventLog
+    ) async throws {
+        var loader = ProjectionLoader()
+        loader.cluster = cluster
+        do {
+            guard let state = try await loader.load(log).reader.state(of: cluster) else { return }
+            let evidence = try await EvidenceLoader(log: log, now: moment).load([state])[cluster]
+            let advice = AnnouncedStop.advice(node, state, evidence ?? Evidence(), at: moment)
+            if let advice { call.output.note(EscapedText(advice)) }
+        } catch LogError.permission {
+            // A node may publish without the right to read the journal.
         }
     }
 

@@ -193,6 +193,8 @@ extension TopicsDocument {
                     "ce_causationid": header("The id of the event that this one follows from."),
                     "ce_traceparent": header("W3C trace context, passed through."),
                     "ce_tracestate": header("W3C trace context, passed through."),
+                    "ce_authenticated": header(
+                        "Whose credential the server of the log has checked."),
                     "content-type": ["const": .text(CloudEvent.dataContentType)],
                 ],
             ],

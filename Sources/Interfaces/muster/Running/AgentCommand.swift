@@ -4,6 +4,7 @@ import MusterCommandLine
 import MusterLog
 import MusterModel
 import MusterReading
+import MusterRemote
 import MusterRuntime
 import MusterWire
 
@@ -129,13 +130,15 @@ enum AgentCommand {
         let counts = AgentCounts()
         let monitoring = try MonitoringServer(call) { counts.write(to: &$0) }
         return try await call.withExistingLog { log in
-            try await ClusterNames.check(cluster, call, log)
             // Errors in the options or the log are reported before the node's number of starts is
             // increased.
-            let unused = try await FolderOwner(
-                cluster: cluster, node: node, address: settings.address, disk: engine?.disk
-            ).check(data, log)
-            let known = try await knownIdentity(of: node, in: cluster, engine, log)
+            let (unused, known) = try await whenLogAnswers(call) {
+                try await check(log, isFor: .node, node, of: cluster, call)
+                let unused = try await FolderOwner(
+                    cluster: cluster, node: node, address: settings.address, disk: engine?.disk
+                ).check(data, log)
+                return (unused, try await knownIdentity(of: node, in: cluster, engine, log))
+            }
             let folder: NodeFolder
             do throws(LocalProblem) {
                 folder = try NodeFolder(
@@ -152,6 +155,40 @@ enum AgentCommand {
             let limit: Duration? = call.flag("leave") ? nil : .seconds(30)
             try await monitoring.run("agent", on: log, stopLimit: limit) { try await agent.run() }
             return .ok
+        }
+    }
+
+    /// Repeats the checks before the start while the log is away.
+    private static func whenLogAnswers<Answer>(
+        _ call: Invocation, _ body: () async throws -> Answer
+    ) async throws -> Answer {
+        var (pause, said) = (Duration.milliseconds(100), LogError?.none)
+        while true {
+            do {
+                return try await body()
+            } catch let error as LogError where error.isTransient {
+                if error != said { call.logger.warning("the agent waits: \(error)") }
+                try await Task.sleep(for: pause)
+                (pause, said) = (min(pause * 2, .seconds(5)), error)
+            }
+        }
+    }
+
+    /// Checks the name of the cluster, and that a credential is the right one.
+    private static func check(
+        _ log: any EventLog, isFor role: Holder.Role, _ node: NodeID?, of cluster: ClusterID,
+        _ call: Invocation
+    ) async throws {
+        guard let holder = try await (log as? RemoteLog)?.holder() else {
+            return try await ClusterNames.check(cluster, call, log)
+        }
+        let name = node.map { Principal(unchecked: $0.text) } ?? holder.name
+        let wanted = Holder(role, name, of: cluster)
+        guard holder == wanted else {
+            throw CommandError(
+                .notPermitted,
+                "the credential is that of the \(holder.description), not of the \(wanted.description)",
+                advice: "correct --cluster, --node or --credential")
         }
     }
 
@@ -261,7 +298,9 @@ enum AgentCommand {
         let security = try tls(call)
         let monitoring = try MonitoringServer(call) { _ in }
         return try await call.withExistingLog { log in
-            try await ClusterNames.check(cluster, call, log)
+            try await whenLogAnswers(call) {
+                try await check(log, isFor: .observer, nil, of: cluster, call)
+            }
             let watcher = Watcher(
                 log: log, cluster: cluster, observer: observer, probes: probes, every: every,
                 security: security, logger: call.logger)

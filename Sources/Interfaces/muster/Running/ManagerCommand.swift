@@ -19,7 +19,11 @@ enum ManagerCommand {
             the manager after it has read back its last records and written a checkpoint. A second \
             signal ends it immediately.
             """,
-        examples: [.init("manager --log sqlite:muster.db", "use a log file in the current folder")],
+        examples: [
+            .init("manager --log sqlite:muster.db", "use a log file in the current folder"),
+            .init(
+                "manager --serve-log 0.0.0.0:6878", "let other machines reach the log over HTTPS"),
+        ],
         options: [
             CommonOptions.partitions, CommonOptions.replication,
             CommandOption(
@@ -36,7 +40,7 @@ enum ManagerCommand {
                 flag: "allow-short-removal-delay",
                 summary: "accept removal delays below 60 s, for tests and demonstrations",
                 isSetting: true),
-        ] + ListenOptions.monitoring,
+        ] + ListenOptions.monitoring + LogServer.options,
         exitCodes: [.notPermitted, .interrupted, .terminated]
     ) { call in
         try confirmNewLog(call)
@@ -55,11 +59,22 @@ enum ManagerCommand {
         options.onTurn = { loop, partitions in
             counts.withLock { $0 = ManagerCounts(loop: loop, partitions: partitions) }
         }
-        options.onReady = { monitoring.setReady() }
+        let ready = Mailbox<Void>()
+        options.onReady = {
+            monitoring.setReady()
+            ready.send(())
+        }
         return try await call.withLog(for: .write) { log in
             call.logger.notice("the log is \(fullName(of: log.url))")
             let manager = Manager(log: log, options: options, logger: call.logger)
-            try await monitoring.run("manager", on: log) { try await manager.run() }
+            let shared = SharedLog(takesRequests: true, logger: call.logger) {
+                // Until then, the log may have no journal.
+                _ = await ready.next()
+                try Task.checkCancellation()
+                return log
+            }
+            let server = try LogServer.services(call, shared)
+            try await monitoring.run("manager", on: log, beside: server) { try await manager.run() }
             return .ok
         }
     }

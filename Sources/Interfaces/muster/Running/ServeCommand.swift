@@ -4,6 +4,7 @@ import MusterHTTP
 import MusterLog
 import MusterLogChoice
 import MusterReading
+import MusterRemote
 import MusterRuntime
 
 /// The command `serve`: the console and the HTTP API.
@@ -14,7 +15,8 @@ enum ServeCommand {
             Reads the log itself. It works on any machine that can reach the log, even if no \
             manager runs. If the log does not exist yet, or does not answer, the command waits for \
             it. It accepts only connections from this machine, unless --listen names another \
-            address.
+            address. With --serve-log in place of --listen, it also serves the log itself, and every \
+            client needs a credential of `muster token create`.
             """,
         examples: [
             .init("serve", "serve on http://127.0.0.1:6878"),
@@ -22,30 +24,28 @@ enum ServeCommand {
                 "serve --listen 0.0.0.0:6878 --listen-name muster.example.com",
                 "serve on all networks"),
         ],
-        options: [ListenOptions.console(isSetting: true)] + ListenOptions.further + [
-            CommandOption(
-                flag: "allow-requests",
-                summary: "accept requests for changes from users with a token",
-                isSetting: true),
-            CommandOption(
-                "tokens", value: "FILE", .file,
-                "the file with the users who may send requests: a name and a token on each line",
-                isSetting: true),
-        ],
+        options: [ListenOptions.console(isSetting: true)] + ListenOptions.further
+            + LogServer.options,
         exitCodes: [.notPermitted, .notFound, .interrupted, .terminated]
     ) { call in
         StopSignalWatch.succeedUntilWatched()
-        let tokens = try tokens(call)
-        let router = try ListenOptions.router(
-            call, .console(Table.api, allowsRequests: tokens != nil))
-        guard let settings = try ListenOptions.settings(call) else { return .ok }
-        let access: LogChoice.Access = tokens == nil ? .read : .write
-        let log = SharedLog(takesRequests: tokens != nil, logger: call.logger) {
-            try await open(call, for: access)
+        let servesLog = try servesLog(call)
+        let tokens = servesLog ? nil : try tokens(call)
+        let writes = servesLog || tokens != nil
+        if writes, let url = call.text("log"), url.hasPrefix("https:") {
+            // Everybody would write under the name of this server's credential.
+            throw CommandError.of(RemoteLog.indirect(url))
+        }
+        let log = SharedLog(takesRequests: writes, logger: call.logger) {
+            try await call.openLog(for: writes ? .publish : .read)
         }
         do {
-            try await log.openNow()
-            try await run(call, log, settings, router, tokens)
+            if servesLog {
+                try await log.openNow()
+                try await call.run(LogServer.services(call, log) { call.supervisor?.tell(.ready) })
+            } else {
+                try await run(call, log, tokens)
+            }
         } catch {
             await log.close()
             throw CommandError.of(error)
@@ -54,14 +54,12 @@ enum ServeCommand {
         return .ok
     }
 
-    private static func open(
-        _ call: Invocation, for access: LogChoice.Access
-    ) async throws -> any EventLog {
-        // Opening for requests would create a missing log.
-        let log = try await call.openLog(for: .read)
-        if access == .read { return log }
-        await log.close()
-        return try await call.openLog(for: access)
+    /// The command line decides if a file, perhaps the manager's, has the other address.
+    private static func servesLog(_ call: Invocation) throws(CommandError) -> Bool {
+        guard call.text(LogServer.address.name) != nil else { return false }
+        guard case .line = call.configuration["listen"].origin else { return true }
+        guard case .line = call.configuration[LogServer.address.name].origin else { return false }
+        throw .usage("--serve-log also serves the console", advice: "omit --listen")
     }
 
     private static func tokens(_ call: Invocation) throws -> TokenFile? {
@@ -79,10 +77,12 @@ enum ServeCommand {
         return tokens
     }
 
-    private static func run(
-        _ call: Invocation, _ log: SharedLog, _ settings: HTTPSettings, _ router: ServeRouter,
-        _ tokens: TokenFile?
-    ) async throws {
+    private static func run(_ call: Invocation, _ log: SharedLog, _ tokens: TokenFile?) async throws
+    {
+        let router = try ListenOptions.router(
+            call, .console(Table.api, allowsRequests: tokens != nil))
+        guard let settings = try ListenOptions.settings(call) else { return }
+        try await log.openNow()
         let console = ConsoleServer(call, router, log, tokens: tokens)
         let server = try HTTPServer.start(settings, console.reply)
         let begin: @Sendable () -> Void = {

@@ -6,7 +6,7 @@ import Glibc
 /// closes them with its last reference.
 package final class WakePipe: Sendable {
     /// The read end, for the waiting thread.
-    let bell: Int32
+    package let bell: Int32
     /// The write end. A C library can write to it to end the wait.
     package let rope: Int32
 

@@ -55,25 +55,37 @@ struct muster_curl_result {
     long error;
     // The duration of the name lookup in microseconds; 0 if there was no result.
     curl_off_t lookup;
+    // The bytes of the request that have left.
+    long sent;
 };
 
-// Runs the request. `take` gets the parts of the response: those of the headers with `head`, and
-// those of the body with `body`. `reason` has CURL_ERROR_SIZE bytes. libcurl uses none of these
-// pointers after this call.
-static inline struct muster_curl_result muster_curl_perform(
-    CURL *handle, struct curl_slist *headers, curl_write_callback take, void *head, void *body, void *reason) {
-    struct muster_curl_result result = {CURLE_OK, 0, 0, 0};
+// `take` gets the parts of the response's body with `body`. `reason` has CURL_ERROR_SIZE bytes. libcurl uses these
+// pointers until the request has ended.
+static inline void muster_curl_prepare(CURL *handle, struct curl_slist *headers, curl_write_callback take, void *body, void *reason) {
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, muster_curl_open);
-    curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, take);
-    curl_easy_setopt(handle, CURLOPT_HEADERDATA, head);
     curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, take);
     curl_easy_setopt(handle, CURLOPT_WRITEDATA, body);
     curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, reason);
-    result.code = curl_easy_perform(handle);
+}
+
+// What libcurl knows of a request that has ended with this code.
+static inline struct muster_curl_result muster_curl_outcome(CURL *handle, CURLcode code) {
+    struct muster_curl_result result = {code, 0, 0, 0, 0};
     curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &result.status);
     curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &result.error);
     curl_easy_getinfo(handle, CURLINFO_NAMELOOKUP_TIME_T, &result.lookup);
+    curl_easy_getinfo(handle, CURLINFO_REQUEST_SIZE, &result.sent);
+    return result;
+}
+
+// Runs the request. `take` also gets the headers of the response, with `head`.
+static inline struct muster_curl_result muster_curl_perform(
+    CURL *handle, struct curl_slist *headers, curl_write_callback take, void *head, void *body, void *reason) {
+    muster_curl_prepare(handle, headers, take, body, reason);
+    curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, take);
+    curl_easy_setopt(handle, CURLOPT_HEADERDATA, head);
+    struct muster_curl_result result = muster_curl_outcome(handle, curl_easy_perform(handle));
     curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, NULL);
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, NULL);
     return result;
@@ -87,7 +99,7 @@ static inline CURLcode muster_curl_set_data(CURL *handle, CURLoption option, con
 
 // Connects, with TLS if the URL says so, and sends nothing. `reason` has CURL_ERROR_SIZE bytes.
 static inline struct muster_curl_result muster_curl_connect(CURL *handle, curl_socket_t *connection, void *reason) {
-    struct muster_curl_result result = {CURLE_OK, 0, 0, 0};
+    struct muster_curl_result result = {CURLE_OK, 0, 0, 0, 0};
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, 1L);
     curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, muster_curl_open);
     curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, reason);

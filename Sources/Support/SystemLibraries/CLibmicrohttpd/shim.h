@@ -63,3 +63,15 @@ static inline int muster_http_has_certificate(struct MHD_Connection *connection)
     unsigned int status = 0;
     return session != NULL && gnutls_certificate_verify_peers(session, &purpose, 1, &status) == 0 && status == 0;
 }
+
+// Writes the common name of the client's certificate to `name`, which has `size` bytes. Returns its length, or 0.
+static inline size_t muster_http_certificate_name(struct MHD_Connection *connection, void *name, size_t size) {
+    unsigned int count = 0;
+    const gnutls_datum_t *chain = gnutls_certificate_get_peers(muster_http_session(connection), &count);
+    gnutls_x509_crt_t certificate;
+    if (chain == NULL || count == 0 || gnutls_x509_crt_init(&certificate) != 0) return 0;
+    int is_read = gnutls_x509_crt_import(certificate, chain, GNUTLS_X509_FMT_DER) == 0 &&
+        gnutls_x509_crt_get_dn_by_oid(certificate, GNUTLS_OID_X520_COMMON_NAME, 0, 0, name, &size) == 0;
+    gnutls_x509_crt_deinit(certificate);
+    return is_read ? size : 0;
+}

@@ -1,0 +1,48 @@
+internal import MusterGateway
+internal import MusterLog
+internal import MusterModel
+internal import MusterRemote
+
+/// Credentials for nodes at the server of a SQLite log.
+struct ServedClients {
+    private let url: String
+    private let fingerprint: String?
+    private let tokens: [Holder: String]
+
+    /// Waits until the server has started.
+    init(of path: String, clusters: [ClusterID], nodes: [NodeID]) async throws {
+        let folder = AccessFolder(path + ".access")
+        try await Self.wait("the server starts") { try folder.server().url != nil }
+        (url, fingerprint) = (try folder.server().url ?? "", try folder.server().fingerprint)
+        let holders = clusters.flatMap { cluster in nodes.map { Self.holder($0, cluster) } }
+        let tokens = Dictionary(uniqueKeysWithValues: holders.map { ($0, Grant.newToken()) })
+        try folder.change { all in
+            all += tokens.map { Grant($0, tokenHash: Grant.hash(of: $1), created: .zero) }
+        }
+        self.tokens = tokens
+    }
+
+    /// The log of a node, with an open connection.
+    func connect(_ node: NodeID, of cluster: ClusterID) async throws -> RemoteLog {
+        var credential = Credential()
+        (credential.token, credential.fingerprint) = (
+            tokens[Self.holder(node, cluster)], fingerprint
+        )
+        let log = try RemoteLog(url) { credential }
+        // A server that has just started does not answer yet.
+        try await Self.wait("the server answers") { (try? await log.holder()) != nil }
+        return log
+    }
+
+    private static func holder(_ node: NodeID, _ cluster: ClusterID) -> Holder {
+        Holder(.node, Principal(unchecked: node.text), of: cluster)
+    }
+
+    static func wait(_ what: String, _ isSo: () async throws -> Bool) async throws {
+        let deadline = ContinuousClock.now + .seconds(300)
+        while try await !isSo() {
+            if .now > deadline { throw BenchmarkFailure("it is not true that \(what)") }
+            try await Task.sleep(for: .milliseconds(200))
+        }
+    }
+}

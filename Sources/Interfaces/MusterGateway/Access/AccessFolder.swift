@@ -1,0 +1,134 @@
+import Glibc
+package import MusterAgent
+package import MusterHTTP
+import MusterRuntime
+import MusterWire
+
+/// The folder with the credentials that a server accepts, and with its own key.
+///
+/// They are not in the log, so that agents can announce themselves to a new one.
+package struct AccessFolder: Sendable {
+    package let path: String
+
+    /// One `Grant` on each line.
+    private static let list = "credentials.jsonl"
+    private static let certificate = "certificate.pem"
+    private static let key = "key.pem"
+    private static let note = "server"
+    private static let bytesMax = 64 << 20
+
+    package init(_ path: String) { self.path = path }
+
+    package var exists: Bool { LocalFile.exists(path) }
+
+    /// Creates the folder and an empty list, unless they exist.
+    package func prepare() throws(LocalProblem) {
+        try LocalFile.makeFolder(path)
+        _ = try content(of: Self.list) { [] }
+    }
+
+    // MARK: Credentials
+
+    /// All credentials, the oldest first.
+    package func grants() throws(LocalProblem) -> [Grant] {
+        let file = "\(path)/\(Self.list)"
+        guard let bytes = try read(Self.list) else { throw LocalProblem("\(file) does not exist") }
+        let reader = JSONReader()
+        let lines = SavedText.utf8(bytes).split(separator: 10, omittingEmptySubsequences: false)
+        var grants: [Grant] = []
+        for (index, line) in lines.enumerated() where line.contains(where: { $0 > 0x20 }) {
+            do {
+                grants.append(try Grant(Array(line), reader: reader))
+            } catch {
+                throw LocalProblem("line \(index + 1) of \(file) is damaged: \(error)")
+            }
+        }
+        return grants
+    }
+
+    /// Changes the credentials durably. Several processes may do this at the same time.
+    package func change<Answer>(_ body: (inout [Grant]) throws -> Answer) throws -> Answer {
+        let lock = try locked()
+        defer { close(lock) }
+        var all = try grants()
+        let answer = try body(&all)
+        try write(all.flatMap { $0.json() + [10] }, to: Self.list)
+        return answer
+    }
+
+    /// Numbers that change with the list; empty if it cannot be seen.
+    var version: [Int] {
+        var found = stat()
+        guard stat(path + "/" + Self.list, &found) == 0 else { return [] }
+        let inode = Int(truncatingIfNeeded: found.st_ino)
+        return [inode, found.st_size, found.st_ctim.tv_sec, found.st_ctim.tv_nsec]
+    }
+
+    // MARK: The server
+
+    /// The server's own key and certificate. Each is made if it is missing.
+    package func security(names: [String]) throws(LocalProblem) -> HTTPSettings.Security {
+        let key = try content(of: Self.key, orElse: OwnCertificate.makeKey)
+        let certificate = try content(of: Self.certificate) {
+            OwnCertificate.make(key: key, names: names)
+        }
+        return HTTPSettings.Security(certificate: certificate, key: key)
+    }
+
+    /// What the server that has started last has noted for new credentials.
+    package func server() throws(LocalProblem) -> (url: String?, fingerprint: String?) {
+        let lines = String(decoding: try read(Self.note) ?? [], as: UTF8.self)
+            .split(whereSeparator: \.isNewline).map(String.init)
+        return (lines.first, lines.dropFirst().first)
+    }
+
+    /// Notes how clients find and recognize the server.
+    ///
+    /// - Parameter certificate: nil if it is from an authority, which may renew it with another key.
+    package func note(url: String, certificate: [UInt8]?) {
+        let fingerprint = certificate.flatMap(OwnCertificate.fingerprint)
+        // If the folder is a copy that nobody can change, no credentials are made in it.
+        try? write(Array("\(url)\n\(fingerprint ?? "")\n".utf8), to: Self.note)
+    }
+
+    // MARK: Files
+
+    private func content(of name: String, orElse make: () -> [UInt8]?) throws(LocalProblem)
+        -> [UInt8]
+    {
+        let lock = try locked()
+        defer { close(lock) }
+        if let known = try read(name) { return known }
+        guard let made = make() else { throw LocalProblem("GnuTLS cannot make \(path)/\(name)") }
+        try write(made, to: name)
+        return made
+    }
+
+    private func read(_ name: String) throws(LocalProblem) -> [UInt8]? {
+        try LocalFile.read("\(path)/\(name)", max: Self.bytesMax)
+    }
+
+    /// What root writes belongs to the owner of the folder, so that the server can read it.
+    private func write(_ bytes: [UInt8], to name: String) throws(LocalProblem) {
+        var folder = stat()
+        let isForeign = stat(path, &folder) == 0 && folder.st_uid != geteuid()
+        let file = try LocalFile.replace(
+            "\(path)/\(name)", with: bytes, owner: isForeign ? (folder.st_uid, folder.st_gid) : nil)
+        try LocalFile.keepNames(of: file.path)
+    }
+
+    /// - Returns: a descriptor that holds the lock of the folder until it is closed.
+    private func locked() throws(LocalProblem) -> Int32 {
+        let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw .last(path) }
+        while flock(descriptor, LOCK_EX) != 0 && errno == EINTR {}
+        return descriptor
+    }
+}
+
+extension OwnCertificate {
+    /// What a `Credential` recognizes the key of a certificate by.
+    package static func fingerprint(of certificate: [UInt8]) -> String? {
+        keyHash(of: certificate).map { "sha256//" + Base64.text(of: $0) }
+    }
+}

@@ -1,0 +1,110 @@
+package import MusterHTTP
+package import MusterLog
+package import MusterModel
+package import MusterRemote
+package import MusterWire
+
+/// What a client may read and write.
+package protocol Rights: Sendable {
+    /// The client.
+    var holder: Holder { get }
+
+    /// Whether it may know the offsets of a topic, and read some of its records.
+    func mayRead(_ topic: Topic) -> Bool
+
+    /// Whether it gets a record of such a topic.
+    func sees(_ record: LogRecord) -> Bool
+
+    /// What is appended for a record of the client.
+    func vetted(_ record: NewRecord, _ facts: LogFacts, _ inputs: InputReader) throws(HTTPResponse)
+        -> NewRecord
+}
+
+extension Grant: Rights {
+    /// Nodes and observers read only what concerns them.
+    package func mayRead(_ topic: Topic) -> Bool {
+        switch holder.role {
+        case .reader, .operator: true
+        case .node: topic == .members || topic == .commands
+        case .observer: topic == .members
+        }
+    }
+
+    /// Both keys begin with the cluster, and the subject of a command names its executor.
+    package func sees(_ record: LogRecord) -> Bool {
+        guard holder.role.isOfCluster else { return true }
+        guard let cluster = holder.cluster, let key = record.key,
+            key.prefix(while: { $0 != UInt8(ascii: "/") }).elementsEqual(cluster.text.utf8)
+        else { return false }
+        if record.position.partition.topic == .members { return true }
+        let subject = record.headers.first { $0.name.elementsEqual("ce_subject".utf8) }?.value
+        return subject == MemberRecord.key(cluster, NodeID(unchecked: holder.name.text))
+    }
+
+    /// Only valid inputs pass.
+    package func vetted(_ record: NewRecord, _ facts: LogFacts, _ inputs: InputReader)
+        throws(HTTPResponse) -> NewRecord
+    {
+        let topic = record.partition.topic
+        guard topic.isInput else { throw .problem(403, "only managers write to \(topic.name)") }
+        let incoming: InputReader.Incoming
+        do {
+            incoming = try inputs.read(
+                topic, key: record.key, headers: record.headers, value: record.value)
+        } catch {
+            throw .problem(400, "\(error)")
+        }
+        let own = try self.record(for: incoming, facts)
+        guard own.partition == record.partition else {
+            // The client has known an earlier log, and its reader is about to learn that.
+            throw .problem(409, "the cluster belongs to the partition \(own.partition)")
+        }
+        return own
+    }
+
+    /// The record of an input, with the name of this credential.
+    ///
+    /// It is written anew from what was checked, so that no reader can find anything else in it.
+    ///
+    /// - Parameter place: the start of each error message.
+    func record(for incoming: InputReader.Incoming, _ facts: LogFacts, place: String = "")
+        throws(HTTPResponse) -> NewRecord
+    {
+        var (message, event) = (incoming.message, incoming.event)
+        guard let content = permitted(message) else {
+            let about = (message.node.map { "\($0) of " } ?? "") + message.cluster.text
+            throw .problem(
+                403, place + "the \(holder) may not publish \(message.type.shortName) for \(about)")
+        }
+        message.content = content
+        // Heartbeats are many, and do not enter the journal.
+        event.authenticated = message.topic == .heartbeats ? nil : "\(holder), credential \(id)"
+        let count = UInt32(facts.journalPartitions)
+        let record = NewRecord(
+            message.outgoing(event), Partitioner.partition(of: message.cluster, count: count))
+        guard record.bytes <= CloudEvent.inputBytesMax else {
+            throw .problem(413, place + "an event may have \(CloudEvent.inputBytesMax) bytes")
+        }
+        return record
+    }
+
+    /// The content under the holder's own name; nil if the holder may not say it.
+    private func permitted(_ message: InputMessage) -> InputMessage.Content? {
+        if holder.role.isOfCluster && message.cluster != holder.cluster { return nil }
+        switch message.content {
+        case .request(var request):
+            request.principal = holder.name
+            request.sender?.isAuthenticated = true
+            return holder.role == .operator ? .request(request) : nil
+        case .fact(.nodeReportedUp(var opinion)):
+            opinion.observer = holder.name
+            return holder.role == .observer ? .fact(.nodeReportedUp(opinion)) : nil
+        case .fact(.nodeReportedDown(var opinion)):
+            opinion.observer = holder.name
+            return holder.role == .observer ? .fact(.nodeReportedDown(opinion)) : nil
+        case .fact, .heartbeat, .report:
+            let isOwn = holder.role == .node && message.node == NodeID(unchecked: holder.name.text)
+            return isOwn ? message.content : nil
+        }
+    }
+}

@@ -1,0 +1,171 @@
+import MusterCommandLine
+import MusterGateway
+import MusterJournal
+import MusterLogChoice
+import MusterModel
+import MusterReading
+import MusterRemote
+import MusterRuntime
+import MusterViews
+
+/// The commands `token`: the credentials of a served log.
+enum TokenCommands {
+    static let command = Command(
+        "token", "create, list and revoke the credentials for --serve-log",
+        commands: [create, list, revoke])
+
+    private static let grants = Command.Result.list(
+        "credentials", of: Grant.self, "the credentials, the oldest first", name: "id",
+        empty: "no credentials")
+
+    private static let create = Command(
+        "create", "create a credential and print its file",
+        discussion: """
+            Run it on the machine that serves the log. The output is the file for --credential. It \
+            has the token, which the server keeps only as a hash, and the fingerprint of the \
+            server's own certificate.
+            """,
+        examples: [
+            .init("token create --cluster orders --node e1", "create the credential of an agent"),
+            .init("token create --operator alice", "let a person read and request changes"),
+        ],
+        options: [
+            role(.node, "for this node: it publishes as itself, and reads its commands"),
+            role(.observer, "for an observer: it reports the nodes of its cluster as up or down"),
+            role(.reader, "for somebody who reads everything"),
+            role(.operator, "for somebody who reads everything, and requests changes"),
+            CommonOptions.cluster,
+            CommandOption(
+                "certificate-name", value: "NAME", .text,
+                "in place of a token, accept certificates of --listen-authority with this common name"
+            ),
+            LogServer.access,
+        ], exitCodes: [.notFound, .conflict, .notPermitted]
+    ) { call in
+        let holder = try await holder(call)
+        let folder = try folder(call)
+        let now = Timestamp(milliseconds: call.context.now())
+        let (name, token) = (call.text("certificate-name"), Grant.newToken())
+        let grant =
+            name.map { Grant(holder, certificateName: $0, created: now) }
+            ?? Grant(holder, tokenHash: Grant.hash(of: token), created: now)
+        try LogServer.using {
+            let (url, fingerprint) = try folder.server()
+            try folder.change { try add(grant, to: &$0) }
+            var lines: [EscapedText] = [
+                "# Muster: the credential \(grant.id) of the \(holder.description)",
+                "# Use it with --log \(url ?? "https://HOST:PORT") --credential THIS-FILE",
+            ]
+            lines +=
+                name == nil ? ["token: \(token)"] : ["certificate: client.pem", "key: client.key"]
+            if let fingerprint { lines.append("fingerprint: \(fingerprint)") }
+            try call.output.print(EscapedText.joined(lines, by: "\n"))
+        }
+        return .ok
+    }
+
+    private static let list = Command(
+        "list", "list the credentials", examples: [.init("token list", "list all credentials")],
+        options: [LogServer.access], exitCodes: [.notFound, .notPermitted], result: grants
+    ) { call in
+        try call.show(list: LogServer.using { try folder(call).grants() })
+        return .ok
+    }
+
+    private static let revoke = Command(
+        "revoke", "revoke credentials at once, also for clients that are connected",
+        examples: [.init("token revoke e1", "revoke all credentials of e1")],
+        arguments: [
+            CommandArgument("CREDENTIAL", .text, "the id of a credential, or its holder's name")
+        ],
+        options: [LogServer.access], exitCodes: [.notFound, .conflict, .notPermitted],
+        result: grants
+    ) { call in
+        let word = call.argument("CREDENTIAL") ?? ""
+        try call.show(
+            list: LogServer.using { try folder(call).change { try take(word, from: &$0) } })
+        return .ok
+    }
+
+    private static func role(_ role: Holder.Role, _ summary: String) -> CommandOption {
+        CommandOption(role.rawValue, value: "NAME", .text, summary)
+    }
+
+    private static func holder(_ call: Invocation) async throws -> Holder {
+        let roles = Holder.Role.allCases.filter { call.text($0.rawValue) != nil }
+        guard roles.count == 1, let name: Principal = try call.name(option: roles[0].rawValue)
+        else {
+            throw CommandError.usage("give one of --node, --observer, --reader and --operator")
+        }
+        if roles[0].isOfCluster { return Holder(roles[0], name, of: try await cluster(call)) }
+        if case .line = call.configuration[CommonOptions.cluster.name].origin {
+            throw CommandError.usage(
+                "readers and operators are not limited to a cluster", advice: "omit --cluster")
+        }
+        return Holder(roles[0], name)
+    }
+
+    private static func cluster(_ call: Invocation) async throws -> ClusterID {
+        if let named: ClusterID = try call.name(option: CommonOptions.cluster.name) { return named }
+        let known = try await call.withLog(for: .read) {
+            try await ProjectionLoader().load($0).clusters.filter(\.isKept)
+        }
+        guard known.count == 1 else {
+            throw CommandError.usage("--cluster is missing", advice: "name the cluster")
+        }
+        return known[0].id
+    }
+
+    /// A typing error must not create credentials that no server knows.
+    private static func folder(_ call: Invocation) throws -> AccessFolder {
+        let folder = try LogServer.folder(call)
+        guard folder.exists else {
+            throw CommandError(
+                .notFound, "there is no folder \(folder.path) with credentials",
+                advice: "start the manager with --serve-log first, or name its --log or --access")
+        }
+        return folder
+    }
+
+    private static func add(_ grant: Grant, to all: inout [Grant]) throws(CommandError) {
+        if let name = grant.certificateName {
+            if name.isEmpty { throw .usage("--certificate-name is empty") }
+            if let other = all.first(where: { $0.certificateName == name }) {
+                throw CommandError(
+                    .conflict, "the \(other.holder.description) has this certificate name",
+                    advice: "run `muster token revoke \(other.id)` first")
+            }
+        }
+        all.append(grant)
+    }
+
+    /// No message repeats the word, because somebody may give the token itself.
+    private static func take(_ word: String, from all: inout [Grant]) throws(CommandError)
+        -> [Grant]
+    {
+        let found = all.filter { $0.id == word || $0.holder.name.text == word }
+        let advice: EscapedText = "give an id of `muster token list`"
+        guard let first = found.first else {
+            throw CommandError(.notFound, "no credential has this id or name", advice: advice)
+        }
+        guard found.allSatisfy({ $0.holder == first.holder }) else {
+            throw CommandError(
+                .conflict, "several clusters or roles have this name", advice: advice)
+        }
+        all.removeAll(where: found.contains)
+        return found
+    }
+}
+
+extension Grant: ResultObject {
+    static let form = ResultForm<Grant>([
+        .init("id", "the id, as the journal names it") { $0.id },
+        .init("role", "node, observer, reader or operator") { $0.holder.role.rawValue },
+        .init("name", "the name of its holder") { $0.holder.name.text },
+        .init("cluster", "the cluster of a node or an observer") { $0.holder.cluster },
+        .init("certificate", "the common name of its certificate; absent for a token") {
+            $0.certificateName
+        },
+        .init("created", "when it was created") { $0.created },
+    ])
+}

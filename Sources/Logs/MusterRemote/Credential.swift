@@ -1,0 +1,99 @@
+import Glibc
+package import MusterLog
+import MusterRuntime
+import MusterWire
+
+/// How a client proves who it is, and how it recognizes the server: the content of `--credential`.
+///
+/// Each line has a name and a value. No message repeats a value, because it may be a token.
+package struct Credential: Sendable {
+    package var token: String?
+    /// The hash of the server's public key, as curl writes it.
+    package var fingerprint: String?
+    /// Paths of PEM files. Without an authority and a fingerprint, those of the system are trusted.
+    private(set) var authority: String?
+    private(set) var certificate: String?
+    private(set) var key: String?
+
+    /// The start of the tokens that Muster makes, for scanners of secrets.
+    package static let tokenPrefix = "mst_"
+    private static let bytesMax = 16 << 10
+
+    package init() {}
+
+    /// - Parameter path: nil: the one in `MUSTER_CREDENTIAL`.
+    /// - Throws: `permission`, with what is wrong with the file.
+    package init(file path: String?, for log: String) throws(LogError) {
+        guard let path = path ?? getenv("MUSTER_CREDENTIAL").map({ String(cString: $0) }) else {
+            throw .permission(log: log, reason: "it needs a credential from `muster token create`")
+        }
+        guard let file = fopen(path, "re") else {
+            let cause = String(cString: strerror(errno))
+            let isToken = path.count >= 20 && !path.contains("/") && !path.contains(".")
+            throw .permission(
+                log: log,
+                reason: isToken ? "a credential is a file, not the token" : "\(path): \(cause)")
+        }
+        defer { fclose(file) }
+        var bytes = [UInt8](repeating: 0, count: Self.bytesMax + 1)
+        let count = Int(fread(&bytes, 1, bytes.count, file))
+        let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
+        if let trouble = take(Array(bytes[..<count]), in: folder) {
+            throw .permission(log: log, reason: "\(path) \(trouble)")
+        }
+    }
+
+    /// - Returns: what is wrong with the file; nil if nothing is.
+    private mutating func take(_ bytes: [UInt8], in folder: String) -> String? {
+        if bytes.count > Self.bytesMax { return "has more than \(Self.bytesMax) bytes" }
+        let lines = String(decoding: SavedText.utf8(bytes), as: UTF8.self)
+            .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        for (index, line) in lines.map(\.bare).enumerated()
+        where !line.isEmpty && !line.hasPrefix("#") {
+            if let trouble = take(line: line, in: folder) {
+                return "has in line \(index + 1) \(trouble)"
+            }
+        }
+        return token == nil && certificate == nil ? "names no token and no certificate" : nil
+    }
+
+    private mutating func take(line: Substring, in folder: String) -> String? {
+        func isSeparator(_ character: Character) -> Bool {
+            character.isWhitespace || character == ":" || character == "="
+        }
+        let name = line.prefix { !isSeparator($0) }
+        let value = String(line[name.endIndex...].drop(while: isSeparator).bare)
+        let path = value.hasPrefix("/") ? value : folder + value
+        switch name.lowercased() {
+        case "token": return take(token: value)
+        case "fingerprint":
+            fingerprint = value
+            let hash = value.hasPrefix("sha256//") ? Base64.bytes(of: "\(value.dropFirst(8))") : nil
+            return hash?.count == 32 ? nil : "a fingerprint that is not sha256// and 44 characters"
+        case "authority": authority = path
+        case "certificate": certificate = path
+        case "key": key = path
+        case _ where value.isEmpty: return take(token: String(line))
+        default: return "none of token, fingerprint, authority, certificate and key"
+        }
+        return access(path, R_OK) == 0 ? nil : "a file that cannot be read"
+    }
+
+    private mutating func take(token value: String) -> String? {
+        if token != nil { return "a second token, or the rest of a broken line" }
+        token = value
+        let isPlain = !value.isEmpty && value.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F }
+        return isPlain ? nil : "a token that is empty or contains a space"
+    }
+}
+
+extension Substring {
+    /// The text without spaces and quotes at its ends.
+    fileprivate var bare: Substring {
+        func isPadding(_ character: Character) -> Bool {
+            character.isWhitespace || character == "\"" || character == "'"
+        }
+        let start = drop(while: isPadding)
+        return start.dropLast(start.reversed().prefix(while: isPadding).count)
+    }
+}

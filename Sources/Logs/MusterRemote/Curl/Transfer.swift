@@ -1,0 +1,123 @@
+import CLibcurl
+import Glibc
+import MusterModel
+
+/// One request over HTTPS.
+///
+/// Owner of the handle, the headers and the buffer: this object. Thread: that of `Connections`.
+final class Transfer {
+    let handle: UnsafeMutableRawPointer
+    let order: Order
+    private let headers: UnsafeMutablePointer<curl_slist>?
+    private let reason = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
+    private var body: [UInt8] = []
+
+    /// What to post, and who waits for the answer.
+    struct Order: Sendable {
+        let id: UInt64
+        let server: String
+        let path: String
+        let json: String
+        let limit: Duration
+        let completion: @Sendable (Outcome) -> Void
+    }
+
+    enum Outcome: Sendable {
+        case answered(status: Int, body: [UInt8])
+        /// If the request was sent, it may still have an effect.
+        case failed(String, wasSent: Bool)
+    }
+
+    /// Enough for the largest record with all its bytes escaped.
+    private static let bodyMax = 64 << 20
+    private static let connectLimit = Duration.seconds(3)
+
+    /// - Returns: nil if libcurl lacks an option. Nothing is sent without the checks of the server.
+    init?(_ order: Order, _ credential: Credential) {
+        guard let handle = curl_easy_init() else { return nil }
+        self.handle = handle
+        self.order = order
+        let token = credential.token.map { ["Authorization: Bearer \($0)"] } ?? []
+        headers = (["Content-Type: application/json", "Expect:", "Accept:"] + token)
+            .reduce(nil) { curl_slist_append($0, $1) }
+        reason.pointee = 0
+        let own = Unmanaged.passUnretained(self).toOpaque()
+        muster_curl_prepare(handle, headers, Self.take, own, reason)
+        guard (options + security(credential)).allSatisfy({ $0 == CURLE_OK }) else { return nil }
+    }
+
+    deinit {
+        curl_easy_cleanup(handle)
+        curl_slist_free_all(headers)
+        reason.deallocate()
+    }
+
+    private var options: [CURLcode] {
+        [
+            set(CURLOPT_URL, order.server + order.path),
+            set(CURLOPT_POSTFIELDSIZE, order.json.utf8.count),
+            set(CURLOPT_COPYPOSTFIELDS, order.json),
+            set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1),
+            set(CURLOPT_TIMEOUT_MS, Int(order.limit.milliseconds)),
+            set(CURLOPT_CONNECTTIMEOUT_MS, Int(Self.connectLimit.milliseconds)),
+            // A name lookup that hangs must not hold up the other requests.
+            set(CURLOPT_QUICK_EXIT, 1),
+            set(CURLOPT_NOSIGNAL, 1),
+            set(CURLOPT_PROXY, ""),
+        ]
+    }
+
+    /// A fingerprint takes the place of the authority and the host name. libcurl compares it before it
+    /// sends anything.
+    private func security(_ credential: Credential) -> [CURLcode] {
+        let needsAuthority = credential.fingerprint == nil || credential.authority != nil
+        return [
+            set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2),
+            set(CURLOPT_PINNEDPUBLICKEY, credential.fingerprint),
+            set(CURLOPT_SSL_VERIFYPEER, needsAuthority ? 1 : 0),
+            set(CURLOPT_SSL_VERIFYHOST, needsAuthority ? 2 : 0),
+            set(CURLOPT_CAINFO, nil),
+            needsAuthority ? muster_curl_trust(handle, credential.authority, nil, 0) : CURLE_OK,
+            set(CURLOPT_SSLCERT, credential.certificate),
+            set(CURLOPT_SSLKEY, credential.key),
+            set(CURLOPT_KEYPASSWD, ""),
+        ]
+    }
+
+    private func set(_ option: CURLoption, _ value: Int) -> CURLcode {
+        muster_curl_set(handle, option, value)
+    }
+
+    private func set(_ option: CURLoption, _ value: String?) -> CURLcode {
+        muster_curl_set_text(handle, option, value)
+    }
+
+    /// The outcome, after libcurl has ended the request with this code.
+    func outcome(_ code: CURLcode) -> Outcome {
+        let result = muster_curl_outcome(handle, code)
+        if code == CURLE_OK { return .answered(status: result.status, body: body) }
+        let said = String(
+            cString: reason.pointee == 0 ? curl_easy_strerror(code) : UnsafePointer(reason))
+        let cause =
+            switch code {
+            case CURLE_COULDNT_CONNECT where result.error != 0:
+                String(cString: strerror(Int32(result.error)))
+            case CURLE_OPERATION_TIMEDOUT: "the time limit has passed"
+            case CURLE_SSL_PINNEDPUBKEYNOTMATCH:
+                "the server's key does not have the fingerprint of the credential"
+            case CURLE_PEER_FAILED_VERIFICATION:
+                "the credential needs the server's fingerprint or authority (\(said))"
+            case CURLE_SSL_CONNECT_ERROR: "there is no TLS at this address (\(said))"
+            default: said
+            }
+        return .failed(cause, wasSent: result.sent > 0)
+    }
+
+    /// Any result but `count` ends the request.
+    private static let take: curl_write_callback = { start, _, count, object in
+        guard let object else { return 0 }
+        let transfer = Unmanaged<Transfer>.fromOpaque(object).takeUnretainedValue()
+        transfer.body += UnsafeRawBufferPointer(start: start, count: count)
+        return transfer.body.count <= Transfer.bodyMax ? count : 0
+    }
+}

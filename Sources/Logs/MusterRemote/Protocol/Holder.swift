@@ -1,0 +1,43 @@
+package import MusterModel
+package import MusterWire
+
+/// Who has a credential.
+package struct Holder: Hashable, Sendable, CustomStringConvertible {
+    package private(set) var role: Role
+    package private(set) var name: Principal
+    /// The cluster of a node or an observer; nil for the other roles.
+    package private(set) var cluster: ClusterID?
+
+    /// What somebody may do. docs/guides/https.md has the table.
+    package enum Role: String, CaseIterable, Sendable {
+        case node, observer, reader, `operator`
+
+        /// Whether it is limited to one cluster. The others read everything.
+        package var isOfCluster: Bool { self == .node || self == .observer }
+    }
+
+    package init(_ role: Role, _ name: Principal, of cluster: ClusterID? = nil) {
+        self.role = role
+        self.name = name
+        self.cluster = cluster
+    }
+
+    /// For example "node e1 of orders".
+    package var description: String {
+        "\(role.rawValue) \(name)" + (cluster.map { " of \($0)" } ?? "")
+    }
+}
+
+extension Holder.Role: WireWord {
+    package static let words = JSONWords(allCases.map { ($0.rawValue, $0) })
+}
+
+extension Holder: WireObject {
+    package static var zero: Self { Self(.node, .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("role", &role, "The role.")
+        try field("name", &name, "The name.")
+        try field("cluster", &cluster, "The cluster.")
+    }
+}
