@@ -99,7 +99,36 @@ struct BackupTests {
                 }
                 #expect(try Data(contentsOf: bad) == bytes)
             }
-            #expect(!FileManager.default.fileExists(atPath: scene.folder.path() + "/new.db"))
+            let names = try FileManager.default.contentsOfDirectory(atPath: scene.folder.path())
+            #expect(!names.contains { $0.hasPrefix("new.db") }, "\(names)")
+        }
+    }
+
+    @Test func `a new file gets the same records as an empty log, whatever was left before`()
+        async throws
+    {
+        try await withBackup { scene, file in
+            let (empty, new, lost) = (
+                elsewhere(scene, "empty.db"), elsewhere(scene), elsewhere(scene, "lost.db")
+            )
+            try await empty.withLog { _ in }
+            try scene.write("the rest of a killed restore", to: "new.db-muster-draft")
+            try scene.write("the rest of a deleted log", to: "lost.db-wal")
+            var copies: [[Hash]] = []
+            for each in [empty, new, lost] {
+                let result = try await each.muster("restore", file, "-o", "json").json()
+                let records = try await each.records(.journal)
+                #expect(result["written"] as? Int == records.count)
+                try await each.prepare("verify", "--strict")
+                let copied = records.filter {
+                    !String(decoding: $0.value ?? [], as: UTF8.self).contains("\"restored\"")
+                }
+                copies.append(copied.map(\.contentHash))
+            }
+            #expect(copies[0].count > 5 && Set(copies).count == 1)
+            #expect(
+                !FileManager.default.fileExists(
+                    atPath: scene.folder.path() + "/new.db-muster-draft"))
         }
     }
 

@@ -82,6 +82,8 @@ package struct ProjectionLoader {
     package var cluster: ClusterID?
     /// Told of every record read: how many so far, and how many there are in all.
     package var onProgress: ((UInt64, UInt64) -> Void)?
+    /// Gets the records of the journal in order, while earlier ones are being folded.
+    package var onRead: (@Sendable (RecordBatch) async throws -> Void)?
     /// Told of every accepted decision, with the state after it.
     package var onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
 
@@ -140,13 +142,13 @@ package struct ProjectionLoader {
                     reader.assign(TopicPartition(.journal, partition), from: from)
                 }
             }
-            var current = open.isEmpty ? [] : try await Self.fetch(reader)
+            var current = open.isEmpty ? [] : try await Self.fetch(reader, onRead)
             while !open.isEmpty || !current.isEmpty {
                 finish(current, reader, &open)
                 if current.isEmpty { try await closeGaps(log, &open) }
                 // One thread reads and hashes what comes next while this one folds.
-                let isOver = open.isEmpty
-                async let following = isOver ? [] : Self.fetch(reader)
+                let (isOver, onRead) = (open.isEmpty, onRead)
+                async let following = isOver ? [] : Self.fetch(reader, onRead)
                 for batch in current {
                     try projection.read(
                         batch.records, hashes: batch.hashes, onAccepted: onAccepted)
@@ -163,8 +165,12 @@ package struct ProjectionLoader {
         let hashes: [Hash]
     }
 
-    private static func fetch(_ reader: any LogReader) async throws -> [HashedBatch] {
-        try await reader.next(max: 4096, waitingUpTo: .seconds(5)).map { batch in
+    private static func fetch(
+        _ reader: any LogReader, _ onRead: (@Sendable (RecordBatch) async throws -> Void)?
+    ) async throws -> [HashedBatch] {
+        let batches = try await reader.next(max: 4096, waitingUpTo: .seconds(5))
+        for batch in batches { try await onRead?(batch) }
+        return batches.map { batch in
             withExtendedLifetime(batch) {
                 HashedBatch(
                     records: batch,

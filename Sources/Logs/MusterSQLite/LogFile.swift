@@ -122,7 +122,7 @@ extension LogFile {
 
     /// Creates the tables if there are none: in a new file, or after an interrupted creation that
     /// was rolled back. If several processes do this at the same time, only one creates them.
-    private func createIfEmpty(_ database: Database) throws(LogError) {
+    func createIfEmpty(_ database: Database) throws(LogError) {
         if try database.integer("PRAGMA application_id") != 0 { return }
         try database.execute("PRAGMA page_size = 8192")
         try database.transaction("BEGIN EXCLUSIVE") { () throws(LogError) in

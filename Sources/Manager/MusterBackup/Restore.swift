@@ -3,6 +3,7 @@ package import MusterJournal
 package import MusterLog
 package import MusterModel
 internal import MusterRuntime
+internal import MusterSQLite
 internal import MusterWire
 
 /// Fills an empty log with the journal of a backup, and records this in the chain of each cluster.
@@ -13,7 +14,7 @@ internal import MusterWire
 package struct Restore {
     /// The clusters of the backup.
     package let projection: Projection
-    /// The number of records that `fill` has written.
+    /// The number of records that this run has written.
     package private(set) var written: UInt64 = 0
     package var taken: Timestamp { backup.content.head.taken }
 
@@ -36,12 +37,47 @@ package struct Restore {
     }
 
     /// Reads and checks the whole backup.
-    package init(_ backup: BackupLog) async throws {
+    ///
+    /// - Parameters:
+    ///   - file: the path of the log, if it is a SQLite file. A new one gets the records during the
+    ///     check, and appears only after it. `fill` then has little left to do.
+    ///   - progress: gets the number of checked records, and of all.
+    package static func prepare(
+        _ backup: BackupLog, for file: String?, progress: @escaping (UInt64, UInt64) -> Void
+    ) async throws -> Restore {
+        guard let draft = file.flatMap(SQLiteDraft.init) else {
+            return try await Restore(backup, nil, progress)
+        }
+        do {
+            var restore = try await Restore(backup, draft, progress)
+            let topics = TopicSettings.standard(partitions: Int32(restore.parts.count))
+            if try await draft.publish(topics, first: restore.parts.map(\.header)) {
+                restore.written = restore.parts.reduce(0) { $0 + $1.copied }
+            }
+            await draft.drop()
+            return restore
+        } catch {
+            await draft.drop()
+            throw error
+        }
+    }
+
+    private init(
+        _ backup: BackupLog, _ draft: SQLiteDraft?, _ progress: @escaping (UInt64, UInt64) -> Void
+    ) async throws {
         self.backup = backup
         let blocks = backup.content.blocks
         try await backup.file.check(blocks.values.joined().filter(\.place.topic.isInput))
-        projection = try await ProjectionLoader().load(backup)
         let headers = try await JournalHeaders(of: backup)
+        var loader = ProjectionLoader()
+        loader.onProgress = progress
+        loader.onRead = { batch in
+            guard let header = headers.records[batch.partition.partition]?.position.offset,
+                let first = batch.indices.first(where: { batch[$0].offset > header })
+            else { return }
+            try await draft?.add(batch, from: first)
+        }
+        projection = try await loader.load(backup)
         guard let header = headers.header else { throw ProjectionError.empty(log: backup.url) }
         for number in 0..<Int32(clamping: header.partitions) {
             let place = TopicPartition(.journal, number)

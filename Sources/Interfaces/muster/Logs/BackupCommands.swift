@@ -67,7 +67,12 @@ enum BackupCommands {
             let replication = try call.replication()
             _ = try RequestOptions.principal(call)
             // A new log is not created for an unusable file.
-            var restore = try await Restore(BackupLog.open(call.argument("FILE") ?? ""))
+            let reading = RecordProgress("reading", call)
+            defer { reading.end() }
+            var restore = try await Restore.prepare(
+                BackupLog.open(call.argument("FILE") ?? ""),
+                for: call.logFile(), progress: reading.update)
+            reading.end()
             let progress = RecordProgress("restoring", call)
             defer { progress.end() }
             try await call.withLog(for: .write) { log in
