@@ -199,6 +199,16 @@ import Testing
             problems.first?.hasSuffix("restart the server of its leader") == true, "\(problems)")
     }
 
+    @Test mutating func `a disk that the leader counts on is not to be emptied`() throws {
+        try run("cluster n1 n2 n3 groups g1\npolicy\nwait 5s\nreadon g1")
+        var report = try #require(runner.world.report(GroupID(unchecked: "g1")))
+        report.groups[0].view?.members[1].member.store = StoreID(high: 7, low: 7)
+        runner.world.take(.fact(.groupObserved(report)))
+        try run("wait 10s")
+        let problem = try #require(problems.first { $0.hasPrefix("member n2 does not count") })
+        #expect(problem.contains("keep the data of n2") && !problem.contains("move its data away"))
+    }
+
     @Test mutating func `a disk that another group needs is not to be emptied`() throws {
         try run(
             "cluster n1 n2 n3 groups g1\npolicy replacement=observe\nwait 5s\nsilence n3\nwait 15s\n"

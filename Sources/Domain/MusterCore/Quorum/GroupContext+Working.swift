@@ -18,12 +18,18 @@ extension GroupContext {
             .map(\.member.node)
     }
 
-    /// Whether the disk has the entries of a leader that a majority has just confirmed.
-    func isInStep(_ identity: NodeIdentity) -> Bool {
-        guard freshView?.view.confirmed == true, let view = view(of: identity.node) else {
-            return false
-        }
-        return view.member.isOn(identity.store) && keepsUp(view) == true
+    /// Whether a disk that had lost entries is in step with a leader that a majority has just confirmed.
+    ///
+    /// A leader may still count the lost entries, so the node's own report has to show them again, as far
+    /// as the group has them.
+    func hasCaughtUp(_ known: NodeState) -> Bool {
+        let node = known.identity.node
+        guard let latest = freshView, latest.view.confirmed, latest.heard.appended > known.started,
+            let view = view(of: node), view.member.isOn(known.identity.store),
+            keepsUp(view) == true,
+            isRunning(node), let applied = seen.own(node)?.applied
+        else { return false }
+        return applied >= min(known.noted(group, until: now) ?? applied, latest.view.commit)
     }
 
     /// Not seen is not lost: a silent agent says nothing about its server.

@@ -26,7 +26,7 @@ extension Decider {
         let own = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
             .map { GroupContext(self, $0, mover: nil) }
         return own.contains { $0.quorumLost != nil }
-            && own.allSatisfy { $0.isInStep(known.identity) }
+            && own.allSatisfy { $0.hasCaughtUp(known) }
     }
 
     /// When a node becomes silent: the last committed entry of each group that its store has. Other

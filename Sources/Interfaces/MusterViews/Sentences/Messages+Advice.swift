@@ -4,42 +4,29 @@ package import MusterModel
 
 extension Messages {
     /// Returns a refusal, with an explanation of its numbers or what to do, if it needs one.
-    package static func explained(_ refusal: Refusal, _ state: ClusterState) -> String {
-        sentence(refusal) + (background(refusal, state).map { "; " + $0 } ?? "")
+    package static func explained(
+        _ refusal: Refusal, _ state: ClusterState, _ evidence: Evidence? = nil
+    ) -> String {
+        sentence(refusal) + (background(refusal, state, evidence).map { "; " + $0 } ?? "")
     }
 
     /// What caused the refusal, if it is not obvious; nil otherwise.
-    package static func background(_ refusal: Refusal, _ state: ClusterState) -> String? {
-        targetSize(refusal, state) ?? fullDisk(refusal, state)
+    package static func background(
+        _ refusal: Refusal, _ state: ClusterState, _ evidence: Evidence? = nil
+    ) -> String? {
+        targetSize(refusal, state) ?? fullDisk(refusal, state, evidence)
     }
 
     /// What to do with a member that has another disk with data. Muster replaces a lost disk only by
     /// an empty one.
-    private static func fullDisk(_ refusal: Refusal, _ state: ClusterState) -> String? {
+    private static func fullDisk(_ refusal: Refusal, _ state: ClusterState, _ evidence: Evidence?)
+        -> String?
+    {
         guard refusal.code == .storeChanged, let node = refusal.nodes.first,
             let known = state.nodes[node], !known.blank
         else { return nil }
-        return emptying(node, state, then: "; Muster then replaces the old disk by the empty one")
-    }
-
-    /// How a person gives a node an empty disk, without touching other data; or why that has to wait.
-    ///
-    /// - Parameter rest: the end of the sentence if the disk may be emptied.
-    static func emptying(_ node: NodeID, _ state: ClusterState, then rest: String) -> String {
-        let relying = state.groupsRelying(on: node)
-        if !relying.isEmpty {
-            return
-                "keep the data of \(node.text) for now, because \(brief(relying.map(\.text))) would lose "
-                + "the majority without it; add voters there first"
-        }
-        let unconfirmed = state.unconfirmedGroups(of: node)
-        if !unconfirmed.isEmpty {
-            return "keep the data of \(node.text) until a leader has reported the members of "
-                + brief(unconfirmed.map(\.text))
-        }
-        return
-            "stop the server of \(node.text) and move its data away (only what the group replicates, "
-            + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)" + rest
+        return DiskAdvice(node: node, state: state, evidence: evidence)
+            .sentence(then: "; Muster then replaces the old disk by the empty one")
     }
 
     /// What to look at if members do not keep up.

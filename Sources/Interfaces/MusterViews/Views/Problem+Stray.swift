@@ -8,16 +8,17 @@ extension Problem {
     ///   - cluster: the cluster that commands have to name; nil: none.
     ///   - advice: the requests that help if the separate group of a node is the right one.
     static func strays(
-        in state: ClusterState, _ cluster: ClusterID?, _ advice: (NodeID) -> [Advice]
+        in state: ClusterState, _ evidence: Evidence, _ cluster: ClusterID?,
+        _ advice: (NodeID) -> [Advice]
     ) -> [Problem] {
         state.nodes.flatMap { node, known -> [Problem] in
             if known.strays.isEmpty { return [] }
+            let disk = DiskAdvice(node: node, state: state, evidence: evidence)
             let repair =
                 "; if that group is a mistake, "
-                + Messages.emptying(
-                    node, state,
+                + disk.sentence(
                     then: ", and found no new cluster there: Muster adds the empty node")
-            let mayBeEmptied = state.canSpareDisk(of: node)
+            let mayBeEmptied = disk.mayBeEmptied
             return known.strays.map { stray in
                 let takeover =
                     state.mayContinue(with: stray, of: node)

@@ -64,7 +64,7 @@ struct ProblemSearch {
             let since = Messages.moment(blind.since)
             add("removals are blocked since \(since): \(Messages.sentence(guarded))")
         }
-        found += Problem.strays(in: state, cluster) { advice(on: .stray($0)) }
+        found += Problem.strays(in: state, evidence, cluster) { advice(on: .stray($0)) }
         for (id, node) in state.nodes { check(id, node) }
         // Held nodes do not count in proofs, but their groups are not in a worse condition.
         var health = snapshot
@@ -108,9 +108,10 @@ struct ProblemSearch {
         if let foreign = wrongData, foreign.code == .foreign { report(foreign, of: id) }
         if let changed = wrongData, changed.code == .storeChanged {
             add(
-                "member \(id.text) does not count: \(Messages.explained(changed, state))"
+                "member \(id.text) does not count: \(Messages.explained(changed, state, evidence))"
                     + Messages.help(advice(on: .node(id)), in: cluster))
-            if state.canSpareDisk(of: id) { ask(for: [.emptyDisk(id)]) }
+            let disk = DiskAdvice(node: id, state: state, evidence: evidence)
+            if disk.mayBeEmptied { ask(for: [.emptyDisk(id)]) }
         }
         guard let obstacle = verdicts.obstacle(toRemovalOf: id) else { return }
         if node.removal == nil {
