@@ -7,6 +7,7 @@ internal import MusterRemote
 internal import MusterRuntime
 internal import MusterSQLite
 internal import MusterTools
+internal import MusterWire
 
 /// What a SQLite log costs over HTTPS. Each node has its own credential and connections.
 struct ServedBenchmark {
@@ -15,6 +16,7 @@ struct ServedBenchmark {
     let divisor: Int
 
     private static let latency = "HTTPS: event to command, p50"
+    private static let flooded = "HTTPS: heartbeat beside a flood, p99"
     private static let nodes = (0..<5).map { NodeID(unchecked: "n\($0)") }
     private static let serving = ["--serve-log", "127.0.0.1:0"]
 
@@ -27,7 +29,10 @@ struct ServedBenchmark {
     }
 
     var all: [Benchmark] {
-        [Benchmark(Self.latency, measure: eventToCommand), Benchmark(costs, measure: manyAgents)]
+        [
+            Benchmark(Self.latency, measure: eventToCommand),
+            Benchmark(Self.flooded, measure: besideFlood), Benchmark(costs, measure: manyAgents),
+        ]
     }
 
     // MARK: From an event to its command
@@ -98,6 +103,37 @@ struct ServedBenchmark {
             }
         }
         throw BenchmarkFailure("no command for \(cluster)")
+    }
+
+    // MARK: One bad client
+
+    /// The target is a tenth of the time between two heartbeats.
+    private func besideFlood() async throws -> [Figure] {
+        let (path, good, bad) = ("\(directory)/flooded.db", SampleService(0), SampleService(1))
+        let manager = try ManagerProcess(program, log: "sqlite:\(path)", options: Self.serving)
+        defer { manager.stop() }
+        let clients = try await ServedClients(
+            of: path, clusters: [good.cluster, bad.cluster], nodes: [Self.nodes[0]])
+        let log = try await clients.connect(Self.nodes[0], of: good.cluster)
+        let event = CloudEvent(id: "1", source: "/flood", type: MessageType.heartbeat.name)
+            .structuredForm(value: bad.heartbeat(0).value ?? [])
+        let batch = JSONWriter.document { $0.array(of: 0..<256) { writer, _ in writer.raw(event) } }
+        try Data(batch).write(to: URL(filePath: path + ".json"))
+        let flood = try clients.flood(
+            with: path + ".json", as: Self.nodes[0], of: bad.cluster, path)
+        defer { flood.signal(SIGKILL); flood.wait() }
+        try await ServedClients.wait("the flood meets its limit") { flood.err.contains("429") }
+        var times: [Double] = []
+        for count in 0..<max(5, 200 / divisor) {
+            try await Task.sleep(for: .milliseconds(25))
+            let began = ContinuousClock.now
+            _ = try await log.append(good.heartbeat(count))
+            times.append((.now - began) / .milliseconds(1))
+        }
+        await log.close()
+        guard flood.isRunning else { throw BenchmarkFailure("the flood has ended") }
+        let slow = times.sorted()[times.count * 99 / 100]
+        return [Figure(Self.flooded, slow, "ms", baseline: 300, wanted: .atMost(1))]
     }
 
     // MARK: Many agents

@@ -1,7 +1,9 @@
+internal import Foundation
 internal import MusterGateway
 internal import MusterLog
 internal import MusterModel
 internal import MusterRemote
+internal import MusterTools
 
 /// Credentials for nodes at the server of a SQLite log.
 struct ServedClients {
@@ -32,6 +34,23 @@ struct ServedClients {
         // A server that has just started does not answer yet.
         try await Self.wait("the server answers") { (try? await log.holder()) != nil }
         return log
+    }
+
+    /// Starts a client that posts a file as fast as it can, on 16 connections, whatever the answers are.
+    func flood(with file: String, as node: NodeID, of cluster: ClusterID, _ log: String) throws
+        -> Tool
+    {
+        let headers =
+            "Content-Type: application/cloudevents-batch+json\n"
+            + "Authorization: Bearer \(tokens[Self.holder(node, cluster)] ?? "")\n"
+        try headers.write(toFile: file + ".headers", atomically: false, encoding: .utf8)
+        return try Tool([
+            "curl", "--no-progress-meter", "--noproxy", "*", "--parallel", "--parallel-max", "16",
+            "--cacert", log + ".access/certificate.pem", "--header", "@\(file).headers",
+            "--data-binary", "@" + file, "--output", "/dev/null", "--write-out",
+            "%{stderr}%{http_code}\n",
+            url + "/api/v1/publish#[1-10000000]",
+        ])
     }
 
     private static func holder(_ node: NodeID, _ cluster: ClusterID) -> Holder {

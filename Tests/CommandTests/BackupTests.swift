@@ -114,6 +114,7 @@ struct BackupTests {
             try await empty.withLog { _ in }
             try scene.write("the rest of a killed restore", to: "new.db-muster-draft")
             try scene.write("the rest of a deleted log", to: "lost.db-wal")
+            #expect(try await new.muster("manager").err.contains("half restored"))
             var copies: [[Hash]] = []
             for each in [empty, new, lost] {
                 let result = try await each.muster("restore", file, "-o", "json").json()

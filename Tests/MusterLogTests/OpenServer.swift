@@ -25,8 +25,8 @@ struct OpenServer: Sendable {
         }
     }
 
-    init(_ log: any EventLog) async throws {
-        let key = try #require(OwnCertificate.makeKey())
+    init(_ log: any EventLog, key: [UInt8]? = nil) async throws {
+        let key = try #require(key ?? OwnCertificate.makeKey())
         let certificate = try #require(OwnCertificate.make(key: key, names: ["localhost"]))
         var settings = Gateway.adjusted(
             HTTPSettings(address: ListenAddress(host: "127.0.0.1", port: 0)))

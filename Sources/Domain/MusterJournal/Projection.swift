@@ -144,6 +144,8 @@ package struct ProjectionLoader {
             }
             var current = open.isEmpty ? [] : try await Self.fetch(reader, onRead)
             while !open.isEmpty || !current.isEmpty {
+                // A reader returns nothing to a cancelled task.
+                if current.isEmpty { try Task.checkCancellation() }
                 finish(current, reader, &open)
                 if current.isEmpty { try await closeGaps(log, &open) }
                 // One thread reads and hashes what comes next while this one folds.

@@ -99,7 +99,11 @@ package struct ConsoleServer: Sendable {
         case .answer, .openAPI: return reply(to: route)
         case .request(let command, let arguments):
             if holder.role == .operator {
-                return .later { await ask(command, arguments, $0, as: holder.name) }
+                return .later { request in
+                    await SharedLog.$credential.withValue(grant.signature) {
+                        await ask(command, arguments, request, as: holder.name)
+                    }
+                }
             }
         case .readiness, .metrics, .server, .query, .events:
             if !holder.role.isOfCluster { return reply(to: route) }

@@ -35,12 +35,15 @@ package final class MonitoringServer: Sendable {
     /// - Parameters:
     ///   - log: the process is ready only while this log answers.
     ///   - others: services that stop before the work.
+    ///   - own: as `ListenOptions.settings` has it.
     package func run(
         _ name: String, on log: (any EventLog)? = nil, stopLimit: Duration? = .seconds(30),
-        beside others: [Service] = [], _ work: @escaping @Sendable () async throws -> Void
+        beside others: [Service] = [],
+        own: ((ListenAddress) throws -> HTTPSettings.Security)? = nil,
+        _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
         var services = [Service(name, run: work)] + others
-        if let settings = try ListenOptions.settings(call) {
+        if let settings = try ListenOptions.settings(call, own: own) {
             let listener = try HTTPServer.start(settings) { [self] in
                 .prompt(answer($0).secured)
             }

@@ -17,6 +17,9 @@ package actor SharedLog {
     /// The shared log for the request of the current task; nil outside a server.
     @TaskLocal package static var current: SharedLog?
 
+    /// The credential that the server has checked for that request; nil if it serves no log.
+    @TaskLocal package static var credential: String?
+
     /// Whether the projection is up to date.
     package enum Condition: Sendable {
         case loading(done: UInt64, total: UInt64)

@@ -39,11 +39,7 @@ package final class Gateway: Sendable {
 
     /// Answers a client of `RemoteLog`.
     package func reply(to operation: LogQuestion.Operation, _ grant: Grant) -> HTTPServer.Reply {
-        let now = state.withLock { $0 }
-        // Clients ask for the facts to learn whether the log answers.
-        guard let source = now.source, operation != .facts || now.trouble == nil else {
-            return away
-        }
+        guard let source = state.withLock({ $0.source }) else { return away }
         return source.reply(to: operation, grant) { [keeper] cost throws(HTTPResponse) in
             try keeper.charge(grant, cost)
         }
@@ -106,9 +102,11 @@ package final class Gateway: Sendable {
             try await Task.sleep(for: .seconds(3))
             let facts = try await Self.facts(of: source.log)
             state.withLock { $0.trouble = nil }
+            source.silence.withLock { $0 = nil }
             return facts == source.facts
         } catch {
             state.withLock { $0.trouble = Self.sentence(error) }
+            source.silence.withLock { $0 = error as? LogError }
             // Other partitions may work meanwhile.
             return (error as? LogError)?.isTransient ?? false
         }

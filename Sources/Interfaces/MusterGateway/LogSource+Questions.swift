@@ -3,6 +3,7 @@ import MusterLog
 import MusterModel
 package import MusterRemote
 import MusterWire
+import Synchronization
 
 // The server's side of `RemoteLog`.
 
@@ -17,7 +18,7 @@ extension LogSource {
         if operation == .append {
             return .direct { [self] request, respond in
                 do throws(HTTPResponse) {
-                    try append(Self.question(in: request, charge), rights, respond)
+                    append(try Self.question(in: request, charge), rights, respond)
                 } catch {
                     respond(error)
                 }
@@ -27,7 +28,7 @@ extension LogSource {
             do throws(HTTPResponse) {
                 let question = try Self.question(in: request, charge)
                 try Self.check(operation, question, rights)
-                return await response(to: operation, question, rights)
+                return await response(to: operation, question, rights, charge)
             } catch {
                 return error
             }
@@ -51,14 +52,23 @@ extension LogSource {
 
     private func append(
         _ question: LogQuestion, _ rights: any Rights, _ respond: @escaping HTTPServer.Responder
-    ) throws(HTTPResponse) {
+    ) {
         let inputs = InputReader()
-        let records = try question.records.map { record throws(HTTPResponse) in
-            try rights.vetted(record, facts, inputs)
+        var records: [NewRecord] = []
+        // A bad record fails alone.
+        let rejections = question.records.map { record -> Rejection? in
+            do throws(Rejection) {
+                records.append(try rights.vetted(record, facts, inputs))
+                return nil
+            } catch {
+                return error
+            }
         }
         append(records) { [self] results in
-            var answer = LogAnswer.zero
-            answer.receipts = results.map { LogAnswer.Receipt($0) }
+            var (answer, rest) = (LogAnswer.zero, results[...])
+            answer.receipts = rejections.map {
+                $0.map(LogAnswer.Receipt.init(rejecting:)) ?? LogAnswer.Receipt(rest.removeFirst())
+            }
             respond(response(answer))
         }
     }
@@ -76,10 +86,11 @@ extension LogSource {
     }
 
     private func response(
-        to operation: LogQuestion.Operation, _ question: LogQuestion, _ rights: any Rights
+        to operation: LogQuestion.Operation, _ question: LogQuestion, _ rights: any Rights,
+        _ charge: @escaping Charge
     ) async -> HTTPResponse {
         do {
-            return response(try await answer(operation, question, rights))
+            return response(try await answer(operation, question, rights, charge))
         } catch {
             var answer = LogAnswer.zero
             answer.failure = LogFailure(forClient(error))
@@ -88,7 +99,8 @@ extension LogSource {
     }
 
     private func answer(
-        _ operation: LogQuestion.Operation, _ question: LogQuestion, _ rights: any Rights
+        _ operation: LogQuestion.Operation, _ question: LogQuestion, _ rights: any Rights,
+        _ charge: @escaping Charge
     ) async throws(LogError) -> LogAnswer {
         if let known = question.generation, known != facts.generation {
             throw .replaced(log: log.url)
@@ -112,8 +124,14 @@ extension LogSource {
             guard try await log.range(of: place).contains(position.offset) else { break }
             answer.record = try await log.readOne(position).flatMap { rights.sees($0) ? $0 : nil }
         case .fetch:
-            var fetch = Fetch(question, from: self, rights)
+            var fetch = Fetch(question, from: self, rights, charge)
             answer = try await fetch.answer()
+        }
+        // These answers need no word from the log, so they would hide that it is silent.
+        if operation == .facts || operation == .fetch && answer.batches.isEmpty,
+            let error = silence.withLock({ $0 })
+        {
+            throw error
         }
         return answer
     }

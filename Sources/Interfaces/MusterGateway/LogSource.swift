@@ -11,6 +11,8 @@ package final class LogSource: Sendable {
     let facts: LogFacts
     let tail = LogTail()
     let archive: LogArchive
+    /// Why the last look at the log has failed; nil if it has not.
+    let silence = Mutex<LogError?>(nil)
     private let pacer: HeartbeatPacer
     private let ended = Latch()
 

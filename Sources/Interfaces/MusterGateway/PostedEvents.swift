@@ -27,7 +27,7 @@ struct PostedEvents: Sendable {
             throw .problem(400, "the only parameter is topic, for example topic=heartbeats")
         }
         guard isBatch || request.body.count <= CloudEvent.inputBytesMax else {
-            throw .problem(413, "an event may have \(CloudEvent.inputBytesMax) bytes")
+            throw Self.response(to: .tooLarge(bytes: request.body.count))
         }
         do {
             let body = SavedText.utf8(request.body)
@@ -43,15 +43,28 @@ struct PostedEvents: Sendable {
         throws(HTTPResponse)
     {
         let records = try all.indices.map { index throws(HTTPResponse) in
-            try grant.record(for: all[index], source.facts, place: isBatch ? "at /\(index): " : "")
+            do throws(Rejection) {
+                return try grant.record(for: all[index], source.facts)
+            } catch {
+                throw Self.response(to: error, place: isBatch ? "at /\(index): " : "")
+            }
         }
         source.append(records) { results in
             do {
                 respond(receipt(records, try results.map { try $0.get() }))
             } catch {
-                let advice = "send the events again; one that has arrived has no second effect"
+                let advice = "send the events again; it does no harm if some have arrived"
                 respond(.problem(503, "\(error)", advice: advice).with("Retry-After", "1"))
             }
+        }
+    }
+
+    private static func response(to rejection: Rejection, place: String = "") -> HTTPResponse {
+        switch rejection {
+        case .unreadable(let reason): .problem(400, place + reason)
+        case .forbidden(let reason): .problem(403, place + reason)
+        case .tooLarge: .problem(413, place + "an event may have \(CloudEvent.inputBytesMax) bytes")
+        case .misplaced: .problem(503, "the log was replaced")
         }
     }
 

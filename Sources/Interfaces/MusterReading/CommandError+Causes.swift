@@ -25,7 +25,7 @@ extension CommandError {
                 .topicMissing, .closed, .tooLarge, .offsetOutOfRange, .refused, .replaced:
                 .unreachable
             case .permission: .notPermitted
-            case .badURL, .badProperty: .usage
+            case .badURL, .badProperty, .unreadable: .usage
             case .topicDiffers, .topicUnsafe: .conflict
             case .badCopy: .altered
             case .readOnly: .failed

@@ -14,6 +14,8 @@ package enum LogError: Error, Hashable, Sendable {
     /// The record is larger than the limit of the log; nil: than the limit of its topic. Do not try
     /// again.
     case tooLarge(log: String, bytes: Int, limit: Int?)
+    /// The server of the log cannot read the message. Do not try it again.
+    case unreadable(log: String, reason: String)
     /// A position was deleted by retention, or is beyond the end because records were lost. The
     /// reader must choose a new position.
     case offsetOutOfRange(Position, kept: Range<Offset>)
@@ -76,6 +78,8 @@ extension LogError: CustomStringConvertible {
                 + (limit.map { "at most \($0) bytes" } ?? Self.limitOfTopic)
         case .offsetOutOfRange(let position, let kept):
             Self.describe(position, kept)
+        case .unreadable(let log, let reason):
+            "the server of \(log) cannot read a message: \(reason)"
         case .replaced(let log): "the log \(log) was replaced or restored; start again"
         case .topicMissing(let log, let partition):
             "the log \(log) has no topic \(partition.topic.name) with a partition "

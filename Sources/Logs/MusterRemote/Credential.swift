@@ -29,10 +29,9 @@ package struct Credential: Sendable {
         }
         guard let file = fopen(path, "re") else {
             let cause = String(cString: strerror(errno))
-            let isToken = path.count >= 20 && !path.contains("/") && !path.contains(".")
+            // Somebody may have given the token in place of its file.
             throw .permission(
-                log: log,
-                reason: isToken ? "a credential is a file, not the token" : "\(path): \(cause)")
+                log: log, reason: "the file of the credential cannot be opened: \(cause)")
         }
         defer { fclose(file) }
         var bytes = [UInt8](repeating: 0, count: Self.bytesMax + 1)

@@ -20,7 +20,11 @@ final class LogServers: Sendable {
     private struct Failure: Error {
         let error: LogError
         /// Whether an append may have reached the log, or may still do so.
-        var isInDoubt = false
+        let isInDoubt: Bool
+        var isUnknownCredential = false
+
+        /// Whether another server may answer otherwise.
+        var isOfServer: Bool { error.isTransient || isUnknownCredential }
     }
 
     /// - Parameter credential: is called if the URL is valid.
@@ -61,19 +65,29 @@ final class LogServers: Sendable {
     func ask(_ operation: LogQuestion.Operation, _ question: LogQuestion) async throws(LogError)
         -> LogAnswer
     {
-        var index = state.withLock { $0.current }
-        var left = servers.count
-        while true {
+        let first = state.withLock { $0.current }
+        var errors: [LogError] = []
+        for index in servers.indices.map({ (first + $0) % servers.count }) {
             do {
-                return try await ask(servers[index], operation, question)
+                let answer = try await ask(servers[index], operation, question)
+                let cannotWrite = answer.receipts.contains {
+                    $0.failure?.error(of: url).isTransient == true
+                }
+                if cannotWrite { leave(index) }
+                return answer
             } catch {
-                guard error.error.isTransient, !Task.isCancelled else { throw error.error }
-                let next = (index + 1) % servers.count
-                state.withLock { if $0.current == index { $0.current = next } }
-                (index, left) = (next, left - 1)
-                if left == 0 || operation == .append && error.isInDoubt { throw error.error }
+                guard error.isOfServer, !Task.isCancelled else { throw error.error }
+                leave(index)
+                errors.append(error.error)
+                if operation == .append && error.isInDoubt { break }
             }
         }
+        // A server that is away may know a credential which the others have not got yet.
+        throw errors.first(where: \.isTransient) ?? errors[0]
+    }
+
+    private func leave(_ index: Int) {
+        state.withLock { if $0.current == index { $0.current = (index + 1) % servers.count } }
     }
 
     private func ask(_ server: String, _ operation: LogQuestion.Operation, _ question: LogQuestion)
@@ -125,6 +139,6 @@ final class LogServers: Sendable {
             case 404: .unavailable(log: url, reason: "\(detail), so check the path and --serve-log")
             default: .unavailable(log: url, reason: detail)
             }
-        return Failure(error: error, isInDoubt: status >= 500)
+        return Failure(error: error, isInDoubt: status >= 500, isUnknownCredential: status == 401)
     }
 }

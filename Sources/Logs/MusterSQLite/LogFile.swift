@@ -16,6 +16,12 @@ struct LogFile: Sendable {
     /// - Throws: `notALog` and `incompatible`, which leave the file unchanged; `unsafePlace`; the
     ///   errors of `openForReading`.
     func openForWriting(isDurable: Bool) throws(LogError) -> Database {
+        if access(path + SQLiteDraft.suffix, F_OK) == 0, access(path, F_OK) != 0 {
+            throw .missing(
+                log: url,
+                reason: "it is half restored; wait until the restore has ended, run it again, or "
+                    + "delete \(path)\(SQLiteDraft.suffix)")
+        }
         let level: Int64 = isDurable ? 2 : 1
         let database: Database
         do throws(LogError) {

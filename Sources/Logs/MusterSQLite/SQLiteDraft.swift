@@ -8,7 +8,8 @@ import Synchronization
 /// A new log that gets its name only when it is filled and durable.
 ///
 /// Nobody else reads it before, so each page is written once, and no write waits for the disk. A draft
-/// that is dropped leaves nothing. One that was killed is replaced by the next one.
+/// that is dropped leaves nothing. One that was killed keeps others from creating the log, until the
+/// next one replaces it.
 package final class SQLiteDraft: Sendable {
     private let target: String
     private let file: LogFile
@@ -31,19 +32,19 @@ package final class SQLiteDraft: Sendable {
         var unsynced = 0
     }
 
+    static let suffix = "-muster-draft"
+
     /// - Returns: nil if a file of that log exists, or if no draft can be made. Opening the log then
     ///   tells why.
     package init?(of target: String) {
         var found = stat()
-        guard ["", "-wal", "-shm", "-journal"].allSatisfy({ lstat(target + $0, &found) != 0 })
-        else {
-            return nil
-        }
+        let isNew = ["", "-wal", "-shm", "-journal"].allSatisfy { lstat(target + $0, &found) != 0 }
         let name = target.lastIndex(of: "/").map { String(target[...$0]) } ?? "."
         let folder = open(name, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        let path = target + "-muster-draft"
+        let path = target + Self.suffix
         let isFree = flock(folder, LOCK_EX | LOCK_NB) == 0 && (unlink(path) == 0 || errno == ENOENT)
-        let descriptor = isFree ? open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o644) : -1
+        let descriptor =
+            isNew && isFree ? open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o644) : -1
         guard descriptor >= 0 else {
             if folder >= 0 { close(folder) }
             return nil

@@ -5,6 +5,8 @@
 
 KafkaTests need MUSTER_TEST_KAFKA (host:port).
 """
+import contextlib
+import http.client
 import json
 import os
 import pathlib
@@ -36,6 +38,7 @@ class AgentCase(unittest.TestCase):
         self.group = FileGroup(self.log.folder, FOUNDERS)
         self.operator = self.log.credential("operator", "alice")
         self.credentials = {node: self.log.credential("node", node) for node in (*FOUNDERS, "n4")}
+        self.ports = dict(zip(self.credentials, free_ports(4), strict=True))
         self.agents: dict[str, subprocess.Popen] = {}
 
     def agent(self, node: str) -> list[object]:
@@ -43,7 +46,8 @@ class AgentCase(unittest.TestCase):
 
     def start_agents(self) -> None:
         for node, credential in self.credentials.items():
-            self.agents[node] = self.log.start(node, MUSTER, *self.agent(node), "--log", self.log.url, "--credential", credential)
+            self.agents[node] = self.log.start(node, MUSTER, *self.agent(node), "--log", self.log.url, "--credential", credential,
+                                               "--listen", f"127.0.0.1:{self.ports[node]}")
 
     def ask(self, *words: str) -> str:
         return self.log.muster(*words, *WAIT, by=self.operator).stdout
@@ -90,6 +94,9 @@ class SQLiteTests(AgentCase):
         self.assertEqual(self.manager.wait(PATIENCE), 0)
         self.start_agents()
         wait_for("the agents wait", lambda: all("the agent waits" in self.log.said(node) for node in self.agents))
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.ports["n1"], timeout=PATIENCE)) as probe:
+            probe.request("GET", "/livez")
+            self.assertEqual(probe.getresponse().status, 200)
         self.manager = self.log.serve("manager")
         self.manage()
         self.log.muster("backup", "muster.backup")

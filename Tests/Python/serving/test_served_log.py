@@ -20,7 +20,7 @@ import jsonschema
 import stoppable
 from cloudevents.core.bindings import http as binding
 from cloudevents.core.v1.event import CloudEvent
-from patience import PATIENCE, wait_for
+from patience import PATIENCE, free_ports, wait_for
 from served_log import (
     BATCH,
     STRUCTURED,
@@ -50,7 +50,7 @@ class ServedCase(unittest.TestCase):
         cls.log = cls.enterClassContext(ServedLog(MUSTER))
         (cls.log.folder / "tokens").write_text(f"carol {OLD_TOKEN}\n")
         cls.manager = cls.log.serve("manager", "--partitions", "1", "--tokens", "tokens", "--allow-requests", "--log-level", "debug",
-                                    "--listen-authority", cls.log.certificate("authority"))
+                                    "--listen", "127.0.0.1:0", "--listen-authority", cls.log.certificate("authority"))
         cls.log.muster("configure", "--cluster", "c", *WAIT)
         cls.reader = cls.log.credential("reader", "rita")
 
@@ -73,6 +73,8 @@ class RightsTests(ServedCase):
         for role, credential in self.clients.items():
             with self.subTest(role=role, request=request):
                 status, answer = self.log.ask(credential, *request)
+                if request[1] == "/log/v1/append" and status == 200 and (failure := answer["receipts"][0].get("failure")):
+                    status = 403 if failure["kind"] == "forbidden" else 500
                 self.assertIn(status, passed if role in allowed else (403,) if role in ROLES else (401,), answer)
 
     def test_every_role_against_every_path(self) -> None:
@@ -126,10 +128,12 @@ class RightsTests(ServedCase):
         self.log.publish(self.log.credential("node", "named"), {**node_up("named"), "authenticated": "the boss"})
         self.wait_until_known("named")
         self.log.muster("hold", "named", "-c", "c", "--as", "the boss", *WAIT, by=self.clients["operator"])
+        self.log.ask(self.log.credential("operator", "dora"), "POST", "/api/v1/release/named", {"cluster": "c", "timeout": WAIT[1]})
         told = self.log.muster("log", "-c", "c", "--node", "named", "-o", "jsonl", by=self.reader).stdout
         ids = {each["name"]: each["id"] for each in json.loads(self.log.muster("token", "list", "-o", "json").stdout)["credentials"]}
         self.assertIn(f"authenticated as node named of c, credential {ids['named']}", told)
         self.assertIn(f"authenticated as operator alice, credential {ids['alice']}", told)
+        self.assertIn(f"authenticated as operator dora, credential {ids['dora']}", told)
         self.assertNotIn("the boss", told)
         self.log.muster("verify", "--strict", by=self.reader)
 
@@ -151,7 +155,7 @@ class CredentialTests(ServedCase):
         token = token_of(credential)
         runs = [self.log.muster("pause", "-c", "c", *WAIT, by=credential), self.log.muster("token", "list", "-o", "json"),
                 self.log.muster("config", "show", by=credential), self.log.muster("token", "revoke", token, code=5),
-                self.log.muster("nodes", by=pathlib.Path(token), code=7), self.log.muster("nodes", by=self.changed(f"tokn: {token}"), code=7),
+                self.log.muster("nodes", by=pathlib.Path(credential.read_text()), code=7), self.log.muster("nodes", by=self.changed(f"tokn: {token}"), code=7),
                 self.log.muster("nodes", "--log", f"https://a:{token}@127.0.0.1:{self.log.port}", code=64)]
         self.assertNotIn(token, "".join(run.stdout + run.stderr for run in runs))
         files = [path for path in self.log.folder.rglob("*") if path.is_file() and path.suffix != ".credential"]
@@ -222,6 +226,14 @@ class CredentialTests(ServedCase):
         file.write_text(whole)
         self.log.muster("nodes", by=self.reader)
 
+    def test_a_credential_works_before_it_has_reached_all_servers(self) -> None:
+        shutil.copytree(self.log.access, self.log.folder / "copy")
+        port = free_ports(1)[0]
+        self.addCleanup(self.log.kill, self.log.serve("serve", "--access", "copy", port=port))
+        new = self.log.credential("reader", "new")
+        self.log.muster("nodes", "--log", f"https://127.0.0.1:{port}", by=new, code=7)
+        self.log.muster("nodes", "--log", self.log.url + f",127.0.0.1:{port}" * 20, by=new)
+
     def test_what_needs_the_log_itself_says_so(self) -> None:
         for words in (["manager"], ["topics", "create"], ["serve", "--serve-log", "127.0.0.1:0", "--access", "other"]):
             self.assertIn("behind the server", self.log.muster(*words, by=self.reader, code=64).stderr)
@@ -251,6 +263,14 @@ class PublishingTests(ServedCase):
             jsonschema.validate(json.loads(body), described["requestBody"]["content"][headers["content-type"]]["schema"])
             jsonschema.validate(receipts, described["responses"]["200"]["content"]["application/json"]["schema"])
             self.wait_until_known(mode)
+
+    def test_a_bad_record_of_an_agent_fails_alone(self) -> None:
+        events = [event("fromALaterRelease"), node_up("other"), node_up("mixed"), {**node_up("mixed"), "subject": ""}]
+        events[3]["subject"] = "x" * (65_536 - len(json.dumps(events[3], separators=(",", ":"))))
+        records = [{"topic": "events", "partition": 0, "value": json.dumps(each, separators=(",", ":"))} for each in events]
+        receipts = self.log.ask(self.log.credential("node", "mixed"), "POST", "/log/v1/append", {"records": records})[1]["receipts"]
+        self.assertEqual([each.get("failure", {}).get("kind") for each in receipts], ["unreadable", "forbidden", None, "tooLarge"])
+        self.wait_until_known("mixed")
 
     def test_a_report_is_a_fact_or_evidence(self) -> None:
         node, report = self.log.credential("node", "reporter"), event("groupObserved", **identity("reporter"), groups=[])

@@ -83,7 +83,9 @@ extension AgentLoop {
         let index = outbox.firstIndex { $0.token == token }
         if let index, outbox[index].isAnnouncement { isListInDoubt = true }
         switch error {
-        case .tooLarge:
+        case .unreadable where isSoft:
+            sayOnce("left out", .error, "a report was not published: \(error)")
+        case .tooLarge, .unreadable:
             if let index {
                 let kind = outbox.remove(at: index).fact.kind
                 sayOnce("left out \(kind)", .error, "a fact was not published, \(kind): \(error)")

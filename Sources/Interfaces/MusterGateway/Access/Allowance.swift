@@ -1,6 +1,7 @@
 /// How much a client may ask for: a bucket of units that fills at a steady rate.
 ///
-/// A request costs one unit, and so do each event and each 4 KiB of a body.
+/// A request costs one unit, and so do each event, each 4 KiB of a body, and each 64 KiB of older
+/// records that are read for it.
 struct Allowance {
     static let perSecond = 500
     private static let capacity = 2000.0
@@ -9,6 +10,8 @@ struct Allowance {
     private var filled = ContinuousClock.now
 
     static func cost(ofBytes count: Int) -> Int { count / 4096 }
+
+    static func cost(ofReading bytes: Int) -> Int { bytes / 65_536 }
 
     /// - Returns: false if there are too few units. Then none is taken.
     mutating func take(_ cost: Int) -> Bool {

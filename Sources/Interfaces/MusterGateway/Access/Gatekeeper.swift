@@ -56,7 +56,7 @@ package final class Gatekeeper: Sendable {
         do throws(HTTPResponse) {
             let grant = try identify(request)
             guard request.claim(grant.id) <= Self.connectionsMax else {
-                throw Self.tooMany("\(Self.connectionsMax) connections")
+                throw Self.tooMany("\(Self.connectionsMax) connections").with("Connection", "close")
             }
             try charge(grant, 1)
             let reply = answer(grant)
@@ -64,7 +64,9 @@ package final class Gatekeeper: Sendable {
             guard case .later = reply else { return reply }
             return reply.map { [self] response, _ in guarded(response, grant) }
         } catch {
-            return .prompt(error.with("Connection", "close"))
+            // A refusal before the body ends the connection, and a new one costs more than a short body.
+            let length = request.header("content-length").flatMap { Int($0) } ?? .max
+            return length <= 4096 ? .direct { $1(error) } : .prompt(error)
         }
     }
 

@@ -29,6 +29,9 @@ package struct Grant: Hashable, Sendable {
         self.certificateName = certificateName
     }
 
+    /// How an input names it.
+    package var signature: String { "\(holder), credential \(id)" }
+
     /// A token with 256 random bits. Nobody can guess it, so a plain hash protects it.
     package static func newToken() -> String {
         var random = SystemRandomNumberGenerator()

@@ -1,4 +1,3 @@
-package import MusterHTTP
 package import MusterLog
 package import MusterModel
 package import MusterRemote
@@ -16,7 +15,7 @@ package protocol Rights: Sendable {
     func sees(_ record: LogRecord) -> Bool
 
     /// What is appended for a record of the client.
-    func vetted(_ record: NewRecord, _ facts: LogFacts, _ inputs: InputReader) throws(HTTPResponse)
+    func vetted(_ record: NewRecord, _ facts: LogFacts, _ inputs: InputReader) throws(Rejection)
         -> NewRecord
 }
 
@@ -43,47 +42,41 @@ extension Grant: Rights {
 
     /// Only valid inputs pass.
     package func vetted(_ record: NewRecord, _ facts: LogFacts, _ inputs: InputReader)
-        throws(HTTPResponse) -> NewRecord
+        throws(Rejection) -> NewRecord
     {
         let topic = record.partition.topic
-        guard topic.isInput else { throw .problem(403, "only managers write to \(topic.name)") }
+        guard topic.isInput else { throw .forbidden("only managers write to \(topic.name)") }
         let incoming: InputReader.Incoming
         do {
             incoming = try inputs.read(
                 topic, key: record.key, headers: record.headers, value: record.value)
         } catch {
-            throw .problem(400, "\(error)")
+            throw .unreadable("\(error)")
         }
         let own = try self.record(for: incoming, facts)
-        guard own.partition == record.partition else {
-            // The client has known an earlier log, and its reader is about to learn that.
-            throw .problem(409, "the cluster belongs to the partition \(own.partition)")
-        }
+        guard own.partition == record.partition else { throw .misplaced }
         return own
     }
 
     /// The record of an input, with the name of this credential.
     ///
     /// It is written anew from what was checked, so that no reader can find anything else in it.
-    ///
-    /// - Parameter place: the start of each error message.
-    func record(for incoming: InputReader.Incoming, _ facts: LogFacts, place: String = "")
-        throws(HTTPResponse) -> NewRecord
+    func record(for incoming: InputReader.Incoming, _ facts: LogFacts)
+        throws(Rejection) -> NewRecord
     {
         var (message, event) = (incoming.message, incoming.event)
         guard let content = permitted(message) else {
             let about = (message.node.map { "\($0) of " } ?? "") + message.cluster.text
-            throw .problem(
-                403, place + "the \(holder) may not publish \(message.type.shortName) for \(about)")
+            throw .forbidden("the \(holder) may not publish \(message.type.shortName) for \(about)")
         }
         message.content = content
         // Heartbeats are many, and do not enter the journal.
-        event.authenticated = message.topic == .heartbeats ? nil : "\(holder), credential \(id)"
+        event.authenticated = message.topic == .heartbeats ? nil : signature
         let count = UInt32(facts.journalPartitions)
         let record = NewRecord(
             message.outgoing(event), Partitioner.partition(of: message.cluster, count: count))
         guard record.bytes <= CloudEvent.inputBytesMax else {
-            throw .problem(413, place + "an event may have \(CloudEvent.inputBytesMax) bytes")
+            throw .tooLarge(bytes: record.bytes)
         }
         return record
     }

@@ -8,6 +8,7 @@ import MusterWire
 struct Fetch {
     private let source: LogSource
     private let rights: any Rights
+    private let charge: LogSource.Charge
     private let question: LogQuestion
     /// How far each partition is in the answer.
     private var positions: [TopicPartition: Offset] = [:]
@@ -21,7 +22,11 @@ struct Fetch {
     /// How long to wait for records that exist, whatever the client's own limit is.
     private static let patience = Duration.seconds(3)
 
-    init(_ question: LogQuestion, from source: LogSource, _ rights: any Rights) {
+    init(
+        _ question: LogQuestion, from source: LogSource, _ rights: any Rights,
+        _ charge: @escaping LogSource.Charge
+    ) {
+        self.charge = charge
         self.source = source
         self.rights = rights
         self.question = question
@@ -88,13 +93,22 @@ struct Fetch {
         for batch in batches {
             add(batch.indices.map(batch.record), to: batch.partition, next: batch.next)
         }
-        guard batches.isEmpty else { return }
+        guard batches.isEmpty else { return await pay(for: batches.reduce(0) { $0 + $1.bytes }) }
         // Compaction may have deleted the last records.
         for position in wanted where [.members, .snapshots].contains(position.partition.topic) {
             let (place, end) = (position.partition, ends[position.partition] ?? position.offset)
             if try await !source.log.hasRecord(in: position.offset..<end, of: place) {
                 positions[place] = end
             }
+        }
+    }
+
+    /// A client that reads much is slowed down, so that the archive has time for others.
+    private func pay(for bytes: Int) async {
+        let end = ContinuousClock.now + Self.patience
+        // The only refusal is that the units are used up, and nobody cancels this task.
+        while (try? charge(Allowance.cost(ofReading: bytes))) == nil, .now < end {
+            try? await Task.sleep(for: .milliseconds(50))
         }
     }
 

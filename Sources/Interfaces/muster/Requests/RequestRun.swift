@@ -139,11 +139,15 @@ struct RequestRun {
         // A server runs a request only for the owner of a token.
         request.sender = .here(isAuthenticated: SharedLog.current != nil)
         let message = InputMessage(state.id, .request(request))
-        let record = message.outgoing(
+        var record = message.outgoing(
             EventOrigin(
                 id: request.id.text, source: "/muster/cli/\(request.principal.text)",
                 time: Timestamp(milliseconds: call.context.now()),
                 correlation: request.id.text))
+        if let credential = SharedLog.credential {
+            record.headers.append(
+                Header(name: Array("ce_authenticated".utf8), value: Array(credential.utf8)))
+        }
         // An unreadable request would never be answered.
         do throws(JSONReadError) {
             _ = try InputReader().read(

@@ -129,32 +129,39 @@ enum AgentCommand {
         let makeExecutor = try executor(call, data, of: node, in: cluster, engine)
         let counts = AgentCounts()
         let monitoring = try MonitoringServer(call) { counts.write(to: &$0) }
+        let owner = FolderOwner(
+            cluster: cluster, node: node, address: settings.address, disk: engine?.disk)
+        // A leaving node has its own time limit. A second signal ends it at once.
+        let limit: Duration? = call.flag("leave") ? nil : .seconds(30)
         return try await call.withExistingLog { log in
-            // Errors in the options or the log are reported before the node's number of starts is
-            // increased.
-            let (unused, known) = try await whenLogAnswers(call) {
-                try await check(log, isFor: .node, node, of: cluster, call)
-                let unused = try await FolderOwner(
-                    cluster: cluster, node: node, address: settings.address, disk: engine?.disk
-                ).check(data, log)
-                return (unused, try await knownIdentity(of: node, in: cluster, engine, log))
+            try await monitoring.run("agent", on: log, stopLimit: limit) {
+                let folder = try await open(data, for: owner, call, log)
+                try await Agent(
+                    log: log, settings: settings, folder: folder,
+                    executor: makeExecutor(folder, log),
+                    logger: call.logger, leaves: call.flag("leave"), witness: counts,
+                    onReady: { monitoring.setReady() }
+                ).run()
             }
-            let folder: NodeFolder
-            do throws(LocalProblem) {
-                folder = try NodeFolder(
-                    data, cluster: cluster, node: node, replacing: unused, known: known,
-                    disk: engine?.disk)
-            } catch {
-                throw CommandError(error, "the data directory cannot be used")
-            }
-            let agent = Agent(
-                log: log, settings: settings, folder: folder, executor: makeExecutor(folder, log),
-                logger: call.logger, leaves: call.flag("leave"), witness: counts,
-                onReady: { monitoring.setReady() })
-            // A leaving node has its own time limit. A second signal ends it at once.
-            let limit: Duration? = call.flag("leave") ? nil : .seconds(30)
-            try await monitoring.run("agent", on: log, stopLimit: limit) { try await agent.run() }
             return .ok
+        }
+    }
+
+    /// Errors in the options or the log are reported before the node's number of starts is increased.
+    private static func open(
+        _ data: String, for owner: FolderOwner, _ call: Invocation, _ log: any EventLog
+    ) async throws -> NodeFolder {
+        let (unused, known) = try await whenLogAnswers(call) {
+            try await check(log, isFor: .node, owner.node, of: owner.cluster, call)
+            return (try await owner.check(data, log), try await knownIdentity(of: owner, log))
+        }
+        try Task.checkCancellation()
+        do throws(LocalProblem) {
+            return try NodeFolder(
+                data, cluster: owner.cluster, node: owner.node, replacing: unused, known: known,
+                disk: owner.disk)
+        } catch {
+            throw CommandError(error, "the data directory cannot be used")
         }
     }
 
@@ -194,13 +201,13 @@ enum AgentCommand {
 
     /// The node's identity in the members view, if its next store can depend on it.
     private static func knownIdentity(
-        of node: NodeID, in cluster: ClusterID, _ engine: (any AgentEngine)?, _ log: any EventLog
+        of owner: FolderOwner, _ log: any EventLog
     ) async throws -> NodeIdentity? {
-        guard engine?.disk.stores != nil, try await !log.partitions(of: .members).isEmpty else {
+        guard owner.disk?.stores != nil, try await !log.partitions(of: .members).isEmpty else {
             return nil
         }
-        return try await RosterReader(log, of: cluster).members()[node].map {
-            NodeIdentity(node: node, store: $0.store, start: $0.start)
+        return try await RosterReader(log, of: owner.cluster).members()[owner.node].map {
+            NodeIdentity(node: owner.node, store: $0.store, start: $0.start)
         }
     }
 
@@ -298,13 +305,13 @@ enum AgentCommand {
         let security = try tls(call)
         let monitoring = try MonitoringServer(call) { _ in }
         return try await call.withExistingLog { log in
-            try await whenLogAnswers(call) {
-                try await check(log, isFor: .observer, nil, of: cluster, call)
-            }
             let watcher = Watcher(
                 log: log, cluster: cluster, observer: observer, probes: probes, every: every,
                 security: security, logger: call.logger)
             try await monitoring.run("watch", on: log) {
+                try await whenLogAnswers(call) {
+                    try await check(log, isFor: .observer, nil, of: cluster, call)
+                }
                 monitoring.setReady()
                 try await watcher.run()
             }

@@ -61,6 +61,14 @@ enum LogServer {
         }
     }
 
+    /// Client certificates need TLS at the manager's `--listen` too. It then has the same certificate.
+    static func securityOfMonitoring(_ call: Invocation)
+        -> ((MusterHTTP.ListenAddress) throws -> HTTPSettings.Security)?
+    {
+        if call.text(address.name) == nil || call.text("listen-authority") == nil { return nil }
+        return { try folder(call).security(names: names(call, $0)) }
+    }
+
     /// The folder of `--access`.
     static func folder(_ call: Invocation) throws -> AccessFolder {
         if let path = call.text(access.name) { return AccessFolder(path) }

@@ -74,7 +74,9 @@ enum ManagerCommand {
                 return log
             }
             let server = try LogServer.services(call, shared)
-            try await monitoring.run("manager", on: log, beside: server) { try await manager.run() }
+            try await monitoring.run(
+                "manager", on: log, beside: server, own: LogServer.securityOfMonitoring(call)
+            ) { try await manager.run() }
             return .ok
         }
     }

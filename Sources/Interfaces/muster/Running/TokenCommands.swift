@@ -74,6 +74,7 @@ enum TokenCommands {
 
     private static let revoke = Command(
         "revoke", "revoke credentials at once, also for clients that are connected",
+        discussion: "A user of --tokens stays valid until you remove the line from that file.",
         examples: [.init("token revoke e1", "revoke all credentials of e1")],
         arguments: [
             CommandArgument("CREDENTIAL", .text, "the id of a credential, or its holder's name")

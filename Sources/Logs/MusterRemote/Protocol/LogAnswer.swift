@@ -34,7 +34,9 @@ package struct LogAnswer: Sendable {
     /// The result of an append.
     package struct Receipt: Hashable, Sendable {
         private var place = Appended(offset: .zero, appended: .zero)
-        private var failure: LogFailure?
+        private(set) var failure: LogFailure?
+
+        package init(rejecting rejection: Rejection) { failure = LogFailure(rejection) }
 
         package init(_ result: Result<Appended, LogError>) {
             switch result {

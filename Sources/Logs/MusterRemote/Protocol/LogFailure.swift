@@ -29,12 +29,25 @@ package struct LogFailure: Hashable, Sendable {
         }
     }
 
+    init(_ rejection: Rejection) {
+        switch rejection {
+        case .unreadable(let why): (kind, reason) = ("unreadable", why)
+        case .forbidden(let why): (kind, reason) = ("forbidden", why)
+        case .tooLarge(let size):
+            (kind, bytes) = ("tooLarge", UInt32(clamping: size))
+            limit = UInt32(CloudEvent.inputBytesMax)
+        case .misplaced: reason = "the cluster belongs to another partition"
+        }
+    }
+
     func error(of log: String) -> LogError {
         switch kind {
         case "full": .full(log: log, reason: reason)
         case "tooLarge": .tooLarge(log: log, bytes: Int(bytes), limit: limit.map { Int($0) })
         case "offsetOutOfRange": .offsetOutOfRange(position, kept: kept.value)
         case "topicMissing": .topicMissing(log: log, position.partition)
+        case "unreadable": .unreadable(log: log, reason: reason)
+        case "forbidden": .permission(log: log, reason: reason)
         case "replaced": .replaced(log: log)
         default: .unavailable(log: log, reason: reason)
         }
