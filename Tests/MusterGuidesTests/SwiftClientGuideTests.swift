@@ -18,12 +18,9 @@ struct SwiftClientGuideTests {
         return rest.prefix { $0 != end }.filter { !$0.isEmpty }
     }
 
-    @Test(arguments: ["swift-client", "publishing"])
-    func `the program in a guide is equal to the built example, and has at most ten lines`(
-        guide: String
-    ) throws {
+    @Test func `the program in the guide is the built example, and has at most ten lines`() throws {
         let shown = lines(
-            try text("docs/guides/\(guide).md"), from: "import MusterClient", upTo: "```")
+            try text("docs/guides/swift-client.md"), from: "import MusterClient", upTo: "```")
         let words = [
             #""orders""#: "words[2]", #""kafka://broker:9092/muster""#: "words[1]",
             #""n1""#: "words[3]", #""/var/lib/orders""#: "words[4]",

@@ -63,7 +63,9 @@ struct KafkaErrorTests {
             // Appends that are submitted before the new producer exists fail with the old one.
             while (try? await log.append(record("z"))) == nil { await Task.yield() }
             let stored = results.filter { $0 }.count
-            let found = try await texts(log, stored + 2)
+            // A failed append may have arrived too, so only the position tells the length.
+            let last = try await log.append(record("last"))
+            let found = try await texts(log, Int(last.offset.value) + 1).dropLast()
             #expect(found.last == "z" && found.count >= stored + 2, "\(found.count) \(stored)")
         }
     }

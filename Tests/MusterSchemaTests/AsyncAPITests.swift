@@ -73,9 +73,10 @@ struct AsyncAPITests {
     }
 
     @Test func `the document has the headers that the program writes`() throws {
-        let event = CloudEvent(
+        var event = CloudEvent(
             id: "1", source: "/x", type: "t", time: "2026-01-01T00:00:00Z", subject: "s",
             correlation: "c", causation: "d", traceParent: "p", traceState: "q")
+        event.authenticated = "a"
         let headers = try document().at(
             "components", "messageTraits", "cloudEvent", "headers", "properties")
         #expect(headers.keys == event.headers.map { String(decoding: $0.name, as: UTF8.self) })

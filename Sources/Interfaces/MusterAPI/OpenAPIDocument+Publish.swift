@@ -39,7 +39,7 @@ extension OpenAPIDocument {
     private static let text: ResultValue = ["type": "string", "minLength": .number(1)]
 
     private static let data: ResultValue = [
-        "type": "object", "description": "`muster schemas` writes the schema of each type",
+        "type": "object", "description": "`muster schemas FOLDER` writes the schema of each type",
     ]
 
     private static var attributes: [ResultValue.Member] {

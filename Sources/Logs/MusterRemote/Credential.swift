@@ -25,7 +25,7 @@ package struct Credential: Sendable {
     /// - Throws: `permission`, with what is wrong with the file.
     package init(file path: String?, for log: String) throws(LogError) {
         guard let path = path ?? getenv("MUSTER_CREDENTIAL").map({ String(cString: $0) }) else {
-            throw .permission(log: log, reason: "it needs a credential from `muster token create`")
+            throw .permission(log: log, reason: "it needs a credential; see `muster help token`")
         }
         guard let file = fopen(path, "re") else {
             let cause = String(cString: strerror(errno))

@@ -170,7 +170,7 @@ package final class Gatekeeper: Sendable {
 
     private static func unauthorized(_ reason: String, _ request: HTTPRequest) -> HTTPResponse {
         let scheme = request.isReading ? "Basic realm=\"Muster\"" : "Bearer"
-        let advice = "`muster token create` makes a token; a browser takes it as the password"
+        let advice = "see `muster help token`; a browser takes a token as the password"
         return .problem(401, reason, advice: advice).with("WWW-Authenticate", scheme)
     }
 

@@ -8,7 +8,7 @@ enum CommonOptions {
         default: "sqlite:muster.db", isSetting: true)
     static let credential = CommandOption(
         "credential", value: "FILE", .file,
-        "the file from `muster token create`, for a log at https://HOST:PORT", isSetting: true)
+        "the file from `token create`, for a log at https://HOST:PORT", isSetting: true)
 
     static let kafka = CommandOption(
         "kafka", "X", value: "KEY=VALUE", .pair,

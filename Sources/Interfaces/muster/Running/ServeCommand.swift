@@ -16,7 +16,7 @@ enum ServeCommand {
             manager runs. If the log does not exist yet, or does not answer, the command waits for \
             it. It accepts only connections from this machine, unless --listen names another \
             address. With --serve-log in place of --listen, it also serves the log itself, and every \
-            client needs a credential of `muster token create`.
+            client needs a credential of `token create`.
             """,
         examples: [
             .init("serve", "serve on http://127.0.0.1:6878"),
