@@ -89,7 +89,7 @@ package struct ServeRouter: Sendable {
     }
 
     private func path(of request: HTTPRequest) -> [String] {
-        Array(request.path.trimmingPrefix(base))
+        request.path.starts(with: base) ? Array(request.path[base.count...]) : request.path
     }
 
     /// Returns the route of a request.

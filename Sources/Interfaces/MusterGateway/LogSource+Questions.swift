@@ -35,13 +35,18 @@ extension LogSource {
         }
     }
 
+    /// A new parser costs more than a small question.
+    private static let parser = Mutex(JSONReader())
+
     private static func question(in request: HTTPRequest, _ charge: Charge) throws(HTTPResponse)
         -> LogQuestion
     {
         try charge(Allowance.cost(ofBytes: request.body.count))
         let question: LogQuestion
         do {
-            question = try JSONReader().read(request.body, .input, LogQuestion.init(reading:))
+            question = try parser.withLock {
+                try $0.read(request.body, .input, LogQuestion.init(reading:))
+            }
         } catch {
             throw .problem(400, "\(error)")
         }

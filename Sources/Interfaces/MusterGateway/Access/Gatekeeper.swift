@@ -108,7 +108,8 @@ package final class Gatekeeper: Sendable {
 
     /// A browser sends the token as a password. It does so unasked, so that counts only for reading.
     private static func token(of request: HTTPRequest) -> String? {
-        let words = (request.header("authorization") ?? "").split(separator: " ")
+        let words = (request.header("authorization") ?? "").utf8.split(separator: UInt8(ascii: " "))
+            .map(Substring.init)
         guard words.count == 2 else { return nil }
         if words[0].lowercased() == "bearer" { return String(words[1]) }
         guard words[0].lowercased() == "basic", request.isReading,
