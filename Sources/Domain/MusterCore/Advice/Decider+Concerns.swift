@@ -55,7 +55,7 @@ extension Decider {
     private func room(_ refusal: Refusal?) -> [Advice] {
         guard let refusal, refusal.code == .learnerSlot else { return [] }
         return refusal.nodes.filter { cluster.holder(of: $0) == nil }.map { node in
-            groups.keys.contains { cluster.isVoter(node, in: $0) }
+            !cluster.isPlaced && groups.keys.contains { cluster.isVoter(node, in: $0) }
                 ? Advice(.promote(node: node), to: "make \(node.text) a voter")
                 : Advice(.remove(node: node), to: "remove \(node.text)")
         }

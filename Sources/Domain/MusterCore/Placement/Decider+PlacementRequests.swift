@@ -63,8 +63,11 @@ extension Decider {
     func noRoom(without node: NodeID, _ overrides: [Request.Override]) -> Refusal? {
         if overrides.contains(.belowFloor) { return nil }
         let others = placement.hosts.count { $0.key != node && $0.value.keeps }
-        let short = groups.first {
-            $0.value.has(node) && others < cluster.replicas(of: $0.value, without: node)
+        let short = groups.first { _, state in
+            // A learner that is meant to stay one needs no successor.
+            let isReplica = nodes[node]?.role ?? .voter == .voter || state.voters.contains(node)
+            return state.has(node) && isReplica
+                && others < cluster.replicas(of: state, without: node)
         }
         return short.map { group, state in
             Refusal.tooFewNodes(

@@ -35,8 +35,11 @@ package struct ClusterProblems {
                 isUnknown = true
                 add(Self.unknown(id, health, state), state)
                 let silent = health.voters.filter { state.nodes[$0]?.liveness != .up }
-                problems[problems.count - 1].place = (id, "unknown \(silent)")
-                problems[problems.count - 1].handwork = silent.map(Handwork.startAgent)
+                let idle = Self.withoutServer(health, state)
+                problems[problems.count - 1].place = (id, "unknown \(silent) \(idle)")
+                problems[problems.count - 1].handwork =
+                    silent.map(Handwork.startAgent)
+                    + idle.map(Handwork.checkServer)
             }
         }
         problems = Problem.merged(problems)
@@ -112,8 +115,17 @@ package struct ClusterProblems {
         let advice =
             silent.isEmpty || isExplained
             ? "see what the agents of its voters report" : "start the agents of \(names) again"
+        let idle = withoutServer(health, state)
         return "it is not known whether group \(id.text) works, because the agent of its leader is "
             + "not heard\(since); \(advice)"
+            + (idle.isEmpty ? "" : "; " + Messages.checking(idle))
+    }
+
+    /// The voters whose agents are heard but see no running server, while others do see one.
+    private static func withoutServer(_ health: GroupHealth, _ state: ClusterState) -> [NodeID] {
+        let areAllHeard = health.voters.allSatisfy { state.nodes[$0]?.liveness == .up }
+        guard areAllHeard, !health.running.isEmpty else { return [] }
+        return health.voters.filter { !health.running.contains($0) }
     }
 
     /// Members that somebody else removed within the last day.

@@ -35,15 +35,20 @@ extension World {
     }
 
     /// Starts the servers of a member, with their data if the engine does not transfer it. Only mistakes
-    /// of people are mended: Muster has to start the members that it has added itself.
+    /// of people are mended, and voters that were away for longer than the log reaches: Muster has to start
+    /// the members that it has added itself.
     private mutating func startServers(of node: NodeID) -> Bool {
         guard let index = place(of: node) else { return false }
         var hasStarted = false
-        for (group, model) in groups where drifted.contains(group) || strayed.contains(node) {
+        for (group, model) in groups {
             guard model.members[node]?.store == nodes[index].identity.store else { continue }
             var server = nodes[index].servers[group] ?? .init(isRunning: false, log: nil)
             let lacksData = model.isOutOfReach(server.log ?? 0)
             if server.isRunning && !lacksData { continue }
+            let isLeftBehind = server.isRunning && server.log != nil && model.hasVoter(node)
+            guard isLeftBehind || drifted.contains(group) || strayed.contains(node) else {
+                continue
+            }
             server.isRunning = true
             if lacksData { (server.log, server.term) = (model.commit, model.term) }
             nodes[index].servers[group] = server
