@@ -4,10 +4,14 @@ import Testing
 /// Runs the samples of docs/guides/reacting.md that need no Kafka.
 @Suite(.timeLimit(.minutes(30)))
 struct ReactingGuideTests {
-    /// The first code block in this language.
+    /// The first code block in this language, or the example that the guide links.
     private func block(_ language: String) throws -> String {
         let root = URL(filePath: #filePath).deletingLastPathComponent()
             .deletingLastPathComponent().deletingLastPathComponent()
+        if language == "go" {
+            let example = root.appending(path: "examples/reacting/react.go")
+            return try String(contentsOf: example, encoding: .utf8)
+        }
         let guide = try String(
             contentsOf: root.appending(path: "docs/guides/reacting.md"), encoding: .utf8)
         let start = try #require(guide.range(of: "\n```\(language)\n"))
