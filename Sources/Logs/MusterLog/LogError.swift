@@ -76,8 +76,7 @@ extension LogError: CustomStringConvertible {
         case .tooLarge(let log, let bytes, let limit):
             "a record of \(bytes) bytes is too large for the log \(log): "
                 + (limit.map { "at most \($0) bytes" } ?? Self.limitOfTopic)
-        case .offsetOutOfRange(let position, let kept):
-            Self.describe(position, kept)
+        case .offsetOutOfRange(let position, let kept): Self.describe(position, kept)
         case .unreadable(let log, let reason):
             "the server of \(log) cannot read a message: \(reason)"
         case .replaced(let log): "the log \(log) was replaced or restored; start again"
