@@ -13,7 +13,7 @@ import time
 import unittest
 from collections import Counter
 
-from confluent_kafka import OFFSET_END, Consumer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient
 
 import stoppable
@@ -53,7 +53,14 @@ class Flow(Ticker):
     def shares(self):
         """The number of partitions of each member of the managers' consumer group, in ascending order."""
         name = f"{self.world.log.prefix}.muster"
-        group = self.admin.describe_consumer_groups([name], request_timeout=LIMIT)[name].result()
+        try:
+            group = self.admin.describe_consumer_groups([name], request_timeout=LIMIT)[name].result()
+        except KafkaException as error:
+            # A new broker creates and loads the topic of its groups with their first use.
+            if error.args[0].code() in (KafkaError.COORDINATOR_LOAD_IN_PROGRESS, KafkaError.COORDINATOR_NOT_AVAILABLE,
+                                        KafkaError.NOT_COORDINATOR):
+                return []
+            raise
         return sorted(len(member.assignment.topic_partitions) for member in group.members if member.assignment)
 
     def wait_for(self, *shares):
