@@ -149,7 +149,7 @@ let suites = [
     tests("MusterRuntimeTests"),
     tests(
         "CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterReading"],
-        ["MusterFleet", "MusterSimulation"]),
+        ["MusterFleet", "MusterSimulation", "MusterBackup"]),
     tests(
         "MusterScenarioTests", commands,
         ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases"], exclude: ["testdata"]),

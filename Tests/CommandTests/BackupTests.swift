@@ -1,4 +1,5 @@
 import Foundation
+import MusterBackup
 import MusterLog
 import MusterModel
 import MusterTesting
@@ -112,7 +113,7 @@ struct BackupTests {
                 elsewhere(scene, "empty.db"), elsewhere(scene), elsewhere(scene, "lost.db")
             )
             try await empty.withLog { _ in }
-            try scene.write("the rest of a killed restore", to: "new.db-muster-draft")
+            try scene.write("", to: "new.db-muster-draft")
             try scene.write("the rest of a deleted log", to: "lost.db-wal")
             #expect(try await new.muster("manager").err.contains("half restored"))
             var copies: [[Hash]] = []
@@ -130,6 +131,37 @@ struct BackupTests {
             #expect(
                 !FileManager.default.fileExists(
                     atPath: scene.folder.path() + "/new.db-muster-draft"))
+        }
+    }
+
+    @Test func `an interrupted new file is continued, and no other file is taken for it`()
+        async throws
+    {
+        try await withBackup { scene, file in
+            let (new, path) = (elsewhere(scene), scene.folder.path() + "/new.db")
+            let draft = URL(filePath: path + "-muster-draft")
+            let stopped = Task {
+                _ = try await Restore.prepare(BackupLog.open(file), for: path) { _, _ in
+                    withUnsafeCurrentTask { $0?.cancel() }
+                }
+            }
+            await #expect(throws: CancellationError.self) { try await stopped.value }
+            let kept = try Data(contentsOf: draft)
+            try await scene.running { try await scene.prepare("pause", "--for", "5m") }
+            try await scene.prepare("backup", file + "2")
+            let log = try Data(contentsOf: scene.folder.appending(path: "muster.db"))
+            for content in [Data("notes".utf8), log, kept] {
+                try content.write(to: draft)
+                #expect(try await new.muster("restore", file + "2").err.contains("same backup"))
+                #expect(try Data(contentsOf: draft) == content)
+            }
+            let result = try await new.muster("restore", file, "-o", "json").json()
+            let count = try await new.records(.journal).count
+            #expect(try #require(result["written"] as? Int) < count / 2)
+            try await new.prepare("verify", "--strict")
+            try Data("notes".utf8).write(to: draft)
+            try await new.prepare("restore", file)
+            #expect(try Data(contentsOf: draft) == Data("notes".utf8))
         }
     }
 

@@ -19,8 +19,8 @@ struct LogFile: Sendable {
         if access(path + SQLiteDraft.suffix, F_OK) == 0, access(path, F_OK) != 0 {
             throw .missing(
                 log: url,
-                reason: "it is half restored; wait until the restore has ended, run it again, or "
-                    + "delete \(path)\(SQLiteDraft.suffix)")
+                reason: "it is half restored; wait until the restore has ended, run it again "
+                    + "with the same backup, or move away \(path)\(SQLiteDraft.suffix)")
         }
         let level: Int64 = isDurable ? 2 : 1
         let database: Database
@@ -89,7 +89,7 @@ extension LogFile {
     /// - Returns: the number of header bytes; 0 if the file is empty or its header was never
     ///   written.
     @discardableResult
-    private func checkHeader(of database: Database) throws(LogError) -> Int {
+    func checkHeader(of database: Database) throws(LogError) -> Int {
         let header = try database.firstBytes(100)
         // A power cut during the creation may leave zeros. Then a rollback journal exists, and
         // SQLite restores the empty file. Without a journal, the first SQL statement fails, because
@@ -128,12 +128,15 @@ extension LogFile {
 
     /// Creates the tables if there are none: in a new file, or after an interrupted creation that
     /// was rolled back. If several processes do this at the same time, only one creates them.
-    func createIfEmpty(_ database: Database) throws(LogError) {
+    ///
+    /// - Parameter more: SQL that runs in the same transaction.
+    func createIfEmpty(_ database: Database, adding more: String = "") throws(LogError) {
         if try database.integer("PRAGMA application_id") != 0 { return }
         try database.execute("PRAGMA page_size = 8192")
         try database.transaction("BEGIN EXCLUSIVE") { () throws(LogError) in
             if try database.integer("SELECT count(*) FROM sqlite_schema") == 0 {
                 try LogSchema.create(in: database)
+                try database.execute(more)
             }
         }
     }

@@ -17,6 +17,7 @@
 //   the time of the next record. `compacted` is the offset up to which compaction has come.
 // - `leases`: the members of groups, which share the work (advisory). `expires` is in milliseconds
 //   of the clock that runs since `boot`. `boot` is empty if the member cannot read the boot id.
+// - `draft`: only in a file that a restore has made; see `SQLiteDraft`.
 //
 // The table `records` has row ids and a separate index for the offsets. Without row ids, the
 // records would be in the index itself. Each search would then read the complete records on its

@@ -1,22 +1,24 @@
 import Dispatch
 import Glibc
 package import MusterLog
-import MusterModel
+package import MusterModel
 import MusterRuntime
 import Synchronization
 
 /// A new log that gets its name only when it is filled and durable.
 ///
-/// Nobody else reads it before, so each page is written once, and no write waits for the disk. A draft
-/// that is dropped leaves nothing. One that was killed keeps others from creating the log, until the
-/// next one replaces it.
+/// Nobody else reads it before, so it needs no write-ahead log, and most pages are written once. Its table
+/// `draft` names the source of its records. An interrupted draft keeps others from creating the log, and
+/// the next one with that source continues after its last commit.
 package final class SQLiteDraft: Sendable {
     private let target: String
+    private let source: Hash
+    /// Whether this process has created the file.
+    private let isNew: Bool
     private let file: LogFile
     /// Holds a lock, so that the folder has one draft at a time.
     private let folder: Int32
     private let descriptor: Int32
-    private let time = AppendClock().now
     private let writer = DispatchQueue(label: "muster.sqlite.draft")
     private let syncer = DispatchQueue(label: "muster.sqlite.draft.sync")
     /// Used only on `writer`.
@@ -28,29 +30,61 @@ package final class SQLiteDraft: Sendable {
 
     private struct State {
         var table: LogTable?
+        /// The append time of all records: the start of the first run.
+        var time = AppendClock().now
         var ends: [TopicPartition: Int64] = [:]
+        /// The ends of what earlier runs have written.
+        var found: [TopicPartition: Int64] = [:]
         var unsynced = 0
+        var uncommitted = 0
     }
 
     static let suffix = "-muster-draft"
 
-    /// - Returns: nil if a file of that log exists, or if no draft can be made. Opening the log then
-    ///   tells why.
-    package init?(of target: String) {
-        var found = stat()
-        let isNew = ["", "-wal", "-shm", "-journal"].allSatisfy { lstat(target + $0, &found) != 0 }
+    /// The most that a killed draft writes again. A commit waits for the disk.
+    private static let commitBytes = 128 << 20
+
+    /// The number of records that earlier runs have written.
+    package var foundCount: UInt64 {
+        state.withLock { $0.found.values.reduce(0) { $0 + UInt64($1 - 1) } }
+    }
+
+    /// Begins or continues the draft of a log.
+    ///
+    /// - Returns: nil if a file of that log exists, if no draft can be made, or if another file has its
+    ///   name. Opening the log then tells why.
+    package init?(of target: String, source: Hash) {
         let name = target.lastIndex(of: "/").map { String(target[...$0]) } ?? "."
         let folder = open(name, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         let path = target + Self.suffix
-        let isFree = flock(folder, LOCK_EX | LOCK_NB) == 0 && (unlink(path) == 0 || errno == ENOENT)
-        let descriptor =
-            isNew && isFree ? open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o644) : -1
-        guard descriptor >= 0 else {
-            if folder >= 0 { close(folder) }
+        let isLocked = flock(folder, LOCK_EX | LOCK_NB) == 0
+        let earlier = Self.inode(path)
+        // A draft that was killed just after it got its name has two.
+        if isLocked, earlier != nil, earlier == Self.inode(target) { unlink(path) }
+        let isFree = ["", "-wal", "-shm", "-journal"].allSatisfy { Self.inode(target + $0) == nil }
+        let flags = O_RDWR | O_NOFOLLOW | O_CLOEXEC | (earlier == nil ? O_CREAT | O_EXCL : 0)
+        let descriptor = isLocked && isFree ? open(path, flags, 0o644) : -1
+        file = LogFile(path: path, options: SQLiteLog.Options())
+        // An unreadable file is no draft.
+        guard descriptor >= 0, (try? Self.isDraft(file, of: source)) == true else {
+            for each in [descriptor, folder] where each >= 0 { close(each) }
             return nil
         }
         (self.target, self.folder, self.descriptor) = (target, folder, descriptor)
-        file = LogFile(path: path, options: SQLiteLog.Options())
+        (self.source, isNew) = (source, earlier == nil)
+    }
+
+    private static func inode(_ path: String) -> ino_t? {
+        var found = stat()
+        return lstat(path, &found) == 0 ? found.st_ino : nil
+    }
+
+    /// Whether the file is empty, or has only records of this source.
+    private static func isDraft(_ file: LogFile, of source: Hash) throws(LogError) -> Bool {
+        let database = try Database(file, mode: .create)
+        try file.checkHeader(of: database)
+        if try database.integer("SELECT count(*) FROM sqlite_schema") == 0 { return true }
+        return try database.text("SELECT source FROM draft") == "\(source)"
     }
 
     /// Adds records to their partition, after the place of its first one. It returns before they are
@@ -61,13 +95,18 @@ package final class SQLiteDraft: Sendable {
         writer.async { [self] in
             write { table, state throws(LogError) in
                 var offset = state.ends[batch.partition] ?? 1
+                let found =
+                    try state.found[batch.partition] ?? max(1, table.head(of: batch.partition).next)
+                state.found[batch.partition] = found
                 for index in batch.indices[first...] {
-                    try table.insert(
-                        batch[index], headers[index], at: batch.partition, offset, time)
+                    if offset >= found {
+                        try table.insert(
+                            batch[index], headers[index], at: batch.partition, offset, state.time)
+                    }
                     offset += 1
                 }
                 state.ends[batch.partition] = offset
-                state.unsynced += batch.bytes
+                if offset > found { try save(batch.bytes, table, &state) }
             }
             done.open()
         }
@@ -89,11 +128,15 @@ package final class SQLiteDraft: Sendable {
         try await writer.answer { [self] () throws(LogError) in
             write { table, state throws(LogError) in
                 for topic in topics { try table.save(topic) }
-                for record in records { try table.insert(record, offset: 0, time: time) }
+                for record in records {
+                    // A run that was killed after this commit has left one.
+                    try table.statement(.delete, record.partition, 0).run()
+                    try table.insert(record, offset: 0, time: state.time)
+                }
                 try table.database.execute("COMMIT")
                 state.table = nil
             }
-            syncer.sync { sync(descriptor) }
+            syncer.sync {}
             let isNamed = failure.withLock { $0 == nil } && link(file.path, target) == 0
             sync(folder)
             if let error = failure.withLock({ $0 }) { throw error }
@@ -101,12 +144,25 @@ package final class SQLiteDraft: Sendable {
         }
     }
 
-    /// Removes the draft's own name. Call it once, before the log is opened.
-    package func drop() async {
+    /// How the work on a draft has ended.
+    package enum Ending: Sendable {
+        /// `publish` has returned, so the draft's own name goes.
+        case complete
+        /// What was written is kept for the next run.
+        case interrupted
+        /// A draft that this run has begun goes.
+        case failed
+    }
+
+    /// Closes the draft. Call it once, before the log is opened.
+    package func end(_ ending: Ending) async {
         await writer.answer { [self] in
+            if ending == .interrupted {
+                write { table, _ throws(LogError) in try table.database.execute("COMMIT") }
+            }
             state.withLock { $0.table = nil }
             syncer.sync {}
-            unlink(file.path)
+            if ending == .complete || ending == .failed && isNew { unlink(file.path) }
             close(descriptor)
             close(folder)
         }
@@ -116,24 +172,36 @@ package final class SQLiteDraft: Sendable {
         if failure.withLock({ $0 != nil }) { return }
         state.withLock { state in
             do throws(LogError) {
-                if state.table == nil { state.table = try begin() }
+                if state.table == nil { (state.table, state.time) = try begin(at: state.time) }
                 if let table = state.table { try body(table, &state) }
             } catch {
                 failure.withLock { $0 = $0 ?? error }
             }
-            // The disk works while more is written.
-            if state.unsynced < 32 << 20 { return }
+        }
+    }
+
+    /// Lets the disk work while more is written, so that a commit has little to wait for.
+    private func save(_ bytes: Int, _ table: LogTable, _ state: inout State) throws(LogError) {
+        state.unsynced += bytes
+        state.uncommitted += bytes
+        if state.uncommitted >= Self.commitBytes {
+            (state.unsynced, state.uncommitted) = (0, 0)
+            try table.database.execute("COMMIT; BEGIN EXCLUSIVE")
+        } else if state.unsynced >= 16 << 20 {
             state.unsynced = 0
             syncer.async { [self] in sync(descriptor) }
         }
     }
 
-    private func begin() throws(LogError) -> sending LogTable {
+    private func begin(at now: Timestamp) throws(LogError) -> sending (LogTable, Timestamp) {
         let database = try Database(file, mode: .create)
-        try database.execute("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
-        try file.createIfEmpty(database)
-        try database.execute("BEGIN EXCLUSIVE")
-        return LogTable(database)
+        try file.createIfEmpty(
+            database,
+            adding:
+                "CREATE TABLE draft AS SELECT '\(source)' AS source, \(now.milliseconds) AS time")
+        try database.execute("PRAGMA synchronous = FULL; BEGIN EXCLUSIVE")
+        let time = try database.integer("SELECT time FROM draft") ?? now.milliseconds
+        return (LogTable(database), Timestamp(milliseconds: time))
     }
 
     private func sync(_ descriptor: Int32) {

@@ -45,19 +45,20 @@ package struct Restore {
     package static func prepare(
         _ backup: BackupLog, for file: String?, progress: @escaping (UInt64, UInt64) -> Void
     ) async throws -> Restore {
-        guard let draft = file.flatMap(SQLiteDraft.init) else {
+        guard let file, let draft = SQLiteDraft(of: file, source: backup.content.head.digest) else {
             return try await Restore(backup, nil, progress)
         }
         do {
             var restore = try await Restore(backup, draft, progress)
+            try Task.checkCancellation()
             let topics = TopicSettings.standard(partitions: Int32(restore.parts.count))
             if try await draft.publish(topics, first: restore.parts.map(\.header)) {
-                restore.written = restore.parts.reduce(0) { $0 + $1.copied }
+                restore.written = restore.parts.reduce(0) { $0 + $1.copied } - draft.foundCount
             }
-            await draft.drop()
+            await draft.end(.complete)
             return restore
         } catch {
-            await draft.drop()
+            await draft.end(Task.isCancelled ? .interrupted : .failed)
             throw error
         }
     }
