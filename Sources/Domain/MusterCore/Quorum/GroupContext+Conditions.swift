@@ -28,6 +28,12 @@ extension GroupContext {
         if change.gain >= 0 { return floor }
         // The step of a replacement has checked its own successor.
         let successor = decider.seats[node, group]?.instead
+        // The minimum of a placed group grows with its voters. A successor must not raise it.
+        if cluster.isPlaced, successor != node, isVoter(successor),
+            decider.seats[node, group]?.owner == .change(node)
+        {
+            return min(floor, after.voters)
+        }
         let own = change == .replaceVoter && !(successor != node && isVoter(successor)) ? 1 : 0
         let coming = seats.filter { $0.instead != node && $0.node != node && isComing($0) }
         let ready = own + coming.count { view(of: $0.node) != nil && notCaughtUp($0.node) == nil }
