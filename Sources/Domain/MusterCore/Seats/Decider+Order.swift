@@ -19,7 +19,7 @@ extension Decider {
                 machines.append(StepMachine(self, seat))
             }
         }
-        machines.sort { ($0.rank, $0.change.began, $0.node) < ($1.rank, $1.change.began, $1.node) }
+        machines.sort { $0.precedes($1) }
         for machine in machines where !listen(Matter(machine.seat), machine.verdict) { return }
     }
 }
@@ -39,7 +39,18 @@ extension StepMachine {
         case healthyVoter
     }
 
-    fileprivate var rank: Rank {
+    /// A decision contains what it reads, so the health of members is read only where it decides the order.
+    fileprivate func precedes(_ other: StepMachine) -> Bool {
+        if isUrgent != other.isUrgent { return isUrgent }
+        return (rank, change.began, node) < (other.rank, other.change.began, other.node)
+    }
+
+    private var isUrgent: Bool {
+        let weakens = step.name == .transfer || step.name == .remove || step.name == .demote
+        return step.hasCommand || !weakens && rank < .uselessMember
+    }
+
+    private var rank: Rank {
         if step.hasCommand { return .commandInProgress }
         switch step.name {
         case .clear, .seed, .start, .catchUp, .stop, .done: return .onNode
@@ -69,7 +80,7 @@ extension StepMachine {
         // The only voter cannot leave before, however unhealthy it is.
         if context.voters == [old.node] { return true }
         let capabilities = decider.capabilities(of: context.group, for: new.node)
-        let isOldHealthy = context.healthyVoters.contains(old.node)
+        var isOldHealthy: Bool { context.healthyVoters.contains(old.node) }
         if context.view(of: new.node) == nil {
             let needsAllVoters = capabilities.addNeedsAllVoters && !isOldHealthy
             if needsAllVoters || decider.shareAddress(old.node, new.node) { return false }

@@ -98,12 +98,12 @@ public enum NameOrder {
         return a.count - b.count
     }
 
-    /// The first eight bytes, big-endian, zeros after the end.
+    /// Eight bytes, big-endian, zeros after the end.
     @inlinable
-    static func prefix(of text: String) -> UInt64 {
+    static func prefix(of text: String, from start: Int = 0) -> UInt64 {
         let bytes = text.utf8.span
         var result: UInt64 = 0
-        for index in 0..<8 {
+        for index in start..<start + 8 {
             result = result << 8 | (index < bytes.count ? UInt64(bytes[index]) : 0)
         }
         return result
@@ -148,11 +148,31 @@ public struct NodeID: Name {
 public struct GroupID: Name {
     public let text: String
     public let prefix: UInt64
+    /// The next eight bytes. A cluster has thousands of groups, whose names often begin alike.
+    @usableFromInline let middle: UInt64
 
     @inlinable
     public init(unchecked text: String, prefix: UInt64) {
         self.text = text
         self.prefix = prefix
+        middle = text.utf8.count > 8 ? NameOrder.prefix(of: text, from: 8) : 0
+    }
+
+    @inlinable
+    public static func == (left: Self, right: Self) -> Bool {
+        guard left.prefix == right.prefix, left.middle == right.middle else { return false }
+        let count = left.text.utf8.count
+        return count == right.text.utf8.count
+            && (count <= 16 || NameOrder.compareRest(left.text, right.text) == 0)
+    }
+
+    @inlinable
+    public static func < (left: Self, right: Self) -> Bool {
+        if left.prefix != right.prefix { return left.prefix < right.prefix }
+        if left.middle != right.middle { return left.middle < right.middle }
+        let (leftCount, rightCount) = (left.text.utf8.count, right.text.utf8.count)
+        return min(leftCount, rightCount) <= 16
+            ? leftCount < rightCount : NameOrder.compareRest(left.text, right.text) < 0
     }
 }
 

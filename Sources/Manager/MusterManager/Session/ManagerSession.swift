@@ -73,14 +73,24 @@ final class ManagerSession: Sendable {
     // MARK: What comes in
 
     private func read() async {
+        var pace = ReadingPace()
+        let start = ContinuousClock.now
         var pause = Duration.milliseconds(50)
         while !Task.isCancelled {
             do {
                 while mailbox.count > 64 && !Task.isCancelled {
                     try await Task.sleep(for: .milliseconds(1))
                 }
-                let batches = try await reader.next(max: 2048, waitingUpTo: .seconds(1))
+                let batches = try await reader.next(
+                    max: 2048, waitingUpTo: pace.isCollecting ? .zero : .seconds(1))
                 mailbox.send(contentsOf: batches.map { .input(.records($0)) })
+                pace.note(
+                    heartbeats: batches.reduce(0) { $0 + $1.count },
+                    hasOthers: batches.contains { $0.partition.topic != .heartbeats },
+                    at: .now - start)
+                if pace.isCollecting, batches.isEmpty {
+                    try await Task.sleep(for: ReadingPace.pause)
+                }
                 works("reading")
                 pause = .milliseconds(50)
             } catch LogError.offsetOutOfRange(let position, let kept) {
