@@ -90,6 +90,8 @@ struct FakeBroker {
             get_type({_, Type, _}) -> Type.
             get_pid({_, _, Process}) -> Process.
             get_type_state(_) -> #{}.
+            is_durable(_) -> true.
+            get_exclusive_owner(_) -> none.
             """,
         ]
     }

@@ -63,6 +63,7 @@ enum GoldenMessages {
                         observer: identity, groups: [Sample.sized],
                         problems: [Sample.problem, Sample.problemLeast]))
             ),
+            ("groupObserved.inventory", .groupObserved(Sample.inventoryReport)),
             ("groupObserved.space", .groupObserved(Sample.spaceReport)),
             ("groupObserved.repeated", .groupObserved(Sample.repeatingReport)),
             ("nodeGroups.gone", .nodeGroups(identity, version: 2, Sample.shortenedList)),
@@ -192,6 +193,7 @@ enum GoldenMessages {
             ("decision.later", later), ("decision.seats", seats),
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
             ("decision.log", Sample.decision(cause, Sample.logEvents, full: false)),
+            ("decision.inventory", Sample.decision(cause, Sample.inventoryEvents, full: false)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
         ]
     }()
@@ -241,6 +243,12 @@ enum GoldenMessages {
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.spaceState)
         ),
+        (
+            "snapshot.inventory",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.inventoryState)
+        ),
     ]
 
     static let checkpoint: Checkpoint = {
@@ -280,7 +288,10 @@ enum GoldenMessages {
     ]
 
     private static let laterMembers: [GoldenMessage] =
-        [("member.later", Sample.laterState), ("member.histories", Sample.historyState)]
+        [
+            ("member.later", Sample.laterState), ("member.histories", Sample.historyState),
+            ("member.inventory", Sample.inventoryState),
+        ]
         .compactMap { name, state in
             MemberRecord(state, Sample.n1).map {
                 GoldenMessage(name: name, type: .member, record: $0.outgoing(correlation: "c-1"))

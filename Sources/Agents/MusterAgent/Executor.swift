@@ -31,11 +31,17 @@ package protocol Executor: Sendable {
 
     /// The same executor for a node whose server has this address; may be empty.
     func serving(at address: String) -> any Executor
+
+    /// Gets what the agent knows of its cluster, before each observation.
+    func learn(_ surroundings: () -> Surroundings)
 }
 
 extension Executor {
     /// An executor that needs no address.
     package func serving(at address: String) -> any Executor { self }
+
+    /// An executor that reads the members view itself, or needs none.
+    package func learn(_ surroundings: () -> Surroundings) {}
 
     /// An executor whose servers can always start.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
@@ -54,7 +60,8 @@ extension Executor {
         case .over(let outcome): return outcome
         case .conditional(let change): return await change()
         case .seen(let report, let isInForce, let change):
-            let precondition = Precondition(command: command, require: require)
+            var precondition = Precondition(command: command, require: require)
+            precondition.requiredMembers = work.requiredMembers
             return if let refusal = precondition.refusal(report, isInForce: isInForce) {
                 refusal
             } else {

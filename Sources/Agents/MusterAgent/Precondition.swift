@@ -8,6 +8,8 @@ package struct Precondition: Sendable {
     package var require: Command.Require
     /// How long ago a member's last answer to the leader may be for the member to count as active.
     package var contactMax: Duration = .seconds(10)
+    /// As `Work` has them.
+    package var requiredMembers: [Member]?
 
     package init(command: Command, require: Command.Require) {
         self.command = command
@@ -27,8 +29,13 @@ package struct Precondition: Sendable {
                 .notLeader, hint: report?.leader,
                 "this node is \(report?.state.rawValue ?? "no member")")
         }
-        let isInForce = isInForce ?? (view.version == require.version)
+        let isInForce =
+            view.missing[.version]
+            ? view.members.map(\.member) == requiredMembers
+            : isInForce ?? (view.version == require.version)
         if let difference = difference(report, view, isInForce) { return failed(difference) }
+        // Then only the manager has heard the members.
+        if view.missing[.contactAge] { return nil }
         let active = activeAfter(view)
         // Without contact, its disk may be lost, and it would vote without its data.
         if command.action == .promoteMember, !active.contains(command.node) {
@@ -53,7 +60,7 @@ package struct Precondition: Sendable {
         if require.leader != leader {
             return "\(leader) leads, \(require.leader) is required to lead"
         }
-        if report.term != require.term {
+        if report.term != require.term, !view.missing[.term] {
             return "the term is \(report.term), required is \(require.term)"
         }
         if !view.confirmed { return "no majority has confirmed the leader" }
@@ -63,6 +70,9 @@ package struct Precondition: Sendable {
         if view.pending { return "a change is pending: \(members)" }
         if !view.changePermitted { return "the leader permits no change now: \(members)" }
         if !isInForce {
+            if view.missing[.version] {
+                return "the leadership or the members have changed: \(members)"
+            }
             let (seen, wanted) = (view.version, require.version)
             return "the configuration changed: it is \(members) as of entry \(seen.index) of term "
                 + "\(seen.term), required is entry \(wanted.index) of term \(wanted.term)"

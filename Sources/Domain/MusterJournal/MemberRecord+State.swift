@@ -52,5 +52,6 @@ extension MemberRecord {
         }
         refusal = known.conflict ?? refused
         problems = known.problems
+        inventory = state.inventory(of: known)
     }
 }

@@ -95,9 +95,10 @@ package final class SQLiteDraft: Sendable {
         writer.async { [self] in
             write { table, state throws(LogError) in
                 var offset = state.ends[batch.partition] ?? 1
-                let found =
-                    try state.found[batch.partition] ?? max(1, table.head(of: batch.partition).next)
-                state.found[batch.partition] = found
+                if state.found[batch.partition] == nil {
+                    state.found[batch.partition] = max(1, try table.head(of: batch.partition).next)
+                }
+                let found = state.found[batch.partition] ?? 1
                 for index in batch.indices[first...] {
                     if offset >= found {
                         try table.insert(

@@ -69,6 +69,9 @@ package enum SimulateCommand {
             flag: "placed",
             summary: "simulate clusters whose groups have replicas on some of the nodes"),
         CommandOption(
+            flag: "weak",
+            summary: "engines that lack some of the evidence, or whose servers vote at once"),
+        CommandOption(
             flag: "bad-nodes",
             summary:
                 "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"

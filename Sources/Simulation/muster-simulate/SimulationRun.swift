@@ -32,6 +32,7 @@ final class SimulationRun: Sendable {
             isRough: call.flag("rough"))
         simulation.isPlaced = call.flag("placed")
         simulation.hasBadNodes = call.flag("bad-nodes")
+        simulation.isWeak = call.flag("weak")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

@@ -296,10 +296,14 @@ class ReturnTests(ControllerCase):
             paths = [combined.data / "meta.properties", *(combined.partitions / "orders-0").glob("*.log")]
             return {path: (path.stat().st_ino, path.read_bytes()) for path in paths}
 
-        self.form(combined, self.kraft.new(), self.kraft.new(), options=self.hooks)
+        self.form(combined, self.kraft.new(), self.kraft.new(),
+                  options=lambda each: [*self.hooks(each), *(["--kafka-broker", each.broker] if each is combined else [])])
         topic = "--bootstrap-server", combined.broker, "--topic", "orders"
         self.kraft.tool("TopicCommand", "--create", *topic)
         self.kraft.tool("ConsoleProducer", "--sync", *topic, given="first\nsecond\n")
+        hold = "hold", combined.name, "--cluster", "kafka", "--dry-run"
+        refusal = f"cannot do without their copy on {combined.name}: orders-0"
+        self.until("the partition is protected", lambda: refusal in self.muster.run(*hold, check=False).stdout)
         before = files()
         store = self.removed(combined)
         self.request("add", combined.name)

@@ -227,7 +227,7 @@ class Steps(unittest.TestCase):
         def dry_run(broker):
             return muster.run("remove", broker.name, "--cluster", "mq", "--dry-run", check=False).stdout
 
-        until("the dry run names the stream", lambda: "lose a replica when the broker is removed: stream;" in dry_run(victim))
+        until("the dry run names the stream", lambda: "lose a copy when it is removed: stream;" in dry_run(victim))
         self.assertNotIn("stream", dry_run(other) + muster.status())
         self.assertNotIn("problem", muster.node(victim))
 
@@ -474,7 +474,7 @@ class BrokerTests(Steps):
         until("the other queues have new members", lambda: muster.is_placed(on=rest, but="wide"))
         lost = "has lost its majority and accepts no writes: only 2 of 4 voters are running"
         self.names(muster, f"group wide {lost}")
-        self.names(muster, f"{victim.name}: these streams lose a replica when the broker is removed: stream;")
+        self.names(muster, f"{victim.name}: these protected groups lose a copy when it is removed: stream;")
         until("its history says so", lambda: f"it {lost}" in muster.run("why", "wide", "--cluster", "mq").stdout)
         other.evaluate(f"ra:restart_server(quorum_queues, {member})")
         until("it has a member on each of the other brokers", lambda: muster.is_placed(on=rest))

@@ -8,6 +8,7 @@ import versions
 from step import PYTHON, ROOT, Level, Step, ran_tests
 
 STORY = "DevStoryTests"
+ORDINARY_STORES = PYTHON + "agent/test_ordinary_stores.py {muster}"
 ETCD_STORIES = PYTHON + "etcd/test_etcd_stories.py {muster}"
 # The release build of the step `image`, which contains the Swift runtime.
 RELEASE_BUILD = ".build/image/static/release/muster"
@@ -109,6 +110,7 @@ def of_claims() -> list[Step]:
         claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
+        claim("nats", ORDINARY_STORES + " NatsTests -k come_and_go"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(150)),
@@ -174,6 +176,8 @@ def of_kafka() -> list[Step]:
         Step("kafka-sharing", PYTHON + "kafka_log/test_sharing.py {muster}", needs=KAFKA, without="killed"),
         Step("kafka-etcd-story", ETCD_STORIES + " two_of_five_are_lost", needs=KAFKA, environment={"MUSTER_TEST_STORY_LOG": "kafka://{kafka}"}),
         Step("kafka-stopped-for-ages", ETCD_STORIES + " the_broker_is_stopped_for_ages", needs=KAFKA),
+        Step("nats-check", ORDINARY_STORES + " NatsTests -k check"),
+        Step("zookeeper", ORDINARY_STORES + " ZooKeeperTests"),
         Step("kafka-own-store", PYTHON + "agent/test_own_agent.py {muster}", needs=KAFKA),
         Step("kafka-bad-batches", PYTHON + "kafka_log/test_bad_batches.py {muster}", needs=KAFKA),
         Step("kafka-packed", PYTHON + "kafka_log/test_distribution.py {kafka_home}/libs", needs=KAFKA),
@@ -207,6 +211,7 @@ def of_searches() -> list[Step]:
         search("simulation-long", simulation(100_000), 7200, judge=reach.ordinary),
         search("simulation-placed", f"{simulation(10_000)} --placed", 3600),
         search("simulation-bad-nodes", f"{simulation(10_000)} --bad-nodes", 3600),
+        search("simulation-weak", f"{simulation(10_000)} --weak", 3600),
         search("simulation-rough", simulation(10_000, rough=True), 3600, judge=reach.rough),
         search("deliberate-bugs", PYTHON + "manager/test_deliberate_bugs.py {work}/bugs", 1800),
         search("generated-documents", PYTHON + "project/generate.py --seed {seed} {work}/generated {swift_test} "

@@ -115,7 +115,9 @@ extension Agent {
                         append(token, NewRecord(message.outgoing(origin), partition))
                     case .note(let token, let note): notes.write(token, note)
                     case .carryOut(let work): tasks.addTask { await self.carryOut(work) }
-                    case .observe: tasks.addTask { await self.observe() }
+                    case .observe:
+                        executor.learn { loop.surroundings }
+                        tasks.addTask { await self.observe() }
                     case .renewStore(let id): tasks.addTask { await self.renew(id) }
                     case .say(let level, let text): logger.log(level, text)
                     case .bindAnew(let engine): tasks.addTask { await self.bindAnew(to: engine) }

@@ -43,12 +43,25 @@ package struct HookCall: Sendable {
         var variables = [
             "MUSTER_CLUSTER=\(work.cluster)", "MUSTER_COMMAND=\(work.id)", "MUSTER_ACTION=\(kind)",
             "MUSTER_NODE=\(command.node)", "MUSTER_STORE=\(command.store)", "MUSTER_DATA=\(data)",
+            state(in: data),
         ]
+        if let id = work.memberID ?? Surroundings.id(inName: command.node) {
+            variables += variable("MUSTER_ID", id)
+        }
         // One server serves all groups.
         if let group = command.group, form != .server { variables.append("MUSTER_GROUP=\(group)") }
         if let address = work.address { variables += variable("MUSTER_ADDRESS", address) }
         return variables
     }
+
+    /// The variables of the program `observe`, without the names and the address of the node.
+    static func ofObservation(data: String, _ known: Surroundings) -> [String] {
+        let store = known.own.map { ["MUSTER_STORE=\($0.store)"] } ?? []
+        return [path, "MUSTER_DATA=" + data, state(in: data)] + store + list(known.members)
+    }
+
+    /// The variable with a path that belongs to the hooks, and does not count as data.
+    private static func state(in data: String) -> String { "MUSTER_STATE=\(data)/muster-state" }
 
     /// The variable with the addresses of the group's members; nothing if none is known.
     static func list(_ members: SortedMap<NodeID, String>) -> [String] {

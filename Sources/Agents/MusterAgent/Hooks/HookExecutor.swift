@@ -24,6 +24,7 @@ package struct HookExecutor: Executor {
     private var own: [String] = []
     private let server = HookServer()
     private let ages = HookAges()
+    private let memory = HookMemory()
 
     /// - Parameters:
     ///   - data: the data directory of the node.
@@ -76,6 +77,12 @@ package struct HookExecutor: Executor {
     /// As `Executor` has it. All programs get the address.
     package func serving(at address: String) -> any Executor { with(HookCall.own(address)) }
 
+    /// As `Executor` has it.
+    package func learn(_ surroundings: () -> Surroundings) {
+        let known = surroundings()
+        memory.surroundings.withLock { $0 = known }
+    }
+
     // MARK: Looking
 
     /// As `Executor` has it.
@@ -90,7 +97,8 @@ package struct HookExecutor: Executor {
         } catch {
             throw .unavailable(error.description)
         }
-        let variables = [HookCall.path, "MUSTER_DATA=" + data] + own + extra
+        let variables =
+            HookCall.ofObservation(data: data, memory.surroundings.withLock { $0 }) + own + extra
         let (end, said) = await run(program, variables, []) { line in
             lines.withLock { $0.append(line) }
             return false
@@ -100,7 +108,7 @@ package struct HookExecutor: Executor {
         }
         do throws(ExecutorProblem) {
             let text = lines.withLock { $0.joined(separator: "\n") }
-            let seen = try ObservationText(text: text).read()
+            let seen = memory.observation(try ObservationText(text: text).read())
             ages.note(seen)
             return seen
         } catch {
@@ -261,20 +269,6 @@ package struct HookExecutor: Executor {
 extension NodeObservation {
     /// The output of the program `observe`.
     package init(reading value: JSONValue) throws(JSONReadError) {
-        var object = try value.object()
-        let blank = try object.required("blank").bool()
-        let engine = try object.member("engine").map(EngineIdentity.init(reading:))
-        let list = try object.member("list").map([NodeGroup].init(reading:)) ?? []
-        let groups = try object.member("groups").map([GroupReport].init(reading:)) ?? []
-        let member = try object.member("member")?.string()
-        let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
-        self.init(
-            blank: blank, engine: engine, list: list.sorted { $0.group < $1.group },
-            groups: groups.sorted { $0.group < $1.group }, member: member,
-            problems: warnings.map { NodeProblem(.other, $0) })
-        space = try object.member("space").map(DiskSpace.init(reading:))
-        let sizes = try object.member("sizes").map([ReplicaSize].init(reading:)) ?? []
-        self.sizes = sizes.sorted { $0.group < $1.group }
-        copies = try object.member("copies").map([CopyProgress].init(reading:)) ?? []
+        self = try StatedObservation(reading: value).observation(in: Surroundings())
     }
 }

@@ -20,17 +20,18 @@ struct ObservationText {
         "view":{"confirmed":true,"changePermitted":true,"pending":false,\
         "version":{"term":"7","index":"1203"},"commit":"91007","firstIndex":"1",\
         "members":[{"node":"n1","store":"00000000000000000000000000000001","role":"voter",\
-        "match":"91007","contactAge":"0"}]}}]}
+        "match":"91007","contactAge":"0"}]}}],\
+        "id":"3","protected":[{"name":"orders","needed":1,"members":[{"id":"3","current":true}]}]}
         """
 
     /// - Throws: what is wrong, as a part of a sentence after the program's name.
-    func read() throws(ExecutorProblem) -> NodeObservation {
+    func read() throws(ExecutorProblem) -> StatedObservation {
         if text.allSatisfy(\.isWhitespace) {
             throw .unavailable(
                 "prints nothing; it must print one JSON object, at least {\"blank\":true}")
         }
         do throws(JSONReadError) {
-            return try JSONReader().read(Array(text.utf8), .input, NodeObservation.init(reading:))
+            return try JSONReader().read(Array(text.utf8), .input, StatedObservation.init(reading:))
         } catch {
             let example = error.pointer.flatMap(Self.example(at:)) ?? "{\"blank\":true}"
             throw .unavailable("prints no observation: \(error); right is, for example, \(example)")
@@ -53,7 +54,9 @@ struct ObservationText {
                     switch name.string {
                     case "engine": unknown.find(in: value, as: EngineIdentity.self, at: pointer)
                     case "list": unknown.find(in: value, as: [NodeGroup].self, at: pointer)
-                    case "groups": unknown.find(in: value, as: [GroupReport].self, at: pointer)
+                    case "groups": unknown.find(in: value, as: [StatedReport].self, at: pointer)
+                    case "protected":
+                        unknown.find(in: value, as: [StatedProtection].self, at: pointer)
                     case "space": unknown.find(in: value, as: DiskSpace.self, at: pointer)
                     case "sizes": unknown.find(in: value, as: [ReplicaSize].self, at: pointer)
                     case "copies": unknown.find(in: value, as: [CopyProgress].self, at: pointer)
@@ -67,7 +70,8 @@ struct ObservationText {
     }
 
     private static let names = [
-        "blank", "engine", "member", "warnings", "list", "groups", "space", "sizes", "copies",
+        "blank", "engine", "member", "warnings", "list", "groups", "space", "sizes", "copies", "id",
+        "protected",
     ]
 
     /// A correct member for the place of an error: the innermost one that the example has.

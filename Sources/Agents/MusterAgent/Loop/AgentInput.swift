@@ -81,6 +81,10 @@ package struct Work: Hashable, Sendable {
     package var address: String?
     /// The addresses of the group's members, as far as they are known.
     package var members = SortedMap<NodeID, String>()
+    /// The engine's id of the member in the command; nil if it is unknown.
+    package var memberID: String?
+    /// Where the agent numbers the views: the members at the required version, if they still are those.
+    package var requiredMembers: [Member]?
 
     package init(cluster: ClusterID, id: CommandID, command: Command, address: String?) {
         self.cluster = cluster

@@ -140,12 +140,16 @@ extension AgentLoop {
         }
         var work = Work(cluster: settings.cluster, id: id, command: command, address: address)
         work.members = addresses(of: command.group)
+        work.memberID = known?.inventory?.ids.first { $0.store == command.store }?.id
+        if let group = command.group, let version = command.require?.version {
+            work.requiredMembers = numbers.members(of: group, since: version)
+        }
         if case .startMember = command.action { expectsNoData = false }
         effects.append(.carryOut(work))
     }
 
     /// The addresses of the members of a group, or of all groups.
-    private func addresses(of group: GroupID?) -> SortedMap<NodeID, String> {
+    func addresses(of group: GroupID?) -> SortedMap<NodeID, String> {
         var addresses = SortedMap<NodeID, String>()
         for (name, record) in roster where !record.address.isEmpty {
             let isMember = record.groups.contains {

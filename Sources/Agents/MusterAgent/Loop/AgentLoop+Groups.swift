@@ -61,7 +61,7 @@ extension AgentLoop {
     }
 
     /// The members view of this start of the node.
-    private var ownRecord: MemberRecord? {
+    var ownRecord: MemberRecord? {
         roster[identity.node].flatMap {
             $0.store == identity.store && $0.start == identity.start ? $0 : nil
         }

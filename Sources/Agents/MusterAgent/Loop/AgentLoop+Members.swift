@@ -5,6 +5,26 @@ internal import MusterWire
 // Reads the members view: who else there is, and what the cluster knows of this node.
 
 extension AgentLoop {
+    /// Publishes the inventory of the node if the members view has another one.
+    mutating func publishInventory(_ seen: NodeObservation) {
+        guard seen.id != nil || seen.protected != nil, let record = ownRecord,
+            let news = inventory.news(
+                in: seen, on: identity.store, after: record.inventory, now: now)
+        else { return }
+        outbox.removeAll { $0.meaning == .inventory && $0.token == nil }
+        var report = GroupsReport(observer: identity, groups: [])
+        report.inventory = news
+        post(.groupObserved(report), .inventory)
+    }
+
+    /// What an executor may need of the members view.
+    var surroundings: Surroundings {
+        var ids = SortedMap<NodeID, [Inventory.MemberID]>()
+        for (node, record) in roster { ids[node] = record.inventory?.ids }
+        let removed = roster.filter { $0.value.membership == .removed }.map(\.key)
+        return Surroundings(own: identity, members: addresses(of: nil), ids: ids, removed: removed)
+    }
+
     /// Reads the members view: the addresses of other nodes, and whether a newer process of this
     /// node is running.
     mutating func hear(_ record: MemberRecord) {

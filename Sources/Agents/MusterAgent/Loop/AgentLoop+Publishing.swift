@@ -59,7 +59,7 @@ extension AgentLoop {
             for (group, entry) in state { told[group] = entry }
             outdate(Set(state.keys), before: index)
         case .report(let id): reported(id)
-        case .groups, .problems, .space, .farewell, .other: break
+        case .groups, .problems, .space, .inventory, .farewell, .other: break
         }
     }
 
@@ -197,6 +197,7 @@ extension AgentLoop {
         publishSpace(observation)
         if phase == .looking || phase == .announcing { return }
         publish(observation.problems)
+        publishInventory(observation)
         listAgain(observation)
         repeatLeaderships(observation)
         if !observation.groups.isEmpty { publish(observation.groups) }

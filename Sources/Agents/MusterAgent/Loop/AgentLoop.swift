@@ -69,6 +69,8 @@ package struct AgentLoop: Sendable {
     var failures = 0
     var retryAt: Duration = .zero
     var problems = ProblemWatch()
+    var inventory = InventoryWatch()
+    var numbers = ViewNumbers()
     /// The last message about each kind of problem, so that each is logged once.
     var said = SortedMap<String, String>()
     private var tokens: UInt64
@@ -107,6 +109,7 @@ package struct AgentLoop: Sendable {
         case report(CommandID)
         /// The space of the disk, or sizes of replicas.
         case space
+        case inventory
         case farewell
         case other
     }
@@ -192,7 +195,7 @@ package struct AgentLoop: Sendable {
         case .appendFailed(let token, let failure): fail(token, failure)
         case .noted(let token): noted(token, failure: nil)
         case .noteFailed(let token, let reason): noted(token, failure: reason)
-        case .observed(let observation):
+        case .observed(var observation):
             if let store = observation.store, store != identity.store {
                 // The store was renewed while this observation was on its way.
                 isObserving = false
@@ -200,6 +203,7 @@ package struct AgentLoop: Sendable {
                 // The announced disk does not exist any more.
                 beginAnew("the data of the node is gone: its disk is empty now")
             } else {
+                numbers.number(&observation.groups, by: identity)
                 observed(observation)
             }
         case .notObserved(let problem):
@@ -230,6 +234,7 @@ package struct AgentLoop: Sendable {
         if observationDue.map({ now >= $0 }) ?? true, !isObserving {
             isObserving = true
             observationDue = now + settings.observationInterval
+            numbers.begin(roster)
             effects.append(.observe)
         }
         if phase != .looking, phase != .announcing {

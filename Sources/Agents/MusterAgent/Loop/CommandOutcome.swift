@@ -45,6 +45,10 @@ package struct NodeObservation: Hashable, Sendable {
     package var groups: [GroupReport]
     /// The engine's name for this member; nil if there is none.
     package var member: String?
+    /// The id under which views list this member; nil if they use its name, or if it is not known now.
+    package var id: String?
+    /// The groups that the engine places itself, one by one; nil if they are not known now.
+    package var protected: [ProtectedGroups]?
     /// What is wrong with the node now.
     package var problems: [NodeProblem]
     /// The space of the node's disk; nil if placement should not rely on it.

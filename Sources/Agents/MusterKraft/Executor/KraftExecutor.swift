@@ -39,7 +39,24 @@ package final class KraftExecutor: Executor {
         seen.problems += unstamped
         let leads = seen.groups.contains { $0.state == .leader }
         if !leads, let problem = await ownVoteProblem(disk) { seen.problems.append(problem) }
+        await addPartitions(of: disk, to: &seen)
         return seen
+    }
+
+    /// While the broker does not answer, its last report stays valid.
+    private func addPartitions(of disk: KraftDisk, to seen: inout NodeObservation) async {
+        guard let broker = options.broker else { return seen.protected = [] }
+        guard seen.groups.contains(where: { $0.state != .stopped }) else { return }
+        do throws(KafkaProblem) {
+            seen.protected = try await client.ask(broker) { connection throws(KafkaProblem) in
+                try connection.partitions(on: disk.id, of: disk.cluster)
+            }
+        } catch {
+            seen.problems.append(
+                NodeProblem(
+                    .other, "the partitions of the broker are not known: \(error)",
+                    advice: "check --kafka-broker"))
+        }
     }
 
     private func observe(_ disk: KraftDisk) async throws(ExecutorProblem) -> NodeObservation {

@@ -5,6 +5,8 @@ package import MusterWire
 package struct KraftOptions: Sendable {
     /// The listener of the node's own controller.
     package var controller: KafkaAddress
+    /// A listener of its broker, if the server is both and its partitions are protected.
+    package var broker: KafkaAddress?
     package var security = KafkaSecurity()
     /// The nodes that the members view has at this moment.
     package var roster: @Sendable () async throws -> SortedMap<NodeID, MemberRecord>

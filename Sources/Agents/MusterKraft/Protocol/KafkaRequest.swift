@@ -1,5 +1,6 @@
 /// The requests that Muster sends, each in one version.
 enum KafkaRequest: CaseIterable {
+    case metadata
     case saslHandshake
     case apiVersions
     case describeConfigs
@@ -11,6 +12,7 @@ enum KafkaRequest: CaseIterable {
 
     var key: Int16 {
         switch self {
+        case .metadata: 3
         case .saslHandshake: 17
         case .apiVersions: 18
         case .describeConfigs: 32
@@ -27,6 +29,7 @@ enum KafkaRequest: CaseIterable {
         switch self {
         case .saslHandshake, .describeCluster: 1
         case .apiVersions: 3
+        case .metadata: 12
         case .describeConfigs: 4
         case .saslAuthenticate, .describeQuorum: 2
         case .addRaftVoter, .removeRaftVoter: 0

@@ -14,6 +14,13 @@ extension BrokerModule {
           end,
           {VHost, Name, Nodes, Loss}.
 
+        %% A durable classic queue on this broker is reported like a stream with one replica. An exclusive
+        %% one ends with its connection anyway.
+        classics(All) ->
+          [{VHost, Name, [node()], undefined} || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue,
+            needs(Q, node()), amqqueue:is_durable(Q), amqqueue:get_exclusive_owner(Q) =:= none,
+            {VHost, Name} <- [name(Q)]].
+
         %% Deletes the replicas of a broker in the streams that have a majority without it. That majority
         %% has every confirmed message. The result is whether all of these replicas are gone.
         leave_streams(Node) ->

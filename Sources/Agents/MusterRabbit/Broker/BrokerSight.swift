@@ -23,7 +23,7 @@ package struct BrokerSight: Hashable, Sendable {
     package var queues: [Queue]
     /// Whether `rabbitmq-upgrade drain` has put the broker into maintenance.
     package var isInMaintenance: Bool
-    /// All streams of the cluster.
+    /// All streams of the cluster, and the durable classic queues of this broker.
     package var streams: [Stream]
 
     /// A stream, whose replicas Muster does not move.

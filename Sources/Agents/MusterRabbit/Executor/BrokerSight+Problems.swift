@@ -38,7 +38,6 @@ extension BrokerSight {
                         + "`stop_app`; this resets the broker, so its own queues, messages, users "
                         + "and settings are deleted"))
         }
-        found += problemsAfterRemoval(of: own)
         guard isInMaintenance else { return found + problemsOfQueues(after: memory) }
         // RabbitMQ has stopped its members on purpose.
         return found + [

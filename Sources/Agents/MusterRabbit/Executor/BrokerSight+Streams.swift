@@ -8,15 +8,14 @@ extension BrokerSight {
     /// The room for names in the text of a problem.
     private static let namesBytesMax = 300
 
-    /// The streams that would lose a replica with this broker.
-    func problemsAfterRemoval(of own: NodeID) -> [NodeProblem] {
-        let here = streams.filter { $0.nodes.contains(own) }
-        if here.isEmpty { return [] }
-        var problem = NodeProblem(
-            .other, "these streams lose a replica when the broker is removed: \(Self.names(here))",
-            advice: "Muster does not move them, `rabbitmq-streams add_replica` gives them another")
-        problem.followsRemoval = true
-        return [problem]
+    /// The streams and classic queues with a replica on this broker.
+    func protectedGroups(of own: NodeID) -> [ProtectedGroups] {
+        let running = Set(connected + [own])
+        return streams.filter { $0.nodes.contains(own) }.map {
+            ProtectedGroups(
+                $0.name.group.text, copies: $0.nodes.filter(running.contains),
+                behind: $0.nodes.filter { !running.contains($0) })
+        }
     }
 
     /// The streams that have lost a replica with a removed broker, and have not got another one.

@@ -5,8 +5,6 @@ struct QueueMemory: Sendable {
     private var entries: [GroupID: Entry] = [:]
     /// Whether queues could have members without a vote.
     var hasLearners = false
-    /// What the removal of the broker would cause. That stays true while it does not run.
-    var afterRemoval: [NodeProblem] = []
 
     private struct Entry {
         var name: QueueName

@@ -63,7 +63,6 @@ package final class RabbitExecutor: Executor {
         let now = Self.now
         let reports = memory.withLock { memory in
             memory.hasLearners = sight.hasLearners
-            memory.afterRemoval = sight.problemsAfterRemoval(of: options.node)
             memory.note(sight.queues, now: now)
             return sight.queues.compactMap { queue in
                 memory.report(
@@ -85,6 +84,7 @@ package final class RabbitExecutor: Executor {
             groups: reports.sorted { $0.group < $1.group },
             member: isBlank ? nil : sight.disk, problems: problems)
         addSpace(to: &seen)
+        seen.protected = sight.protectedGroups(of: options.node)
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
             seen.deleted = await deleted(list, roster)
@@ -127,11 +127,10 @@ package final class RabbitExecutor: Executor {
             let problems = [await problemOfStrangers(), problem].compactMap(\.self)
             return NodeObservation(blank: true, problems: problems)
         }
-        var (groups, afterRemoval) = memory.withLock { ($0.groups, $0.afterRemoval) }
+        var groups = memory.withLock { $0.groups }
         if groups.isEmpty {
             let record = try await roster()[options.node]
             groups = record?.groups.filter { $0.role != nil }.map(\.group) ?? []
-            afterRemoval = record?.problems.filter(\.followsRemoval) ?? []
         }
         let (capabilities, reports) = memory.withLock { memory in
             (
@@ -143,7 +142,7 @@ package final class RabbitExecutor: Executor {
             blank: false, engine: engine(nil),
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
-            }, groups: reports, problems: [problem] + afterRemoval)
+            }, groups: reports, problems: [problem])
     }
 
     /// The observation if the broker cannot be asked.

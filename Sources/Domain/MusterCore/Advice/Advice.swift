@@ -71,7 +71,9 @@ extension Decider {
 
     /// The request, with the override of the policy that refuses it, if one does.
     func despitePolicy(_ advice: Advice) -> Advice {
-        guard let override = refusal(of: advice)?.override else { return advice }
+        guard let override = refusal(of: advice)?.override, override != .protected else {
+            return advice
+        }
         return Advice(advice.action, overrides: advice.overrides + [override], to: advice.purpose)
     }
 
@@ -117,7 +119,8 @@ extension Decider {
             found.append(
                 Advice(
                     asked.action, overrides: asked.overrides + [override],
-                    to: asked.purpose.isEmpty ? "do it nevertheless" : asked.purpose))
+                    to: override.purpose(
+                        asked.purpose.isEmpty ? "do it nevertheless" : asked.purpose)))
         }
         return found
     }
@@ -144,6 +147,12 @@ extension Decider {
             return [
                 Advice(
                     .add(node: node, role: role, groups: .all, wipe: nil), to: "add \(name)")
+            ]
+        case .evidenceMissing where nodes[node]?.liveness == .down:
+            return [
+                Advice(
+                    .replace(node: node, with: nil), to: "replace \(name), if its server is gone"),
+                Advice(.remove(node: node), to: "remove \(name), if its server is gone"),
             ]
         case .held: return [Advice(.release(node: node), to: "end the hold of \(name)")]
         case .floor:
@@ -178,7 +187,7 @@ extension Decider {
     }
 
     /// A request that makes another member of the cluster a voter of the first of these groups.
-    private func moreVoters(in relying: [GroupID]) -> [Advice] {
+    func moreVoters(in relying: [GroupID]) -> [Advice] {
         guard let group = relying.first else { return [] }
         let others = nodes.filter {
             cluster.isMember($0.key) && !cluster.isVoter($0.key, in: group)
@@ -194,6 +203,13 @@ extension Decider {
                 Advice(.promote(node: $0), to: "make \($0.text) a voter of all its groups")
             }
         return (joins + promotions).first(where: accepts).map { [$0] } ?? []
+    }
+}
+
+extension Request.Override {
+    /// What a request with this override does. Advice that can lose data says so.
+    func purpose(_ plain: String) -> String {
+        self == .protected ? plain + ", only if you can do without these groups" : plain
     }
 }
 

@@ -48,7 +48,12 @@ extension Decider {
             case .replicas(let group): waysOn(in: group, concern)
             case .change, .liveness, .removal, .proposals, .dispute, .placement, .drain: []
             }
-        return candidates.filter(accepts)
+        let accepted = candidates.filter(accepts)
+        // The only voter of a group leaves when it has a successor there.
+        guard accepted.isEmpty, case .seat(let node, let group?) = concern.matter,
+            groups[group]?.voters == [node]
+        else { return accepted }
+        return moreVoters(in: [group])
     }
 
     /// What frees the place of a learner that stays one.
@@ -72,7 +77,8 @@ extension Decider {
                 return [cancel]
             }
             let force = Advice(
-                .remove(node: node), overrides: [override], to: "remove \(node.text) nevertheless")
+                .remove(node: node), overrides: [override],
+                to: override.purpose("remove \(node.text) nevertheless"))
             return [cancel, force]
         case .move(let group): return groups[group]?.move?.oldNode.map(waysToKeep) ?? []
         case nil: return []

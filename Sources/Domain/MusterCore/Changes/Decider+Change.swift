@@ -100,6 +100,9 @@ extension Decider {
             $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
         }
         if let outcome = wait(forAnyOf: commanded) { return outcome }
+        if cluster.isPlaced, chore == nil, let needed = protection(against: change) {
+            return .wait(wait(for: needed, since: change.began))
+        }
         if change.isOnOldStore { return clear(change, chore) }
         if chore == nil, mayHaveUnknownReplicas(change) {
             return waitForGroups(of: node, since: change.began)

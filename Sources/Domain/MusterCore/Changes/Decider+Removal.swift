@@ -23,6 +23,8 @@ extension Decider {
             try refuse(noRoom(without: node, request.overrides))
             if !request.overrides.contains(.frozen) { try refuse(cluster.guarded) }
         }
+        // The repair of placed groups does not wait for protected ones. The end of the removal does.
+        if !cluster.isPlaced || request != nil { try refuse(protection(against: change)) }
         var proofs: [Proof] = []
         // After a command in progress, the next step has its own proof.
         for group in cluster.isPlaced ? [] : cluster.groups(of: node)

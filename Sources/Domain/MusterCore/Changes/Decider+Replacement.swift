@@ -72,6 +72,7 @@ extension Decider {
         var change = newChange(.replace, node, store, role, reason, request)
         change.newcomer = Change.Newcomer(node: name, store: known.identity.store)
         if let join = changes[name], !join.isStalled { change.requests += join.requests }
+        try refuse(protection(against: change))
         let proofs = votes.map { proveReplacement(change, in: $0, request) }
         if let refusal = proofs.compactMap(\.refusal).first { throw Obstacle(refusal, proofs) }
         return (change, proofs)

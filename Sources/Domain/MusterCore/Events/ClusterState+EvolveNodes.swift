@@ -28,7 +28,8 @@ extension ClusterState {
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
             .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
             .syncChanged,
-            .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved:
+            .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
+            .inventoryChanged:
             // These change only the state of the node.
             break
         }
@@ -71,6 +72,8 @@ extension ClusterState {
         if old.liveness == .suspect && !old.stopAnnounced {
             new.flaps.add(FlapScore.suspected, at: at)
         }
+        new.inventory = old.inventory
+        if replaced != nil { new.inventory?.protected = [] }
         if replaced == nil {
             new.sync = old.sync
             new.refused = old.refused

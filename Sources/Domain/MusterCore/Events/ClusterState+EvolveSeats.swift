@@ -58,7 +58,7 @@ extension ClusterState {
     mutating func apply(_ event: CommandEvent, id: CommandID) {
         let now = at
         switch event {
-        case .issued(let command, _):
+        case .issued(let command, let proofs):
             if command.action == .promoteMember {
                 drop(Refusal.superseded(command.node)) {
                     $0.rule == .promotion && $0.node == command.node
@@ -69,6 +69,8 @@ extension ClusterState {
                 step.phase = .issued(Outstanding(id: id, command: command, issued: now))
                 (step.blocked, step.blockedSince) = (nil, nil)
                 if case .addMember = command.action { step.added = true }
+                // The start of some servers adds them.
+                if proofs.first?.change == .addVoter { step.added = true }
                 if voter { step.voter = true }
             }
             // The next leader may be Muster's own doing.

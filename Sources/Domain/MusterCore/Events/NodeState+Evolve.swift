@@ -7,6 +7,7 @@ extension NodeState {
         case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
         case .problemsChanged(_, let list): problems = list
         case .spaceObserved(_, let new): space = new
+        case .inventoryChanged(_, let new): inventory = new
         case .stopAnnounced: stopAnnounced = true
         case .leaveAnnounced: leaving = true
         case .suspected: become(.suspect, at: now)

@@ -39,6 +39,9 @@ extension ClusterState {
         var next = 0
         for index in entries.indices {
             switch standing(of: entries[index], by: report.observer, said ?? at, next: &next) {
+            // The journal decides the order of leaderships that agents have numbered.
+            case .counts where entries[index].view?.missing[.term] == true:
+                if groups[entries[index].group]?.term == entries[index].term { continue }
             case .counts: continue
             case .hearsay, .stray: break
             case .otherIncarnation, .successor:
@@ -97,6 +100,12 @@ extension ClusterState {
         }
         return groups.look(at: place) { known in
             if let other = otherIncarnation(entry, known, said) { return other }
+            // Two agents may choose the same number. The second one then chooses again.
+            if entry.view?.missing[.term] == true, entry.term == known.term,
+                known.leader != observer.node
+            {
+                return .hearsay
+            }
             if isStray(entry, by: observer, known) { return .stray }
             return known.term < entry.term && isOutsider(observer, entry, known)
                 ? .hearsay : .counts

@@ -205,8 +205,9 @@ extension GroupEvidence {
             if let own = member.own, own.heard.appended > heard.appended { return }
             member.own = MemberEvidence.OwnReport(
                 identity: observer, state: entry.state, applied: entry.applied, heard: heard)
+            member.follows = entry.leader
         }
-        guard entry.state == .leader, let new = entry.view else { return }
+        guard entry.state == .leader, var new = entry.view else { return }
         if let old = view,
             entry.term < old.term || heard.appended < old.heard.appended
                 || heard.position == old.heard.position
@@ -214,10 +215,32 @@ extension GroupEvidence {
             return
         }
         let before = view.flatMap { $0.term == entry.term ? $0 : nil }
-        let commit = before.flatMap { $0.view.confirmed ? $0.view.commit : $0.commitBefore }
+        var commit = before.flatMap { $0.view.confirmed ? $0.view.commit : $0.commitBefore }
+        if !new.missing.isEmpty { derive(&new, &commit, leader: observer.node, at: heard.appended) }
         if new.confirmed { follow(new, commit, heard, lease: lease) }
         view = Observation(
             heard: heard, leader: observer, term: entry.term, view: new, commitBefore: commit)
+    }
+
+    /// Rule 2.9: fills in what the leader cannot tell, from the reports of the members.
+    ///
+    /// - Parameter commit: the index with which members are compared.
+    private mutating func derive(
+        _ new: inout LeaderView, _ commit: inout LogIndex?, leader: NodeID, at moment: Timestamp
+    ) {
+        // A member's own report may be a little older than the previous view.
+        if new.missing[.match], new.confirmed {
+            (commit, commitEarlier) = (commit.map { min($0, commitEarlier ?? $0) }, commit)
+        }
+        for place in new.members.indices {
+            let member = new.members[place].member
+            if new.missing[.progress] { new.members[place].isCurrent = true }
+            guard new.missing[.contactAge], let known = members[member.node], let own = known.own,
+                member.isOn(own.identity.store), own.state != .stopped, own.state != .candidate,
+                member.node == leader || known.follows ?? leader == leader && own.state != .leader
+            else { continue }
+            new.members[place].contactAge = max(.zero, moment - own.heard.appended)
+        }
     }
 
     /// Follows each member through successive confirmed views. The sequence is broken if two of
@@ -274,7 +297,8 @@ extension MemberEvidence {
         }
         let ownWord = own.flatMap { store == nil || $0.identity.store == store ? $0.applied : nil }
         let match = member.match ?? ownWord
-        if let match, let commit, match >= commit {
+        let hasEntries = if let match, let commit { match >= commit } else { false }
+        if member.isCurrent.map({ $0 && inContact && commit != nil }) ?? hasEntries {
             if caughtUpSince == nil || !unbroken { caughtUpSince = heard.appended }
         } else {
             caughtUpSince = nil

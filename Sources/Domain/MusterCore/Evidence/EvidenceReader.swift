@@ -168,6 +168,7 @@ private struct GroupReading {
         for node in members.keys {
             guard var member = known.members[node] else { continue }
             (member.own, member.trend, member.bytesMost) = (nil, LagTrend(), 0)
+            member.follows = nil
             part.members[node] = member
         }
         for node in speakers.keys {

@@ -31,6 +31,7 @@ extension Decider {
         _ overrides: [Request.Override]
     ) -> Proof {
         var proof = context.proof(change, of: node)
+        proof.missing = context.missing
         proof.refusal = context.refusal(for: change, of: node, proof: proof)
         if proof.refusal != nil { return proof }
         // The change is safe. A policy may still forbid it, unless a request overrides the policy.

@@ -83,6 +83,10 @@ extension GroupContext {
             return .quorumNow(
                 in: group, proof.healthy, proof.healthy.count, proof.voters.count, proof.needed)
         }
+        let needsProgress = change == .promote || change.gain < 0 && proof.healthy.contains(node)
+        if needsProgress && missing[.progress] {
+            return .evidenceMissing(in: group, node, MissingEvidence.Value.progress.rawValue)
+        }
         switch change {
         case .addLearner: return refuseLearner(node, proof)
         case .addVoter: return refuseVoter(node, proof)
@@ -138,6 +142,7 @@ extension GroupContext {
         let own = seen.own(node)
         let isRunning = own != nil && own?.state != .stopped
         return isRunning || isServed(node)
+            || decider.capabilities(of: group, for: node).votesOnStart
             ? nil : Refusal.notSeeded(in: group, node)
     }
 

@@ -35,6 +35,9 @@ extension GroupContext {
     /// Whether the member has what was committed at the leader's previous view; nil if unknown.
     func keepsUp(_ view: MemberView) -> Bool? {
         if observation?.leader.node == view.member.node { return true }
+        if let isCurrent = view.isCurrent {
+            return observation?.commitBefore == nil ? nil : isCurrent
+        }
         guard let match = view.match ?? seen.own(view.member.node)?.applied,
             let commit = observation?.commitBefore
         else { return nil }

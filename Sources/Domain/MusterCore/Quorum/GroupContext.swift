@@ -130,9 +130,25 @@ final class GroupContext {
         return tooEarly
     }
 
+    /// Rule 6.15: whether a server was started that may become a voter at any moment.
+    private func isAddingItself(_ seat: Seat) -> Bool {
+        seat.step.added && (seat.step.name == .start || seat.step.name == .learner)
+            && !seat.step.hasFailed
+            && !register.has(seat.node)
+            && decider.capabilities(of: group, for: seat.node).votesOnStart
+            && (seat.step.hasCommand || seat.step.name == .learner)
+    }
+
+    /// What the engine cannot tell.
+    var missing: MissingEvidence { observation?.view.missing ?? MissingEvidence() }
+
     /// The refusal if the command for another seat has no outcome yet.
     private var busy: Refusal? {
         for seat in seats where seat.node != mover {
+            if isAddingItself(seat) {
+                return .changeInFlight(
+                    in: group, seat.node, now - seat.step.since, "startMember \(seat.node)")
+            }
             guard let outstanding = seat.step.outstanding, outstanding.command.require != nil else {
                 continue
             }

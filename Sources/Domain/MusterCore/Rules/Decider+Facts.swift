@@ -21,6 +21,7 @@ extension Decider {
             var events = decideReport(report, said: said)
             events.insert(contentsOf: changeProblems(report, said: said), at: 0)
             events += decideSpace(report)
+            events += decideInventory(report)
             return events
         case .groupDeleted(let identity, let group, let stated):
             // A new disk knows nothing about the groups of the earlier one.

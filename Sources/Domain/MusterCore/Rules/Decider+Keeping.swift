@@ -30,6 +30,9 @@ extension Decider {
             if nodes[node] == nil { throw Obstacle(.unknownNode(node)) }
             let interval = try interval(length, request)
             try refuse(indispensable(node))
+            if !request.overrides.contains(.protected) {
+                try refuse(protection(againstHoldOf: node))
+            }
             return [.node(.held(node, interval))]
         case .release(let node):
             try refuse(absent(node))

@@ -72,6 +72,10 @@ extension Decider {
         func testimony(of group: GroupID) -> Testimony {
             let context = GroupContext(self, group, mover: node)
             if let refusal = context.unusable { return .unusable(refusal) }
+            if context.missing[.contactAge] {
+                return .tooShort(
+                    .evidenceMissing(in: group, node, MissingEvidence.Value.contactAge.rawValue))
+            }
             let since = context.seen.member(node)?.outOfContactSince
             let proved = since.map { now - $0 } ?? .zero
             if since != nil && proved >= policy.removalDelay { return .outOfContact }

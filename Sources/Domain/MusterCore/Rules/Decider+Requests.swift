@@ -147,6 +147,7 @@ extension Decider {
         // A store with data is cleared first, but only if the request names it. A node that was
         // announced as blank may have got data since then.
         let clears = change.wipes && !(known.blank && known.groups.isEmpty)
+        if clears || tombstones[change.store] != nil { try refuse(protection(against: change)) }
         return accepted(request).then(startJoin(change, wanted, clears: clears).all)
     }
 

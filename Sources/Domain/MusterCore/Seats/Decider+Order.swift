@@ -88,6 +88,7 @@ extension StepMachine {
         // Somebody may have added a learner, although Muster adds none with this engine.
         let getsItsVoteNext =
             new.step.name == .promote || new.step.name == .learner && capabilities.learnersMax == 0
+            || new.step.name == .start && capabilities.votesOnStart
         if !getsItsVoteNext { return true }
         // A silent member may return, and would then be one voter too many.
         if change.reason == .silence || !isOldHealthy { return false }

@@ -67,6 +67,9 @@ extension StepMachine {
     private func onWholeNode(_ operation: Proof.Change, _ action: Command.Action)
         throws(Obstacle) -> Verdict
     {
+        var own = change
+        (own.node, own.store) = (node, store)
+        if let needed = decider.protection(against: own) { throw Obstacle(needed) }
         let proofs = ownGroups.map {
             decider.prove(operation, of: node, in: $0, mover: node, overrides: change.overrides)
         }
@@ -166,7 +169,8 @@ extension StepMachine {
             }
             if !bridges { return step.misses < 2 ? begin(.seed) : outOfReach() }
         }
-        let proof = try prove(.start, of: node)
+        let addsVoter = capabilities.votesOnStart && context.view(of: node) == nil
+        let proof = try prove(addsVoter ? .addVoter : .start, of: node)
         let seen = context.observation
         return try onNode(
             .startMember(index: dataIndex, minTerm: seen?.term, votedFor: seen?.leader.node),
@@ -181,11 +185,16 @@ extension StepMachine {
     }
 
     private func learner() throws(Obstacle) -> Verdict {
+        let capabilities = decider.capabilities(of: context.group, for: node)
+        // Rule 6.15: the server adds itself.
+        if capabilities.votesOnStart {
+            guard decider.hasCome(step.since + policy.startLimit) else { return waitForView }
+            return .act(fail(.catchUpTimeout(in: group, node, policy.startLimit)))
+        }
         // A node that is down would occupy a learner slot without making progress.
         if cluster.nodes[node]?.liveness == .down {
             throw Obstacle(.nodeDown(in: group, node))
         }
-        let capabilities = decider.capabilities(of: context.group, for: node)
         // A learner that promotes itself would not wait for a proof.
         let asLearner = Command.Action.addMember(
             as: capabilities.selfPromotes ? .nonVoter : .learner)

@@ -50,8 +50,11 @@ extension StepMachine {
         {
             return false
         }
-        // The terms of another history say nothing.
-        if seen.term > require.term || cluster.isLeftBehind(outstanding) { return true }
+        // An agent may give the same leadership another number. The terms of another history say nothing.
+        let isSameLeadership = seen.view.missing[.term] && seen.leader.node == require.leader
+        if seen.term > require.term && !isSameLeadership || cluster.isLeftBehind(outstanding) {
+            return true
+        }
         return outstanding.succeeded != nil || isReplaced(outstanding.command.executor)
     }
 

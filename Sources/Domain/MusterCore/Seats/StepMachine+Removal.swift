@@ -49,6 +49,9 @@ extension StepMachine {
 
     func remove() throws(Obstacle) -> Verdict {
         if let refusal = signOfLife ?? unreadySuccessor { throw Obstacle(refusal) }
+        if seat.owner == .change(node), let needed = decider.protection(against: change) {
+            throw Obstacle(needed)
+        }
         let voterChange: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
         return try alter(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)
     }

@@ -22,11 +22,12 @@ extension Refusal.Code {
             .othersUnhealthy, .stale, .unconfirmed, .noLeader, .newTerm, .changeNotPermitted,
             .closed, .disputed, .stillInContact, .notCaughtUp, .notHealthy, .noTransferTarget,
             .isLeader, .nodeDown, .notSeeded, .frozen, .blind, .evidenceTooShort,
-            .notMember, .alreadyMember, .nodeReplaced, .storeChanged, .otherLeader:
+            .notMember, .alreadyMember, .nodeReplaced, .storeChanged, .otherLeader,
+            .protectedQuorum:
             .evidence
         case .quorumLost, .stray, .storeRegressed, .identityConflict, .foreign, .tombstoned,
             .notListed, .standalone, .observing, .unsupported, .noReplacement, .unknownNode,
-            .unknownGroup:
+            .unknownGroup, .evidenceMissing, .protectedCopy:
             .person
         // The others end a request or a change. If something waits for one, a person has to look.
         default: .person

@@ -10,6 +10,8 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case problemsChanged(NodeID, [NodeProblem])
     /// The space of its disk; nil: its agent reports impossible values.
     indirect case spaceObserved(NodeID, DiskSpace?)
+    /// The ids of its members, and its protected groups.
+    indirect case inventoryChanged(NodeID, Inventory)
     case stopAnnounced(NodeID)
     indirect case leaveAnnounced(NodeID, reason: String)
     case suspected(NodeID, lastHeard: Timestamp, by: Principal?)
@@ -63,7 +65,8 @@ package enum NodeEvent: Hashable, Sendable {
             .logAccepted(let node),
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _), .joinRefused(let node, _, _), .joined(let node),
-            .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _):
+            .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),
+            .inventoryChanged(let node, _):
             (node, nil)
         }
     }

@@ -25,6 +25,8 @@ package struct Proof: Hashable, Sendable {
     package var refusal: Refusal?
     /// The policies that the request overrides.
     package var overridden: [Request.Override]
+    /// What the engine could not tell. It makes the proof weaker.
+    package var missing = MissingEvidence()
 
     /// The kind of change.
     package enum Change: String, CaseIterable, Hashable, Sendable {
@@ -82,6 +84,7 @@ package struct Proof: Hashable, Sendable {
         if let even = Self.evenSize(Int(votersAfter)), changesSize {
             said.append("\(group.text) will have \(even)")
         }
+        if !missing.isEmpty { said.append("the proof is weaker: " + missing.sentence) }
         return said.isEmpty ? nil : said.joined(separator: "; ")
     }
 
@@ -107,6 +110,7 @@ package struct Proof: Hashable, Sendable {
                 ? "although some voters lost contact too often"
                 : "although \(node.text) lost contact too often"
         case .held: "although \(node.text) is held"
+        case .protected: "although protected groups need \(node.text)"
         case .paused: "although automation is paused"
         }
     }

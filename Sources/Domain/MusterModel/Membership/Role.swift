@@ -54,6 +54,8 @@ public struct Capabilities: Hashable, Sendable {
     public var removesLeader: Bool
     /// Whether one server of a node serves all its groups, and starts the members that are added.
     public var sharesServer: Bool
+    /// Whether a new server makes itself a voter as soon as it runs (NATS).
+    public var votesOnStart = false
 
     /// Who brings the data of a member that starts empty.
     public enum Seed: String, CaseIterable, Hashable, Sendable {

@@ -16,6 +16,8 @@ package struct GroupsReport: Hashable, Sendable {
     package var mark: UInt64?
     /// Further groups, on the topic `heartbeats`, in the order of their marks.
     package var repeated: [RepeatedReport] = []
+    /// On the topic `events`; nil if the report says nothing about it.
+    @Boxed package var inventory: Inventory?
 
     package init(observer: NodeIdentity, groups: [GroupReport], problems: [NodeProblem]? = nil) {
         self.observer = observer
@@ -75,6 +77,8 @@ package struct LeaderView: Hashable, Sendable {
     package var changePermitted: Bool
     /// Whether a configuration is written and not committed yet.
     package var pending: Bool
+    /// What the engine cannot tell. Those values are derived, or else zero.
+    package var missing = MissingEvidence()
     /// The version of the committed configuration.
     package var version: ConfigurationVersion
     package var commit: LogIndex
@@ -105,6 +109,8 @@ package struct MemberView: Hashable, Sendable {
     /// How long ago the leader last heard from the member; nil when it has not at all.
     /// Of the leader itself: zero.
     package var contactAge: Duration?
+    /// Whether the leader calls it caught up, in an engine without indexes; nil in others.
+    package var isCurrent: Bool?
 
     package init(member: Member, match: LogIndex?, contactAge: Duration?) {
         self.member = member

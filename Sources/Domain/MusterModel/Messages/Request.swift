@@ -79,6 +79,7 @@ package struct Request: Hashable, Sendable {
         case held
         case paused
         case votersMax
+        case protected
     }
 
     package init(

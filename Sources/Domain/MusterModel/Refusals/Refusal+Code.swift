@@ -76,6 +76,9 @@ extension Refusal.Code {
         case .othersUnhealthy: Refusal.othersUnhealthy
         case .lapsed: Refusal.lapsed
         case .otherLeader: Refusal.otherLeader
+        case .evidenceMissing: Refusal.evidenceMissing
+        case .protectedQuorum: Refusal.protectedQuorum
+        case .protectedCopy: Refusal.protectedCopy
         }
     }
 }

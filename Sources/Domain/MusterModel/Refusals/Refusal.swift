@@ -60,6 +60,8 @@ package struct Refusal: Hashable, Sendable {
         // Changes
         case attemptsUsedUp, logCompactedDuringSync, catchUpTimeout, copyStalled, commandRejected
         case superseded, nodeReplaced, noReplacement, othersUnhealthy, lapsed, otherLeader
+        // The engine
+        case evidenceMissing, protectedQuorum, protectedCopy
     }
 }
 

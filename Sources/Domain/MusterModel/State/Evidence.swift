@@ -112,6 +112,8 @@ package struct GroupEvidence: Hashable, Sendable {
     package var since: Timestamp?
     /// The append time of the newest view in the sequence; nil before the first.
     package var until: Timestamp?
+    /// The commit index of the last confirmed view but one, if the leader knows no `match`. It is not stored.
+    package var commitEarlier: LogIndex?
     /// The longest time between two of them.
     package var gapMax = Duration.zero
     /// The evidence about each member.
@@ -134,6 +136,8 @@ package struct MemberEvidence: Hashable, Sendable {
     package var bytesMost: UInt64 = 0
     /// The last report of the member's own agent; nil if there is none.
     package var own: OwnReport?
+    /// The leader in that report; nil if it names none. It is not stored.
+    package var follows: NodeID?
 
     /// The report of a member's own agent about its server.
     package struct OwnReport: Hashable, Sendable {

@@ -182,6 +182,11 @@ extension NodeState {
         _modify { yield &fields.own.value.space }
     }
 
+    package var inventory: Inventory? {
+        get { fields.shared.value.inventory }
+        _modify { yield &fields.own.value.inventory }
+    }
+
     @inlinable package var trail: Trail {
         get { fields.shared.value.trail }
         _modify { yield &fields.own.value.trail }

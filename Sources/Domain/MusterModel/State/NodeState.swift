@@ -69,6 +69,8 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var failedLeads: Distrust?
         /// The last reported space of its disk, with the moves that have ended since; nil if unknown.
         @Boxed var space: DiskSpace?
+        /// Nil if its agent has reported none.
+        @Boxed var inventory: Inventory?
         @usableFromInline var trail = Trail()
     }
 

@@ -61,3 +61,4 @@ extension Change.Reason: WireWord { package static let words = JSONWords<Self>()
 extension ServerState: WireWord { package static let words = JSONWords<Self>() }
 extension Step.Name: WireWord { package static let words = JSONWords<Self>() }
 extension Tombstone.Reason: WireWord { package static let words = JSONWords<Self>() }
+extension MissingEvidence.Value: WireWord { package static let words = JSONWords<Self>() }

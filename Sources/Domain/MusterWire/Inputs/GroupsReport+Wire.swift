@@ -26,6 +26,7 @@ extension GroupsReport: WireObject {
             "repeated", &repeated, since: 5, default: [],
             "On the topic heartbeats: earlier reports of this start that hold again, by rising marks."
         )
+        try field("inventory", &inventory, since: 5, "On the topic events; absent: unchanged.")
     }
 }
 
@@ -116,6 +117,9 @@ extension LeaderView: WireObject {
         try field("commit", &commit, "The commit index.")
         try field("firstIndex", &firstIndex, "The first entry in its log; absent if unknown.")
         try field("members", &members, "The members of the committed configuration.")
+        try field(
+            "missing", &missing.values, since: 5, default: [],
+            "What the engine cannot tell. Those values are derived, or else zero.")
     }
 }
 
@@ -128,6 +132,9 @@ extension MemberView: WireKeyed {
         try member.visit(&field)
         try field("match", &match, "The last entry known to be on its disk; absent if unknown.")
         try field("contactAge", &contactAge, "The time since it was last heard; 0 for the leader.")
+        try field(
+            "current", &isCurrent, since: 5,
+            "Whether the leader calls it caught up, in an engine without indexes.")
     }
 }
 

@@ -130,5 +130,8 @@ extension Capabilities: WireObject {
             "sharesServer", &sharesServer, since: 3, default: false,
             "Whether one server of a node serves all its groups, and starts their members (RabbitMQ)."
         )
+        try field(
+            "votesOnStart", &votesOnStart, since: 5, default: false,
+            "Whether a new server makes itself a voter as soon as it runs (NATS).")
     }
 }

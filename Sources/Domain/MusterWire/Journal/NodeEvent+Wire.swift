@@ -15,7 +15,7 @@ extension NodeEvent: EventPart {
         .syncChanged(.zero, .zero, .notStarted), .joined(.zero),
         .removed(.zero, store: .zero, reason: .request), .strayObserved(.zero, .zero),
         .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero), .spaceObserved(.zero, nil),
-        .logAccepted(.zero),
+        .logAccepted(.zero), .inventoryChanged(.zero, .zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -28,6 +28,10 @@ extension NodeEvent: EventPart {
         case .syncChanged, .drained, .held, .released, .forgotten, .joinRefused, .joined, .removed:
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
+        case .inventoryChanged(var node, var inventory):
+            try field.kind("inventoryChanged", &node, "Its agent reports another inventory.")
+            try field("inventory", &inventory, "The ids of its members, and its protected groups.")
+            field.set(&self, to: .inventoryChanged(node, inventory))
         case .logAccepted(var node):
             try field.kind("logAccepted", &node, "Its disk had lost entries, and counts again.")
             field.set(&self, to: .logAccepted(node))

@@ -28,6 +28,8 @@ package struct MemberRecord: Hashable, Sendable {
     /// Set if its agent may say only what has changed. Another value means that the manager knows no
     /// earlier report.
     package var listener: UInt64?
+    /// Nil if its agent has reported none.
+    package var inventory: Inventory?
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -139,6 +141,8 @@ extension MemberRecord: WireObject {
             "listener", &listener, since: 5,
             "Present if its agent may repeat reports and name the groups that are gone. With another value, reports from before must not be repeated."
         )
+        try field(
+            "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
     }
 }
 

@@ -50,6 +50,8 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("failedCopies", &failedCopies, since: 5, "Its failures to take replicas.")
         try field("failedLeads", &failedLeads, since: 5, "Its failures to keep leaderships.")
         try field("space", &space, since: 5, "The space of its disk; absent if unknown.")
+        try field(
+            "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
     }
 
     /// What the node has reported itself.

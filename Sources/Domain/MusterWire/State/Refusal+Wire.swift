@@ -44,5 +44,8 @@ extension Proof: WireObject {
         try field("age", &age, "The age of the view; absent if there was none.")
         try field("refusal", &refusal, "Why the change is not allowed; absent if it is.")
         try field("overridden", &overridden, default: [], "The policies that were overridden.")
+        try field(
+            "missing", &missing.values, since: 5, default: [],
+            "What the engine could not tell. It makes the proof weaker.")
     }
 }

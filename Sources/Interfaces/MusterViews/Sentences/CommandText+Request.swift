@@ -80,6 +80,7 @@ extension Request.Override {
         case .frozen: "while-frozen"
         case .damped: "damped"
         case .held: "held"
+        case .protected: "risk-protected"
         case .paused: nil
         }
     }

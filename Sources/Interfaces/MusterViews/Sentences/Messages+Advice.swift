@@ -56,10 +56,23 @@ extension Messages {
         var leaving: NodeID?
         if case .remove(let node) = action { leaving = node }
         if case .replace(let node, let other) = action, other != node { leaving = node }
+        if case .hold(let node, _) = action, case let own = state.protectedGroups(on: node),
+            !own.isEmpty
+        {
+            return "\(node.text): these protected groups have a copy there: \(own.named)"
+        }
         guard let leaving, let known = state.nodes[leaving] else { return nil }
-        let said = known.problems.filter { $0.followsRemoval || $0.code == .other }
-        if said.isEmpty { return nil }
-        return "\(leaving.text): " + said.map(\.sentence).joined(separator: "; ")
+        var said = known.problems.filter { $0.followsRemoval || $0.code == .other }.map(\.sentence)
+        said += [copiesLeaving(with: leaving, state)].compactMap(\.self)
+        return said.isEmpty ? nil : "\(leaving.text): " + said.joined(separator: "; ")
+    }
+
+    /// The protected groups that lose a copy with the node; nil if there are none.
+    static func copiesLeaving(with node: NodeID, _ state: ClusterState) -> String? {
+        let own = state.protectedGroups(on: node).filter { !$0.outlivesRemoval }
+        return own.isEmpty
+            ? nil
+            : "these protected groups lose a copy when it is removed: \(own.named); Muster does not move them"
     }
 
     /// Returns a refusal that lasts, with everything that helps. The simplest comes first.

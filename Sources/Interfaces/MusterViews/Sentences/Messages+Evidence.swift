@@ -57,7 +57,8 @@ extension Messages {
     ) -> String {
         var text =
             "\(seen.leader.node.text) led \(group.text) in term \(seen.term), as it reported "
-            + "\(before(seen.heard.appended, moment)); entry \(seen.view.commit) was committed"
+            + "\(before(seen.heard.appended, moment))"
+        if !seen.view.missing[.commit] { text += "; entry \(seen.view.commit) was committed" }
         if !seen.view.confirmed { text += ", no majority had confirmed the leader" }
         if seen.view.pending || !seen.view.changePermitted {
             text += ", the engine did not allow a change yet"

@@ -41,3 +41,12 @@ extension Messages {
                 ? "" : "; its agent reports: " + problems.joined(separator: "; "))
     }
 }
+
+extension Messages {
+    static func words(_ inventory: Inventory, of node: NodeID) -> String {
+        let member = inventory.ids.last.map { " is the member \($0.id) of its engine, and" } ?? ""
+        let groups = inventory.protected
+        return "\(node.text)\(member) reports "
+            + (groups.isEmpty ? "no protected group" : "the protected groups " + groups.named)
+    }
+}

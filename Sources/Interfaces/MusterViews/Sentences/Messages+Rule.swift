@@ -109,7 +109,8 @@ extension Messages {
             "a disk that was removed for another reason than silence returns only by request"
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
-            .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted:
+            .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted,
+            .inventoryChanged:
             nil
         }
     }

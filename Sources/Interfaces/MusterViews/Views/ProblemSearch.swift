@@ -74,6 +74,7 @@ struct ProblemSearch {
         for (id, group) in state.groups { check(id, group, health) }
         for change in state.nodeChanges + state.leftovers { check(change.node, change) }
         checkConcerns()
+        checkEngine()
         checkHosts()
         checkPauses()
         checkOpenTasks()

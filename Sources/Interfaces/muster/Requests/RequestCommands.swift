@@ -62,7 +62,7 @@ enum RequestCommands {
             CommandOption(
                 "wipe", value: "DISK", .text,
                 "the identity of a disk whose data may be deleted: 32 hex digits"),
-        ] + RequestOptions.ofJoining
+        ] + RequestOptions.ofJoining + [RequestOptions.protected]
     ) { call in
         let groups = try call.texts("group").map { text throws(CommandError) in
             try call.name(text, "--group", as: GroupID.self)
@@ -205,7 +205,7 @@ enum RequestCommands {
             .init("hold n3 --for 30m --reason \"new disk\"", "protect n3 for half an hour"),
             .init("hold n3 --dry-run", "check whether the groups work without n3"),
         ],
-        options: [lasting]
+        options: [lasting, RequestOptions.protected]
     ) { call in try nodes(call).map { .hold(node: $0, lasting: length(call)) } }
 
     private static let release = command(

@@ -35,11 +35,15 @@ enum RequestOptions {
     static let damped = CommandOption(
         flag: "damped", summary: "override the protection against nodes that go down too often")
 
+    static let protected = CommandOption(
+        flag: "risk-protected",
+        summary: "accept that protected groups lose their majority or their last copy")
+
     /// The overrides of requests that take a node out.
-    static let ofLeaving = [belowFloor, frozen, damped, held]
+    static let ofLeaving = [belowFloor, frozen, damped, held, protected]
     /// The overrides of requests that bring a node in.
     static let ofJoining = [votersMax, damped, held]
-    static let ofAnyChange = [held, damped, belowFloor, frozen, votersMax]
+    static let ofAnyChange = [held, damped, belowFloor, frozen, votersMax, protected]
 
     private static let overrides = Request.Override.allCases.compactMap { override in
         override.flag.map { (option: $0, override: override) }

@@ -10,12 +10,21 @@ import Synchronization
 enum AgentCheck {
     static let check = CommandOption(
         flag: "check",
-        summary: "only check the programs of --hooks, with a group of two new nodes on this "
+        summary: "only check the programs of --hooks, with a group of new nodes on this "
             + "machine, and without a log")
     static let changeRunning = CommandOption(
         flag: "change-running",
         summary: "with --check: use the running server of --node, --data and --address as the "
             + "first node; a second node joins its group and leaves it again")
+
+    private static let sizes = [
+        CommandOption(
+            "founders", value: "NUMBER", .natural,
+            "with --check: how many nodes start the group, at most 7", default: "1"),
+        CommandOption(
+            "ports", value: "NUMBER", .natural,
+            "with --check: how many free ports in a row a server needs, at most 100", default: "4"),
+    ]
 
     /// The command `agent` with the options of the check.
     static let command: Command = {
@@ -32,7 +41,7 @@ enum AgentCheck {
             examples: agent.examples + [
                 .init("agent --check --hooks /etc/muster/hooks", "check the programs for commands")
             ],
-            options: agent.options + [check, changeRunning],
+            options: agent.options + [check, changeRunning] + sizes,
             exitCodes: agent.exitCodes + [.unhealthy],
             result: .page(CheckReport.self, rows: "findings", name: "hook")
         ) { call in
@@ -51,6 +60,12 @@ enum AgentCheck {
         if let engine {
             throw CommandError.usage(
                 "--check tests the programs of your own engine, not those beside --\(engine)")
+        }
+        if !call.flag(changeRunning.name),
+            let unused = ["node", "data", "address"].first(where: { call.text($0) != nil })
+        {
+            call.output.note(
+                "the check has nodes of its own; it uses --\(unused) only with --change-running")
         }
         let report = Mutex<CheckReport?>(nil)
         let service = Service("check") {
@@ -74,18 +89,27 @@ enum AgentCheck {
     }
 
     private static func check(_ path: String, _ call: Invocation) async throws -> CheckReport {
+        let (founders, ports) = (
+            Int(clamping: call.number("founders") ?? 1), Int(clamping: call.number("ports") ?? 4)
+        )
+        guard 1...7 ~= founders, 1...100 ~= ports else {
+            throw CommandError.usage(
+                "--founders needs a number from 1 to 7, and --ports one from 1 to 100")
+        }
         do throws(LocalProblem) {
             let hooks = try HookFolder(path)
             let folder = try CheckFolder(in: call.context.environment["TMPDIR"] ?? "/tmp")
             var check = try HookCheck(
                 hooks: hooks, folder: folder.path,
-                limit: call.duration("hook-limit") ?? .seconds(60), running: try running(call)
+                limit: call.duration("hook-limit") ?? .seconds(60), running: try running(call),
+                founders: founders, ports: ports
             ) { call.output.note("\($0)") }
             await check.run()
             // What the servers have written may explain a finding.
             if check.isReady { try folder.remove() }
             return CheckReport(
-                findings: check.findings, isReady: check.isReady,
+                findings: check.findings, isReady: check.isReady, guarantees: check.guarantees,
+                unchecked: check.unchecked,
                 folder: check.isReady ? nil : folder.path)
         } catch {
             throw CommandError(error, "the hooks cannot be checked")
@@ -108,12 +132,20 @@ enum AgentCheck {
 private struct CheckReport: ResultObject {
     let findings: [HookFinding]
     let isReady: Bool
+    let guarantees: String?
+    let unchecked: [String]
     /// The data of the nodes; nil if it was deleted.
     let folder: String?
 
     static let form = ResultForm<CheckReport>([
         .init("isReady", "whether all hooks keep their promises", .hidden) { $0.isReady },
         .init("findings", "the results, by hook", .table(nil)) { $0.findings },
+        .init("guarantees", "what the evidence of this engine is worth; absent without a view") {
+            $0.guarantees
+        },
+        .init("unchecked", "the values of observe that were not put to a test", .lines) {
+            $0.unchecked
+        },
         .init("repeat", "how to run the hooks again that broke a promise", .lines) { $0.inputs },
         .init("folder", "the data of the nodes; absent if it was deleted, because all is well") {
             $0.folder

@@ -15,6 +15,9 @@ struct KafkaEngine: AgentEngine {
         CommandOption(
             "kafka-config", value: "FILE", .file,
             "the properties for TLS and login, as for --command-config of Kafka's tools"),
+        CommandOption(
+            "kafka-broker", value: "HOST:PORT", .text,
+            "a listener of the same server as a broker, to protect its partitions"),
     ]
 
     static let example = Command.Example(
@@ -22,6 +25,7 @@ struct KafkaEngine: AgentEngine {
         "run an agent for a controller of Kafka")
 
     private let server: KafkaAddress
+    private let broker: KafkaAddress?
     private let security: KafkaSecurity
     private let data: String
     /// Nil if the disk is not formatted yet.
@@ -36,6 +40,10 @@ struct KafkaEngine: AgentEngine {
             throw CommandError.usage("--kafka-controller needs HOST:PORT, not \(text)")
         }
         server = address
+        broker = call.text("kafka-broker").flatMap { KafkaAddress($0) }
+        if let given = call.text("kafka-broker"), broker == nil {
+            throw CommandError.usage("--kafka-broker needs HOST:PORT, not \(given)")
+        }
         self.data = data
         var file: KafkaClientFile?
         if let path = call.text("kafka-config") {
@@ -71,11 +79,11 @@ struct KafkaEngine: AgentEngine {
     func executor(
         _ hooks: HookExecutor?, of node: NodeID, in cluster: ClusterID
     ) -> @Sendable (NodeFolder, any EventLog) -> any Executor {
-        let (address, security) = (server, security)
+        let (address, broker, security) = (server, broker, security)
         return { folder, log in
             let roster = RosterReader(log, of: cluster)
             var options = KraftOptions(controller: address) { try await roster.members() }
-            options.security = security
+            (options.security, options.broker) = (security, broker)
             return KraftExecutor(options: options, folder: folder, hooks: hooks)
         }
     }

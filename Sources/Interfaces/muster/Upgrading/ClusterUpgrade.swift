@@ -198,10 +198,14 @@ struct ClusterUpgrade {
     private func ask(_ action: Request.Action, as id: RequestID? = nil) async throws {
         let request = Request(
             id: id ?? RequestOptions.randomID(), principal: principal, reason: reason,
-            validFor: Request.validityDefault, onlyAt: nil, overrides: [.held], action: action)
+            validFor: Request.validityDefault, onlyAt: nil, overrides: overrides, action: action)
         let run = RequestRun(call: call, request: request, limit: .seconds(60))
         let outcome = try await run.outcome()
         if outcome.exitCode != .ok { throw Obstacle(outcome.sentence) }
+    }
+
+    private var overrides: [Request.Override] {
+        call.flag(RequestOptions.protected.name) ? [.held, .protected] : [.held]
     }
 
     private func look() async throws -> ClusterSnapshot {

@@ -33,7 +33,7 @@ enum UpgradeCommand {
             CommandOption("id", value: "ID", .text, "the name of the upgrade, for example v3.5"),
             CommandOption(
                 "run", value: "PROGRAM", .file, "the program that stops and starts a node"),
-            CommonOptions.principal,
+            CommonOptions.principal, RequestOptions.protected,
             CommandOption(
                 "timeout", value: "TIME", .duration,
                 "the time limit for one node, at most 24h", default: "30m"),

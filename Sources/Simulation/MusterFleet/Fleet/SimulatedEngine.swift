@@ -155,7 +155,7 @@ extension SimulatedEngine {
             return .failed(.rejected, "no server of \(group) answers")
         }
         var check = Precondition(command: command, require: require)
-        check.contactMax = Self.contactMax
+        (check.contactMax, check.requiredMembers) = (Self.contactMax, work.requiredMembers)
         if let refusal = check.refusal(seen, isInForce: model.isInForce(require.version)) {
             return .ended(refusal)
         }

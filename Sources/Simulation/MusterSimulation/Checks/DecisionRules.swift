@@ -59,7 +59,12 @@ struct DecisionRules {
         {
             return fail(.disksAreToldApart, "\(what) is a server on another disk than the member's")
         }
-        guard command.require != nil else { return }
+        var addsItself = false
+        if case .startMember = command.action, before.groups[group]?.member(command.node) == nil {
+            addsItself =
+                before.nodes[command.node]?.listed(group)?.capabilities.votesOnStart == true
+        }
+        guard command.require != nil || addsItself else { return }
         guard let proof = proofs.first(where: { $0.group == group }), proof.refusal == nil,
             let view = seen?.view, let known = before.groups[group]?.configuration
         else { return fail(.changesAreProved, "\(what) has no proof") }
@@ -72,6 +77,9 @@ struct DecisionRules {
         let voters = known.members.filter { $0.role == .voter }
         if proof.voters != voters.map(\.node) {
             fail(.changesAreProved, "\(what) counts other voters")
+        }
+        if proof.missing != view.view.missing {
+            fail(.changesAreProved, "\(what) hides a weaker proof")
         }
         checkCount(command, proof, voters, what)
         if case .promoteMember = command.action {
@@ -90,7 +98,7 @@ struct DecisionRules {
         var after = voters.count
         var left = proof.healthy.count
         switch command.action {
-        case .promoteMember, .addMember(as: .voter):
+        case .promoteMember, .addMember(as: .voter), .startMember:
             after += 1
         case .removeMember where isVoter, .demoteMember:
             after -= 1

@@ -109,9 +109,15 @@ struct RemovalReasons {
         case .fact(.groupObserved(let hard)): report = hard
         case .fact, .request, .heartbeat, nil: return "what was seen is no report"
         }
+        // The manager derives what the leader cannot tell.
+        var stated = seen.view
+        for place in stated.members.indices {
+            if stated.missing[.contactAge] { stated.members[place].contactAge = nil }
+            if stated.missing[.progress] { stated.members[place].isCurrent = nil }
+        }
         guard report.observer == seen.leader,
             report.groups.contains(where: {
-                $0.group == group && $0.term == seen.term && $0.view == seen.view
+                $0.group == group && $0.term == seen.term && $0.view == stated
             })
         else { return "the leader reported something else than was seen" }
         return seen.leader.node == command.executor.node ? nil : "another leader was seen"

@@ -12,6 +12,7 @@ package enum WorldReach {
     /// Why a kind of event cannot occur.
     package static let eventsOutside = [
         "clusterForgotten": "nobody begins a cluster of a world by mistake",
+        "inventoryChanged": "no engine of a world has ids or protected groups",
         "moveEnded": "only worlds with --placed have moves",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
@@ -24,6 +25,9 @@ package enum WorldReach {
     package static let refusalsOutside = [
         "allVotersNeeded": "no engine of a world adds only where every voter is there",
         "changed": "people of a world ask for what they want at any version",
+        "evidenceMissing": "only the engines of worlds with --weak lack evidence",
+        "protectedCopy": "no engine of a world has protected groups",
+        "protectedQuorum": "no engine of a world has protected groups",
         "isLeader": "who leads already has what was wished for: the request is done",
         "noSpare": "no copy of a world stops the writes of a group",
         "votersMax": "no world has more nodes than its groups may have voters",

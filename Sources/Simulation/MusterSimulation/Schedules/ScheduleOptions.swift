@@ -47,6 +47,10 @@ package struct ScheduleOptions: Sendable {
     /// The settings of rough schedules; without effect in others.
     package var rough = Roughness()
     package var bad = BadNodes()
+    /// What the engine cannot tell.
+    package var missing = MissingEvidence()
+    /// Whether the leader says which members have caught up, and nobody tells an index.
+    package var judgesMembers = false
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])
@@ -112,6 +116,10 @@ package struct ScheduleOptions: Sendable {
         ]
         if let interval = operatorInterval { parts.append("operators \(interval.milliseconds) ms") }
         if capabilities.configurationVersion == .readPoint { parts.append("read points") }
+        if !missing.isEmpty {
+            parts.append("without \(missing.values.map(\.rawValue).joined(separator: " "))")
+        }
+        if capabilities.votesOnStart { parts.append("votesOnStart") }
         if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
         if !bad.defects.isEmpty { parts.append(bad.told) }

@@ -15,6 +15,8 @@ package struct Simulation: Sendable {
     package var isPlaced = false
     /// Whether they have, and some nodes are half broken.
     package var hasBadNodes = false
+    /// Whether the engines lack some of the evidence.
+    package var isWeak = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -93,6 +95,7 @@ package struct Simulation: Sendable {
             if isRough { $0.makeRough(seed) }
             if isPlaced || hasBadNodes { $0.makePlaced(seed) }
             if hasBadNodes { $0.addBadNodes(seed) }
+            if isWeak { $0.makeWeak(seed) }
             if isCalm { $0.makeCalm() }
             $0.only = only
         }

@@ -27,6 +27,8 @@ struct NodeSeat {
     var sides: UInt8 = 1
     /// The last observation of each group that it led when it was cut off.
     var lastLed = SortedMap<GroupID, SimulatedGroup>()
+    /// The groups for which a command has started a server on that disk, until it is a member.
+    var joining = SortedMap<GroupID, StoreID>()
     var mistakes = NodeMistakes()
     /// The groups whose servers have crashed beside the agent.
     var stopped: [GroupID] = []

@@ -73,6 +73,8 @@ extension World {
         if isLate {
             let said = problems.map(\.sentence).joined(separator: " | ")
             if said.isEmpty { throw violation(.wellMeansWell, text) }
+            // Rule 2.9 leaves some changes to the tools of such an engine.
+            if options.missing[.progress] { return isOver = true }
             throw violation(.everythingConverges, "\(text); status says: \(said)")
         }
         add(.look, in: .milliseconds(500))

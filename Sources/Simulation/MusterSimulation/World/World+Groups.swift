@@ -104,6 +104,7 @@ extension World: SimulatedEngine {
             keepLed(group)
             _ = with(group) { $0.step(to: now, after: elapsed, speed, &$1) }
             shakeLeader(of: group)
+            admitStarted(in: group)
             noteLeader(group, before: leader)
             guard let losses = groups[group]?.losses, losses != before else { continue }
             if !isShort { throw violation(.noWriteIsLost, "\(group) lost a committed write") }
@@ -134,7 +135,7 @@ extension World: SimulatedEngine {
     package func report(_ group: GroupID, of node: NodeID) -> GroupReport? {
         var report = serverReport(group, of: node)
         report?.incarnation = incarnation(of: group)
-        return report
+        return report.map(weakened)
     }
 
     /// A leader that was cut off reports its last observation, which nobody confirms.
@@ -177,6 +178,9 @@ extension World: SimulatedEngine {
         coverage.commands[command.action.name, default: 0] += 1
         if let outcome = outcomeOnStray(work, index) ?? rejection(of: command) {
             return end(work, index, outcome)
+        }
+        if case .startMember = command.action, let group = command.group {
+            nodes[index].joining[group] = command.store
         }
         switch try begin(work) {
         case .ended(let outcome): end(work, index, outcome)

@@ -171,7 +171,8 @@ extension World {
                 return "another incarnation of \(group) is known"
             }
             let heard = managers.compactMap { $0.loop?.evidence(of: Self.cluster).groups[group] }
-            if heard.contains(where: { $0.termMax.value > model.term }) {
+            let term = options.missing[.term] ? state.groups[group]?.term.value ?? 0 : model.term
+            if heard.contains(where: { $0.termMax.value > term }) {
                 return "a manager has a term of an earlier \(group)"
             }
         }

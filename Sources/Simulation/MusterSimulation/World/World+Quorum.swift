@@ -13,7 +13,13 @@ extension World {
 
     /// How long ago a voter may have died without anybody knowing it: the contact age that the
     /// executor accepts, plus one step of the group.
-    private static var unseen: Duration { contactMax + .milliseconds(250) }
+    ///
+    /// Where the leader knows no contacts, the executor checks none. The age of the proof counts then.
+    private var unseen: Duration {
+        let policy = state.policy ?? Policy()
+        return (options.missing[.contactAge] ? policy.lease + policy.changeLimit : Self.contactMax)
+            + .milliseconds(250)
+    }
 
     package static let contactMax: Duration = .seconds(3)
 
@@ -25,8 +31,14 @@ extension World {
         if let stated = command.incarnation, stated != incarnation(of: model.id) {
             throw violation(.historiesAreToldApart, "\(work.id) is for another incarnation")
         }
-        let isInForce = command.require.map { model.isInForce($0.version) } ?? false
-        if command.require?.term.value != model.term || !isInForce {
+        let members = model.members.map {
+            Member(node: $0.key, store: $0.value.store, role: $0.value.role)
+        }
+        let isInForce =
+            options.missing[.term] || options.missing[.version]
+            ? work.requiredMembers == members
+            : command.require.map { model.isInForce($0.version) } ?? false
+        if command.require?.term.value != model.term && !options.missing[.term] || !isInForce {
             throw violation(
                 .changesAreCheckedAgain,
                 "\(work.id) is proposed on another configuration than it requires")
@@ -69,7 +81,7 @@ extension World {
         var last: UInt64 = 0
         if let index = place(of: node), nodes[index].identity.store == store {
             last = nodes[index].servers[model.id]?.log ?? 0
-        } else if let known = model.progress[node], now - known.contact <= Self.unseen {
+        } else if let known = model.progress[node], now - known.contact <= unseen {
             last = known.match
         }
         return model.commit - min(model.commit, last)
@@ -85,7 +97,7 @@ extension World {
         for (node, seat) in members where seat.role == .voter {
             result.voters += 1
             let isRunning = disks[node]?.store == seat.store
-            let isUnseen = model.progress[node].map { now - $0.contact <= Self.unseen } ?? false
+            let isUnseen = model.progress[node].map { now - $0.contact <= unseen } ?? false
             if isRunning || isUnseen { result.living += 1 }
         }
         return result

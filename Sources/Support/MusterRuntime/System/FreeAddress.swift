@@ -6,18 +6,19 @@ package enum FreeAddress {
     /// By default, Linux gives lower ports to outgoing connections. One of those could take a port
     /// before its server starts.
     private static let firstPort = 61_000
-    private static let pairCount = 2_000
-    /// Pairs are tried in turn, so that two servers that have not started get different ones.
-    private static let turn = Atomic(Int.random(in: 0..<pairCount))
+    private static let portCount = 4_000
+    /// Ports are tried in turn, so that two servers that have not started get different ones.
+    private static let turn = Atomic(Int.random(in: 0..<portCount))
 
-    /// An address of this machine whose port and the next one are free: some stores use two.
+    /// An address of this machine whose port is the first of so many free ones, at most 100.
     ///
     /// - Returns: `127.0.0.1:PORT`; nil if there is none.
-    package static func find() -> String? {
-        for _ in 0..<pairCount {
-            let pair = turn.add(1, ordering: .relaxed).newValue % pairCount
-            let port = UInt16(firstPort + 2 * pair)
-            if isFree(port) && isFree(port + 1) { return "127.0.0.1:\(port)" }
+    package static func find(ports: Int = 2) -> String? {
+        for _ in 0..<portCount / ports {
+            let port = firstPort + turn.add(ports, ordering: .relaxed).oldValue % portCount
+            if (port..<port + ports).allSatisfy({ isFree(UInt16($0)) }) {
+                return "127.0.0.1:\(port)"
+            }
         }
         return nil
     }

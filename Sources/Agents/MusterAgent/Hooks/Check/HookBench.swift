@@ -15,6 +15,17 @@ struct HookBench: Sendable {
     let folder: String
     /// The time limit of a program.
     let limit: Duration
+    /// How many ports in a row each server gets.
+    let ports: Int
+    /// The engine's ids, as the nodes have reported them.
+    var ids = SortedMap<NodeID, [Inventory.MemberID]>()
+
+    func surroundings(of node: CheckedNode, among members: [CheckedNode]) -> Surroundings {
+        var known = Surroundings(
+            own: NodeIdentity(node: node.name, store: node.store, start: Incarnation(1)), ids: ids)
+        for member in members { known.members[member.name] = member.address }
+        return known
+    }
 
     /// Runs the program for a command.
     ///
@@ -38,6 +49,7 @@ struct HookBench: Sendable {
             executor: executor, require: nil,
             notAfter: Timestamp(milliseconds: SystemClock.wallMilliseconds()) + limit, attempt: 1)
         var work = Work(cluster: Self.cluster, id: id, command: command, address: subject.address)
+        work.memberID = ids[subject.name]?.first?.id
         for member in members { work.members[member.name] = member.address }
         guard
             let call = try HookCall(
@@ -49,11 +61,13 @@ struct HookBench: Sendable {
     }
 
     /// Runs the program `observe`.
-    func observe(_ node: CheckedNode) async throws(LocalProblem) -> HookTrial? {
+    func observe(_ node: CheckedNode, among members: [CheckedNode]) async throws(LocalProblem)
+        -> HookTrial?
+    {
         guard let program = try hooks.program("observe") else { return nil }
         let variables =
-            [
-                HookCall.path, "MUSTER_DATA=" + node.data, "MUSTER_CLUSTER=\(Self.cluster)",
+            HookCall.ofObservation(data: node.data, surroundings(of: node, among: members)) + [
+                "MUSTER_CLUSTER=\(Self.cluster)",
                 "MUSTER_NODE=\(node.name)",
             ]
             + HookCall.own(node.address)
@@ -72,6 +86,7 @@ struct HookBench: Sendable {
         _ hook: String, _ program: String, _ variables: [String], _ input: [UInt8],
         killedAfter: Duration?
     ) async -> HookTrial {
+        let variables = variables + ["MUSTER_CHECK=1"]
         let lines = Mutex<[String]>([])
         let progress = Mutex(HookProgress())
         let start = ContinuousClock.now
@@ -120,8 +135,8 @@ extension HookBench {
 
     /// Creates the data directory of a node, with files like those of an agent.
     func makeNode(_ name: String) throws(LocalProblem) -> CheckedNode {
-        guard let address = FreeAddress.find() else {
-            throw LocalProblem("this machine has no two free ports in a row")
+        guard let address = FreeAddress.find(ports: ports) else {
+            throw LocalProblem("this machine has no \(ports) free ports in a row")
         }
         let data = folder + "/" + name
         try LocalFile.makeFolder(data)

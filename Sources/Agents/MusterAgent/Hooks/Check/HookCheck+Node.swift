@@ -10,8 +10,23 @@ extension HookCheck {
         if !isRunning {
             let action = Command.Action.startMember(index: nil, minTerm: nil, votedFor: nil)
             do throws(Halt) {
-                guard let trial = try await succeed(action, as: "startFirst", of: first, on: first)
-                else { throw Halt(reason: "startFirst does not succeed, so there is no group") }
+                // A founder may wait for the others.
+                let others = cofounders.map { [bench, members] node in
+                    // The run for the first node reports why the program may not be run.
+                    Task {
+                        try? await bench.run(
+                            action, as: "startFirst", in: nil, of: node, on: node, members: members)
+                    }
+                }
+                let trial = try await succeed(action, as: "startFirst", of: first, on: first)
+                for other in others {
+                    guard let failed = await other.value, failed.verdict != .succeeded, trial != nil
+                    else { continue }
+                    note(.broken, failed.hook, "it \(failed.sentence)", failed)
+                }
+                guard let trial else {
+                    throw Halt(reason: "startFirst does not succeed, so there is no group")
+                }
                 await lookAtServer(of: first, trial)
             } catch {
                 throw Halt(
@@ -20,6 +35,8 @@ extension HookCheck {
                         + "may be changed: --change-running, --node, --data and --address")
             }
         }
+        // Each founder tells its id.
+        for node in cofounders { _ = try await observe(node) }
         let (node, report) = try await leader()
         let (_, result) = try await observe(node)
         if case .success(let seen) = result {
@@ -29,7 +46,7 @@ extension HookCheck {
             throw Halt(
                 reason:
                     "an engine without learners that starts members after they were added needs "
-                    + "a running group of three voters for this check")
+                    + "a group of three voters for this check: give --founders 3")
         }
         try await observeTwice(node)
     }
@@ -37,9 +54,9 @@ extension HookCheck {
     /// An agent may run `observe` while another one runs.
     private mutating func observeTwice(_ node: CheckedNode) async throws(Halt) {
         tell("observe, twice at the same time")
-        let bench = bench
+        let (bench, members) = (bench, members)
         // The other run has the same error if the program may not be run.
-        let other = Task { try? await bench.observe(node) }
+        let other = Task { try? await bench.observe(node, among: members) }
         let (trial, result) = try await observe(node)
         let second = await other.value
         if case .failure(let error) = result {
@@ -58,7 +75,8 @@ extension HookCheck {
         } else {
             if able.seed == .external { try await copyData(isInterrupted) }
             try await startSecond(isInterrupted)
-            try await addSecond(isInterrupted)
+            try await lookForOwnVote()
+            if !able.votesOnStart { try await addSecond(isInterrupted) }
         }
         if able.learnersMax > 0 { try await promoteSecond(isInterrupted) }
     }

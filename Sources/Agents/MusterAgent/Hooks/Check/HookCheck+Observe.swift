@@ -14,7 +14,7 @@ extension HookCheck {
         if !used.contains("observe") { used.append("observe") }
         let trial: HookTrial?
         do throws(LocalProblem) {
-            trial = try await bench.observe(node)
+            trial = try await bench.observe(node, among: members)
         } catch {
             note(.broken, "observe", error.description)
             throw Halt(reason: "observe cannot be run, and without it no effect can be seen")
@@ -30,7 +30,11 @@ extension HookCheck {
         }
         do throws(ExecutorProblem) {
             let text = ObservationText(text: trial.output)
-            let seen = try text.read()
+            let stated = try text.read()
+            if let id = stated.id {
+                bench.ids[node.name] = [Inventory.MemberID(id, store: node.store)]
+            }
+            let seen = stated.observation(in: bench.surroundings(of: node, among: members))
             for member in text.unknownMembers() where ignored.insert(member).inserted {
                 tell("observe prints a member that has no effect: \(member)")
             }
@@ -96,11 +100,12 @@ extension HookCheck {
                     let report = seen.groups.first { $0.group == self.report?.group ?? $0.group }
                     let lack = lack(of: report, on: node, seen)
                     if let report, lack == nil {
+                        compare(report, trial)
                         self.report = report
                         return (node, report)
                     }
                     // A follower says less than a leader.
-                    if last == nil || report?.state == .leader || !isSecondIn {
+                    if last == nil || report?.state == .leader || members.count == 1 {
                         last = (lack ?? "", trial)
                     }
                 }
@@ -137,7 +142,10 @@ extension HookCheck {
         guard let own = view.members.first(where: { $0.member.node == node.name }) else {
             return "the members of the view do not contain \(node.name)"
         }
-        if own.contactAge == nil { return "the member \(node.name) has no contactAge" }
-        return own.match == nil ? "the member \(node.name) has no match" : nil
+        if own.contactAge == nil, !view.missing[.contactAge] {
+            return "the member \(node.name) has no contactAge"
+        }
+        return own.match == nil && !view.missing[.match]
+            ? "the member \(node.name) has no match" : nil
     }
 }

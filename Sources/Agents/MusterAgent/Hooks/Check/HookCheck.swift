@@ -5,15 +5,20 @@ internal import MusterModel
 /// The check plays the part of a manager and of two agents. A first node starts a new group. A
 /// second one joins it, leads it, and leaves it. Each command is run again after it has succeeded.
 /// Then the second node joins and leaves once more, and each command is killed halfway first. After
-/// each run, the program `observe` shows the effect.
+/// each run, the program `observe` shows the effect. At the end, servers are stopped to see whether
+/// `observe` notices it.
 package struct HookCheck: Sendable {
-    let bench: HookBench
+    var bench: HookBench
     /// Called before each run, with the command and what is special about the run.
     let tell: @Sendable (String) -> Void
     package internal(set) var findings: [HookFinding] = []
 
     /// The node that starts the group, or whose server runs already.
     let first: CheckedNode
+    /// The nodes that start the group together with the first one.
+    var cofounders: [CheckedNode] = []
+    /// The values of `observe` that the check has put to a test.
+    var tested: Set<Claim> = []
     /// The node that joins and leaves.
     var second: CheckedNode
     /// Whether the server of the first node runs already.
@@ -38,16 +43,22 @@ package struct HookCheck: Sendable {
     ///   - folder: an empty folder for the data of the nodes.
     ///   - limit: the time limit of a program.
     ///   - running: a node whose server runs, as the leader of its group; nil to start a new group.
+    ///   - founders: the number of nodes that start a new group.
+    ///   - ports: how many ports in a row each server gets.
     /// - Throws: why the check cannot begin.
     package init(
         hooks: HookFolder, folder: String, limit: Duration, running: CheckedNode? = nil,
+        founders: Int = 1, ports: Int = 2,
         tell: @escaping @Sendable (String) -> Void = { _ in }
     ) throws(LocalProblem) {
-        bench = HookBench(hooks: hooks, folder: folder, limit: limit)
+        bench = HookBench(hooks: hooks, folder: folder, limit: limit, ports: ports)
         if let running { first = running } else { first = try bench.makeNode("check-1") }
         second = try bench.makeNode("check-2")
         isRunning = running != nil
         self.tell = tell
+        for number in 1..<(isRunning ? 1 : founders) {
+            cofounders.append(try bench.makeNode("check-1-\(number + 1)"))
+        }
     }
 
     /// Whether every hook that the store needs was run and keeps its promises.
@@ -67,6 +78,7 @@ package struct HookCheck: Sendable {
                 }
                 try await leave(isInterrupted)
             }
+            try await testEvidence()
         } catch {
             reason = error.reason
         }
@@ -77,7 +89,11 @@ package struct HookCheck: Sendable {
     private mutating func conclude(_ reason: String?) {
         for hook in needed where !findings.contains(where: { $0.hook == hook }) {
             if let reason {
-                findings.append(HookFinding(hook: hook, verdict: .notChecked, sentence: reason))
+                let isSaid = findings.contains { $0.sentence == reason }
+                findings.append(
+                    HookFinding(
+                        hook: hook, verdict: .notChecked,
+                        sentence: isSaid ? "for the same reason" : reason))
             } else if used.contains(hook) {
                 findings.append(
                     HookFinding(hook: hook, verdict: .ready, sentence: "keeps its promises"))
@@ -90,7 +106,7 @@ package struct HookCheck: Sendable {
 
     /// The hooks that this store needs, in the order of their use.
     private var needed: [String] {
-        var names = ["observe", "addMember", "startMember"]
+        var names = ["observe"] + (able.votesOnStart ? [] : ["addMember"]) + ["startMember"]
         if able.seed == .external && !able.startsAfterAdd { names.append("syncGroup") }
         if able.learnersMax > 0 { names.append("promoteMember") }
         if able.demote { names.append("demoteMember") }
@@ -112,7 +128,7 @@ package struct HookCheck: Sendable {
 
     // MARK: Runs
 
-    var members: [CheckedNode] { isSecondIn ? [first, second] : [first] }
+    var members: [CheckedNode] { [first] + cofounders + (isSecondIn ? [second] : []) }
 
     /// Runs the program for a command.
     ///

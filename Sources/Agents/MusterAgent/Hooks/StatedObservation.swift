@@ -1,0 +1,80 @@
+internal import MusterModel
+internal import MusterWire
+
+/// What the program `observe` prints, before the engine's ids have become names.
+struct StatedObservation {
+    /// Without groups.
+    private var plain: NodeObservation
+    private var groups: [StatedReport]
+    private var protected: [StatedProtection]?
+
+    /// The id of the node's own member; nil if it states none.
+    var id: String? { plain.id }
+
+    init(reading value: JSONValue) throws(JSONReadError) {
+        var object = try value.object()
+        plain = NodeObservation(blank: try object.required("blank").bool())
+        plain.engine = try object.member("engine").map(EngineIdentity.init(reading:))
+        plain.list = try object.member("list").map([NodeGroup].init(reading:)) ?? []
+        groups = try object.member("groups").map([StatedReport].init(reading:)) ?? []
+        plain.member = try object.member("member")?.string()
+        plain.id = try object.member("id").map(NodeID.init(reading:))?.text
+        protected = try object.member("protected").map([StatedProtection].init(reading:))
+        let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
+        plain.problems = warnings.map { NodeProblem(.other, $0) }
+        plain.space = try object.member("space").map(DiskSpace.init(reading:))
+        plain.sizes = try object.member("sizes").map([ReplicaSize].init(reading:)) ?? []
+        plain.copies = try object.member("copies").map([CopyProgress].init(reading:)) ?? []
+        plain.list.sort { $0.group < $1.group }
+        plain.sizes.sort { $0.group < $1.group }
+        for place in plain.list.indices where plain.list[place].capabilities.votesOnStart {
+            plain.list[place].capabilities.learnersMax = 0
+            plain.list[place].capabilities.startsAfterAdd = false
+        }
+    }
+
+    /// The ids in its views that no agent has reported.
+    func unknownIDs(in surroundings: Surroundings) -> Set<String> {
+        let ids = groups.flatMap { $0.view?.members ?? [] }.compactMap(\.id?.text)
+        return Set(ids).subtracting(surroundings.owners(ownID: id).keys)
+    }
+
+    /// - Parameter awaited: unknown ids whose agents may be about to report them. Nothing is said about
+    ///   their groups until then.
+    func observation(in surroundings: Surroundings, awaited: Set<String> = []) -> NodeObservation {
+        let owners = surroundings.owners(ownID: id)
+        func named(_ members: [StatedMember]) -> [StatedMember] {
+            var taken = Set(members.filter { $0.id == nil }.map(\.wireKey))
+            return members.map { stated in
+                guard let id = stated.id else { return stated }
+                // A node has one member in a group, also if somebody has added its next disk by hand.
+                let owner = owners[id.text].flatMap { taken.insert($0.node).inserted ? $0 : nil }
+                var member = stated
+                (member.seen.member.node, member.seen.member.store) = (
+                    owner?.node ?? stated.wireKey, owner?.store
+                )
+                return member
+            }
+        }
+        var seen = plain
+        for var group in groups.sorted(by: { $0.wireKey < $1.wireKey }) {
+            let members = group.view?.members ?? []
+            if members.contains(where: { $0.id.map { awaited.contains($0.text) } ?? false }) {
+                continue
+            }
+            group.view?.members = named(members)
+            let own = group.plain.state == .leader && id != nil ? surroundings.own?.node : nil
+            group.plain.leader =
+                group.plain.leader ?? group.leaderID.flatMap { owners[$0.text]?.node } ?? own
+            seen.groups.append(group.report)
+        }
+        seen.protected = protected?.map { group in
+            let members = named(group.members).map(\.seen)
+            return ProtectedGroups(
+                group.name, copies: members.filter { $0.isCurrent != false }.map(\.member.node),
+                behind: members.filter { $0.isCurrent == false }.map(\.member.node),
+                needed: group.needed.map { max(1, $0) })
+        }
+        return seen
+    }
+}

@@ -1,0 +1,82 @@
+internal import MusterModel
+
+/// Decides when the inventory of the node is published. What the log has is read from the members view,
+/// so a lost message is repeated.
+///
+/// A new risk is published at once. Groups come and go all the time, so other news waits.
+struct InventoryWatch: Sendable {
+    private var told: (inventory: Inventory, at: Duration)?
+
+    /// The shortest time between two messages without a new risk.
+    private static let pause = Duration.seconds(10)
+    /// The same if only names and numbers of groups differ.
+    private static let pauseOfNames = Duration.seconds(60)
+    private static let namesMax = 3
+    /// The room in an input.
+    private static let bytesMax = 40_000
+
+    /// The inventory to publish; nil if there is no news.
+    mutating func news(
+        in seen: NodeObservation, on store: StoreID, after recorded: Inventory?, now: Duration
+    ) -> Inventory? {
+        var known = recorded ?? Inventory()
+        known.ids.removeAll { $0.store != store }
+        var present = known
+        if let id = seen.id { present.ids = [Inventory.MemberID(id, store: store)] }
+        if let groups = seen.protected { present.protected = Self.summary(of: groups) }
+        if present == known { return nil }
+        if let told {
+            let shapes = Set(present.protected.map(\.shape))
+            let isRisk =
+                present.ids != told.inventory.ids
+                || shapes.contains { new in !told.inventory.protected.contains { $0.covers(new) } }
+            let isSame = present.ids == known.ids && shapes == Set(known.protected.map(\.shape))
+            if !isRisk, now - told.at < (isSame ? Self.pauseOfNames : Self.pause) { return nil }
+        }
+        told = (present, now)
+        return present
+    }
+
+    /// One entry for all groups with the same copies. Those that do not fit count as one group on all their
+    /// nodes, which can spare no more nodes than any of them.
+    private static func summary(of groups: [ProtectedGroups]) -> [ProtectedGroups] {
+        let all = Dictionary(grouping: groups, by: \.shape).values.map(joined)
+            .sorted { ($0.spare, $0.names[0]) < ($1.spare, $1.names[0]) }
+        var room = bytesMax
+        let fitting = all.prefix { each in
+            let texts = each.names + (each.copies + each.behind).map(\.text)
+            room -= texts.reduce(100) { $0 + $1.utf8.count + 3 }
+            return room > 0
+        }
+        let rest = Array(all.dropFirst(fitting.count))
+        guard let weakest = rest.first else { return all }
+        var last = joined(rest)
+        last.copies = Set(rest.flatMap { $0.copies + $0.behind }).sorted()
+        (last.behind, last.needed) = ([], UInt32(clamping: last.copies.count - weakest.spare))
+        return fitting + [last]
+    }
+
+    private static func joined(_ groups: [ProtectedGroups]) -> ProtectedGroups {
+        var joined = groups[0]
+        joined.names = Array(groups.flatMap(\.names).sorted().prefix(namesMax))
+        joined.count = groups.reduce(0) { $0 + $1.count }
+        return joined
+    }
+}
+
+extension ProtectedGroups {
+    /// What the rules read.
+    fileprivate var shape: ProtectedGroups {
+        var shape = self
+        (shape.names, shape.count) = ([], 0)
+        return shape
+    }
+
+    /// Whether it forbids everything that the other one does.
+    fileprivate func covers(_ other: ProtectedGroups) -> Bool {
+        needed >= other.needed && copies.allSatisfy(other.copies.contains)
+            && (other.copies + other.behind).allSatisfy(isOn)
+    }
+
+    fileprivate var spare: Int { copies.count - Int(needed) }
+}

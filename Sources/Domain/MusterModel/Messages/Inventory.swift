@@ -1,0 +1,61 @@
+/// What a node's disk is to its engine, apart from the groups that Muster changes.
+package struct Inventory: Hashable, Sendable {
+    /// The engine's ids of the node's members (rule 1.12). An agent states that of its own disk. The
+    /// cluster also keeps those of earlier disks, while they are members.
+    package var ids: [MemberID] = []
+    package var protected: [ProtectedGroups] = []
+
+    package init() {}
+
+    /// The engine's id of a member.
+    package struct MemberID: Hashable, Sendable {
+        package var id: String
+        package var store: StoreID
+
+        package init(_ id: String, store: StoreID) {
+            self.id = id
+            self.store = store
+        }
+    }
+}
+
+/// Groups that the engine places itself, and that have their copies on the same nodes (rule 4.10).
+package struct ProtectedGroups: Hashable, Sendable {
+    /// The first of their names.
+    package var names: [String]
+    package var count: UInt32 = 1
+    /// The nodes whose copies are up to date, in order.
+    package var copies: [NodeID]
+    /// The nodes whose copies are not, in order.
+    package var behind: [NodeID]
+    /// How many copies must work.
+    package var needed: UInt32
+    /// Whether a node still serves its copies after its removal, so that only a hold can harm them.
+    package var outlivesRemoval = false
+
+    /// - Parameter needed: nil: a majority.
+    package init(_ name: String, copies: [NodeID], behind: [NodeID] = [], needed: UInt32? = nil) {
+        names = [name.cut(toBytes: 100)]
+        self.copies = copies.sorted()
+        self.behind = behind.sorted()
+        self.needed = needed ?? UInt32(clamping: Proof.quorum(of: copies.count + behind.count))
+    }
+
+    /// Whether the node has a copy.
+    package func isOn(_ node: NodeID) -> Bool { copies.contains(node) || behind.contains(node) }
+}
+
+extension [ProtectedGroups] {
+    /// The first names, and how many others there are. Several nodes may report a group.
+    package var named: String {
+        var seen = SortedMap<String, UInt32>()
+        for each in self {
+            for name in each.names where seen[name] == nil { seen[name] = 0 }
+            guard let first = each.names.first else { continue }
+            seen[first] = each.count - Swift.min(each.count, UInt32(clamping: each.names.count))
+        }
+        let shown = seen.keys.prefix(10)
+        let others = seen.values.reduce(seen.count - shown.count) { $0 + Int($1) }
+        return shown.joined(separator: ", ") + (others > 0 ? " and \(others) more" : "")
+    }
+}

@@ -1,0 +1,37 @@
+package import MusterModel
+
+extension Inventory: WireObject {
+    package static let shape = SchemaShape("inventory", "What a node's disk is to its engine.")
+    package static var zero: Self { Self() }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("ids", &ids, default: [], "The engine's ids of the node's members.")
+        try field("protected", &protected, default: [], "The groups that the engine places itself.")
+    }
+}
+
+extension Inventory.MemberID: WireObject {
+    package static var zero: Self { Self("", store: .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("id", &id, "The engine's id.")
+        try field(&store)
+    }
+}
+
+extension ProtectedGroups: WireObject {
+    package static let shape = SchemaShape(
+        "protectedGroups", "Protected groups with copies on the same nodes.")
+    package static var zero: Self { Self("", copies: []) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("names", &names, "The first of their names.")
+        try field("count", &count, "How many they are.")
+        try field("copies", &copies, "The nodes whose copies are up to date.")
+        try field("behind", &behind, default: [], "The nodes whose copies are not.")
+        try field("needed", &needed, "How many copies must work.")
+        try field(
+            "outlivesRemoval", &outlivesRemoval, default: false,
+            "Whether a node still serves its copies after its removal.")
+    }
+}

@@ -1,0 +1,51 @@
+import MusterAgent
+import MusterModel
+import MusterWire
+import Testing
+
+struct InventoryTests {
+    private var world = AgentWorld()
+
+    private var told: [Inventory] {
+        world.facts.compactMap {
+            if case .groupObserved(let report) = $0 { report.inventory } else { nil }
+        }
+    }
+
+    /// Lets the members view show the last inventory, and then makes one observation.
+    private mutating func observe(_ groups: [ProtectedGroups]?) {
+        var record = MemberRecord.zero
+        (record.cluster, record.node) = (AgentWorld.cluster, world.identity.node)
+        (record.store, record.start, record.inventory) = (
+            world.identity.store, world.identity.start, told.last
+        )
+        world.give(.member(record))
+        world.observation.protected = groups
+        world.wait(world.loop.settings.observationInterval)
+    }
+
+    private func group(_ number: Int, on nodes: Int...) -> ProtectedGroups {
+        ProtectedGroups("s\(number)", copies: nodes.map { NodeID(unchecked: "n\($0)") })
+    }
+
+    @Test mutating func `a new risk is published at once, and groups that come and go are not`() {
+        world.begin()
+        for number in 0..<10 { observe([group(number, on: 1, 2, 3)]) }
+        #expect(told.count == 1)
+        observe([group(1, on: 1, 2, 3), group(2, on: 1)])
+        #expect(told.count == 2)
+        for _ in 0..<50 { observe(nil) }
+        #expect(told.last?.protected.count == 2)
+    }
+
+    @Test mutating func `any number of groups fits into one input, and none is protected less`()
+        throws
+    {
+        world.begin()
+        observe((0..<20_000).map { group($0, on: 1, 2 + $0 % 47, 50 + $0 % 53) })
+        let inventory = try #require(told.last)
+        #expect(inventory.json().count < 60_000)
+        #expect(inventory.protected.reduce(0) { $0 + $1.count } == 20_000)
+        #expect(inventory.protected.allSatisfy { $0.copies.count == $0.needed + 1 })
+    }
+}

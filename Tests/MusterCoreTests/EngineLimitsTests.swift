@@ -1,0 +1,149 @@
+import MusterCore
+import MusterModel
+import Testing
+
+/// Rules 1.12, 2.9 and 4.10, in a group of five healthy voters.
+struct EngineLimitsTests {
+    private static let group = VotingGroup(count: 5, healthy: 0b11111, desired: 5)
+    private var state = Self.group.state
+    private var evidence = Self.group.evidence
+    private let (one, two, three) = (VotingGroup.name(1), VotingGroup.name(2), VotingGroup.name(3))
+
+    @discardableResult
+    private mutating func decide(_ content: Input.Content) -> [Event] {
+        let input = Input(cluster: state.id, source: .dryRun, content: content)
+        let events = state.decide(input, evidence: evidence, at: VotingGroup.now)
+        let decision = Decision(
+            at: VotingGroup.now, cause: .timer(.liveness), considered: [], evidence: nil,
+            principal: nil,
+            correlation: "", manager: ManagerIdentity(id: Identifier(high: 1, low: 1), version: ""),
+            events: events)
+        state.evolve(decision, hash: .zero)
+        return events
+    }
+
+    /// - Returns: why it is refused.
+    private mutating func ask(_ action: Request.Action, _ overrides: Request.Override...) -> Refusal
+        .Code?
+    {
+        let request = Request(
+            id: RequestID(unchecked: "r\(state.head.sequence)"),
+            principal: Principal(unchecked: "test"), reason: "",
+            validFor: .seconds(60), onlyAt: nil, overrides: overrides, action: action)
+        for case .request(.rejected(_, let refusal, _)) in decide(.request(request)) {
+            return refusal.code
+        }
+        return nil
+    }
+
+    private mutating func report(_ groups: ProtectedGroups..., id: String? = nil, by node: NodeID) {
+        guard let identity = state.nodes[node]?.identity else { return }
+        var (report, inventory) = (GroupsReport(observer: identity, groups: []), Inventory())
+        inventory.protected = groups
+        inventory.ids = id.map { [Inventory.MemberID($0, store: identity.store)] } ?? []
+        report.inventory = inventory
+        decide(.fact(.groupObserved(report)))
+    }
+
+    private mutating func issuesCommand() -> Bool {
+        decide(.wake(.seats(VotingGroup.group))).contains {
+            if case .command(.issued) = $0 { true } else { false }
+        }
+    }
+
+    private func hold(_ node: NodeID) -> Request.Action { .hold(node: node, lasting: .seconds(60)) }
+
+    @Test
+    mutating func `the last copy keeps its node, also a dead one, unless a person gives it up`() {
+        var group = Self.group
+        group.learner = NodeID(unchecked: "spare")
+        (state, evidence) = (group.state, group.evidence)
+        report(ProtectedGroups("s", copies: [one]), by: one)
+        for action in [hold(one), .remove(node: one), .replace(node: one, with: group.learner)] {
+            #expect(ask(action) == .protectedCopy)
+        }
+        state.nodes.update(one) { $0.liveness = .down }
+        #expect(ask(.remove(node: one)) == .protectedCopy)
+        #expect(ask(.remove(node: one), .protected) == nil)
+        #expect(issuesCommand() == true)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `a group of three spares one node at a time`(_ isHeld: Bool) {
+        report(ProtectedGroups("s", copies: [one, two, three]), by: three)
+        #expect(ask(isHeld ? hold(one) : .remove(node: one)) == nil)
+        #expect(ask(hold(two)) == .protectedQuorum)
+        #expect(ask(.remove(node: two)) == .protectedQuorum)
+        #expect(ask(hold(VotingGroup.name(4))) == nil)
+    }
+
+    @Test mutating func `a removal waits if a copy falls behind after its beginning`() {
+        #expect(ask(.remove(node: one)) == nil)
+        report(ProtectedGroups("s", copies: [one, three], behind: [two]), by: three)
+        #expect(issuesCommand() == false)
+        report(ProtectedGroups("s", copies: [one, two, three]), by: three)
+        #expect(issuesCommand() == true)
+    }
+
+    @Test
+    mutating func `a node outside of all groups is neither stopped nor wiped with the last copy`() {
+        var group = Self.group
+        let node = NodeID(unchecked: "out")
+        group.outsider = node
+        (state, evidence) = (group.state, group.evidence)
+        let identity = VotingGroup.identity(node)
+        evidence.nodes[node] = evidence.nodes[one]
+        evidence.nodes.update(node) { $0.identity = identity }
+        state.nodes.update(node) { $0.blank = false }
+        report(ProtectedGroups("s", copies: [node]), by: node)
+        #expect(
+            ask(.add(node: node, role: .voter, groups: .all, wipe: identity.store))
+                == .protectedCopy)
+        state.tombstones[identity.store] = Tombstone(
+            node: node, reason: .external, at: .zero, stopped: false)
+        for _ in 0..<3 { decide(.wake(.change(node))) }
+        #expect(state.seats[node, nil]?.step.blocked?.code == .protectedCopy)
+    }
+
+    @Test mutating func `an id means its earlier disk while that is a member`() throws {
+        report(id: "7", by: one)
+        let (old, new) = (VotingGroup.identity(one).store, Identifier(high: 9, low: 9))
+        state.nodes.update(one) { $0.identity.store = new }
+        report(id: "7", by: one)
+        let known = try #require(state.nodes[one])
+        #expect(state.inventory(of: known)?.ids.map(\.store) == [old, new])
+        state.groups.update(VotingGroup.group) { $0.configuration?.members.remove(at: 1) }
+        #expect(state.inventory(of: known)?.ids.map(\.store) == [new])
+    }
+
+    @Test(arguments: MissingEvidence.Value.allCases)
+    mutating func `a weaker proof is marked, and without progress no working voter leaves`(
+        _ value: MissingEvidence.Value
+    ) {
+        evidence.groups.update(VotingGroup.group) { $0.view?.view.missing[value] = true }
+        let proof = state.prove(
+            .removeVoter, of: one, in: VotingGroup.group, mover: one, evidence: evidence,
+            at: VotingGroup.now)
+        #expect(proof.missing.values == [value])
+        #expect(proof.refusal?.code == (value == .progress ? .evidenceMissing : nil))
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `without the leader's contacts, silence removes nobody`(_ isMissing: Bool) {
+        let group = VotingGroup(count: 5, healthy: 0b11101, desired: 5)
+        evidence = group.evidence
+        evidence.groups.update(VotingGroup.group) { [one] in
+            $0.view?.view.missing[.contactAge] = isMissing
+            $0.members.update(one, default: MemberEvidence()) { $0.outOfContactSince = .zero }
+        }
+        state.policy?.removal = .act
+        state.nodes.update(one) {
+            ($0.liveness, $0.removal) = (
+                .down, PendingRemoval(store: $0.identity.store, since: .zero, due: .zero)
+            )
+        }
+        decide(.wake(.removal(one)))
+        #expect(state.changes.isEmpty == isMissing)
+        #expect(ask(.remove(node: one)) == nil)
+    }
+}

@@ -1,0 +1,241 @@
+#!/usr/bin/env python3
+"""Tests the installed hooks with real servers of ZooKeeper and NATS, and with the settings of their guides.
+
+  test_ordinary_stores.py MUSTER [TEST]      MUSTER is the built program
+"""
+import contextlib
+import itertools
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+
+import stoppable
+from neighbours import Neighbours
+from ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
+from patience import free_ports, wait_for
+
+
+class Node:
+    def __init__(self, folder, name):
+        self.name, self.home, self.port = name, folder / name, free_ports(3, in_a_row=True)[0]
+        self.data, self.address = self.home / "data", f"127.0.0.1:{self.port}"
+        self.agent = None
+
+    def processes(self):
+        """Its server and its hooks."""
+        for path in pathlib.Path("/proc").glob("[0-9]*/environ"):
+            with contextlib.suppress(OSError):
+                if f"MUSTER_DATA={self.data}".encode() in path.read_bytes().split(b"\0"):
+                    yield int(path.parent.name)
+
+    def kill(self):
+        if self.agent:
+            self.agent.kill()
+            self.agent.wait()
+        while numbers := list(self.processes()):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(numbers[0], signal.SIGKILL)
+
+
+def eventually(what, action):
+    """The result of an action that fails while a group has no leader."""
+    def attempt():
+        with contextlib.suppress(Exception):
+            return [action()]
+    return wait_for(what, attempt, every=0.5)[0]
+
+
+class Story:
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.engine, self.neighbours, self.nodes = self.kind(self.folder), Neighbours(self.folder), {}
+        subprocess.run([ROOT / "packaging/install", MUSTER, self.folder / "root"], check=True, capture_output=True)
+        self.hooks = self.folder / "root/usr/share/muster/hooks" / self.engine.name
+        stop = """sh -c 'kill $(cat "$MUSTER_STATE/lock" || cat "$MUSTER_DATA/../pid") || true'"""
+        (self.hooks / "settings").write_text(f"{self.engine.settings}ports = 0 1 2\nprogram = {self.engine.program}\nstop = {stop}\n")
+        (self.hooks / "settings").chmod(0o644)
+        self.environment = os.environ | {"MUSTER_LOG": f"sqlite:{self.folder}/log.db", "MUSTER_CLUSTER": "c", "TMPDIR": str(self.folder)}
+
+    def muster(self, *words, code=0):
+        done = subprocess.run([MUSTER, *words], env=self.environment, capture_output=True, text=True, check=False)
+        if code is not None:
+            self.assertEqual(done.returncode, code, f"{words}: {done.stdout} {done.stderr}")
+        return done.stdout if "json" in words else done.stdout + done.stderr
+
+    def start(self, name, words, **variables):
+        with open(self.folder / f"{name}.log", "a") as log:
+            process = subprocess.Popen(words, env=self.environment | variables, stdout=log, stderr=log)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
+
+    def node(self, name):
+        node = self.nodes[name] = Node(self.folder, name)
+        self.neighbours.plant(node.data)
+        self.addCleanup(node.kill)
+        return node
+
+    def agent(self, node):
+        node.agent = self.start(node.name, [MUSTER, "agent", "--node", node.name, "--data", node.data, "--address", node.address,
+                                            "--hooks", self.hooks, "--beat-every", "1s"])
+
+    def group(self):
+        return next(iter(json.loads(self.muster("groups", "-o", "json", code=None) or "{}").get("groups", [])), {})
+
+    def settle(self, what):
+        """Waits until the nodes of the test are the voters, for Muster and for the engine."""
+        def is_settled():
+            status = subprocess.run([MUSTER, "status"], env=self.environment, capture_output=True, check=False)
+            is_quiet = status.returncode == 0 and not json.loads(self.muster("changes", "-o", "json"))["changes"]
+            return is_quiet and self.group().get("voters") == sorted(self.nodes)
+        wait_for(what, is_settled, every=1)
+        self.muster("wait", "--for", f"group/{self.engine.group}=healthy", "--timeout", "5m")
+        self.assertEqual(eventually("its size", lambda: self.engine.size(next(iter(self.nodes.values())))), len(self.nodes))
+        before = len(self.acknowledged)
+        wait_for("the client writes", lambda: len(self.acknowledged) > before)
+        print(what, file=sys.stderr)
+
+    def ask(self, action):
+        def attempt():
+            with self.engine.connect(next(iter(self.nodes.values()))) as client:
+                return action(client)
+        return eventually("the engine answers", attempt)
+
+    def write(self, is_over):
+        numbers = itertools.count()
+        while not is_over.wait(0.2):
+            nodes = list(self.nodes.values())
+            with contextlib.suppress(Exception), self.engine.connect(nodes[next(numbers) % len(nodes)]) as client:
+                while not is_over.wait(0.05):
+                    self.engine.write(client, text := f"w{next(numbers)}")
+                    self.acknowledged.append(text)
+
+    def found(self):
+        self.muster("topics", "create")
+        self.start("manager", [MUSTER, "manager", "--allow-short-removal-delay"])
+        founders = [self.node(name) for name in ("n1", "n2", "n3")]
+        for node in founders:
+            server = self.start(f"{node.name}-server", self.engine.founder(node, founders), MUSTER_DATA=str(node.data))
+            (node.home / "pid").write_text(str(server.pid))
+        self.ask(self.engine.prepare)
+        self.acknowledged, is_over = [], threading.Event()
+        writer = threading.Thread(target=self.write, args=[is_over])
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(is_over.set)
+        for node in founders:
+            self.agent(node)
+        self.settle("three founders are known")
+        self.muster("configure", "--voters-min", "3", "--join-policy", "open", "--removal", "act", "--replacement", "act", "--lease", "7s",
+                    "--heartbeat-interval", "1s", "--removal-delay", "22s", "--stabilization", "2s", "--trust-delay", "2s")
+
+    def protects(self):
+        """Only NATS has protected groups."""
+
+    def test_members_come_and_go_while_a_client_writes(self):
+        try:
+            self.story()
+        except BaseException:
+            for log in sorted(self.folder.glob("*.log")) + sorted(self.folder.glob("*/data/muster-state/output")):
+                print(f"--- {log}", *log.read_text().splitlines()[-6:], sep="\n")
+            print(*self.muster("log", code=None).splitlines()[-30:], self.muster("status", code=None), sep="\n")
+            raise
+
+    def story(self):
+        self.found()
+        for name in ("n4", "n5"):
+            self.agent(self.node(name))
+        self.settle("three have grown to five")
+        self.assertIn("has weaker proofs", self.muster("status"))
+        for number in self.nodes["n4"].processes():
+            with contextlib.suppress(OSError):
+                self.assertNotIn(PASSWORD, pathlib.Path(f"/proc/{number}/cmdline").read_text())
+        self.protects()
+
+        self.nodes.pop("n1").kill()
+        self.agent(self.node("n6"))
+        self.settle("a killed node is replaced")
+
+        founder = self.nodes["n2"]
+        founder.kill()
+        self.neighbours.lose(founder.data)
+        self.agent(founder)
+        wait_for("a server starts on the new disk", (founder.data / "muster-state/run").exists)
+        self.settle("a founder is back with a new disk")
+
+        leader = self.nodes.pop(self.group()["leader"])
+        eventually("it may leave", lambda: self.assertIn("the proof is weaker", self.muster("remove", leader.name, "--dry-run")))
+        self.muster("remove", leader.name, "--timeout", "5m")
+        self.settle("the leader is removed")
+
+        self.nodes[leader.name] = leader
+        self.muster("add", leader.name, "--timeout", "5m")
+        self.settle("it has joined again")
+
+        acknowledged = set(self.acknowledged)
+        self.assertEqual(acknowledged - self.ask(self.engine.read), set())
+        journal = self.muster("log", "-o", "json")
+        self.assertNotIn("driftDetected", journal)
+        self.muster("verify", "--strict")
+        self.neighbours.check()
+        print(len(acknowledged), "acknowledged writes, none lost", file=sys.stderr)
+
+    def check(self, code):
+        return json.loads(self.muster("agent", "--check", "--hooks", self.hooks, "--founders", "3", "-o", "json", code=code))
+
+    def invent(self, *changes):
+        """The sentences about hooks with these changes of their text."""
+        text = (self.hooks / "default").read_text()
+        for old, new in changes:
+            self.assertIn(old, text)
+            text = text.replace(old, new)
+        (self.hooks / "default").write_text(text)
+        return [each["sentence"] for each in self.check(3)["findings"]]
+
+    def test_the_hooks_pass_the_check(self):
+        result = self.check(0)
+        self.assertIn("no version", result["guarantees"])
+        self.assertEqual([line for line in result["unchecked"] if not line.startswith("never")], [])
+
+
+class ZooKeeperTests(Story, unittest.TestCase):
+    kind = ZooKeeper
+
+
+class NatsTests(Story, unittest.TestCase):
+    kind = Nats
+
+    def protects(self):
+        server = self.ask(lambda client: self.engine.prepare(client, "single", 1))["cluster"]["leader"]
+        holder = server.removeprefix("old-").partition("-")[0]
+        wait_for("the dry run names the stream", lambda: "APP/single" in self.muster("remove", holder, "--dry-run", code=None))
+        for request in ("remove", "hold"):
+            self.assertIn("protectedCopy", self.muster(request, holder, code=6))
+        self.assertIn(holder, self.group()["voters"])
+        self.ask(lambda client: self.engine.ask(client, "$JS.API.STREAM.DELETE.single"))
+        eventually("nothing needs it any more", lambda: self.muster("hold", holder, "--dry-run"))
+
+    def test_the_check_finds_invented_evidence(self):
+        clock = "str(int(time.time() * 10))"
+        found = self.invent(('str(peer["active"] // 10**6)', f'"0", "match": {clock}'),
+                            ('"current": True,', f'"current": True, "match": {clock},'),
+                            ('"confirmed": confirmed', f'"confirmed": True, "commit": {clock}'),
+                            ('"state": "stopped"', '"state": "stopped", "term": "1"'))
+        self.assertEqual({each.split()[0] for each in found if "is not true" in each}, {"contactAge", "match", "confirmed", "term"})
+
+    def test_the_check_finds_a_start_that_adds_a_voter_and_says_it_once(self):
+        found = self.invent(('"votesOnStart": True', '"learnersMax": 0'))
+        self.assertEqual([sum(words in each for each in found) for words in ("has added a voter", "what the capabilities say")], [1, 1])
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()

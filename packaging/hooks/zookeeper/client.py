@@ -1,0 +1,51 @@
+"""Connections to ZooKeeper, with TLS and login."""
+import contextlib
+import logging
+import socket
+from collections.abc import Iterator
+from typing import Any
+
+from server import SETTINGS, split, tls
+
+
+def status(address: str) -> dict[str, str] | None:
+    """The answer to `srvr`. It is empty without a leader, and None if no server listens."""
+    try:
+        connection = socket.create_connection(split(address), 2)
+    except ConnectionRefusedError:
+        return None
+    if context := tls():
+        connection = context.wrap_socket(connection, server_hostname=split(address)[0])
+    with connection:
+        connection.sendall(b"srvr")
+        return dict(line.strip().split(": ", 1) for line in connection.makefile() if ": " in line)
+
+
+def zxid(address: str) -> int:
+    """The last entry of a server that has a leader; 0 for others."""
+    with contextlib.suppress(OSError):
+        return int((status(address) or {}).get("Zxid", "0"), 16)
+    return 0
+
+
+@contextlib.contextmanager
+def session(address: str) -> Iterator[Any]:
+    """A new session is a write, so a majority has just answered the leader."""
+    # Most observations need no session, and this import takes longer than they do.
+    from kazoo.client import KazooClient  # type: ignore
+    from kazoo.handlers.threading import SequentialThreadingHandler  # type: ignore
+
+    def connect(address: tuple[str, int], timeout: float, **_: object) -> socket.socket:
+        # kazoo itself does not check the name in the certificate.
+        connection, context = socket.create_connection(address, timeout), tls()
+        return context.wrap_socket(connection, server_hostname=host) if context else connection
+
+    logging.disable(logging.CRITICAL)
+    host, handler = split(address)[0], SequentialThreadingHandler()
+    handler.create_connection, handler.timeout_exception = connect, TimeoutError
+    client = KazooClient(address, timeout=6, handler=handler, auth_data=[("digest", f"{SETTINGS['user']}:{SETTINGS['password']}")])
+    client.start(timeout=3)
+    try:
+        yield client
+    finally:
+        client.stop()
