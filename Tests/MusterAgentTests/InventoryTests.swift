@@ -38,6 +38,26 @@ struct InventoryTests {
         #expect(told.last?.protected.count == 2)
     }
 
+    @Test mutating func `a copy that falls behind again and again comes to rest as behind`() {
+        world.begin()
+        let whole = group(1, on: 1, 2, 3)
+        let lagging = ProtectedGroups(
+            "s1", copies: whole.copies.dropLast(), behind: [whole.copies[2]])
+        for number in 0..<1000 { observe([number % 20 == 0 ? lagging : whole]) }
+        #expect(told.count < 10 && told.last?.protected == [lagging])
+        for _ in 0..<50 { observe([whole]) }
+        #expect(told.last?.protected == [whole])
+    }
+
+    @Test func `an id beside a name has no effect`() throws {
+        let text = """
+            {"blank":false,"id":7,"groups":[{"group":"g","state":"leader","term":"1",\
+            "view":{"confirmed":true,"members":[{"node":"n1","id":7,"role":"voter"}]}}]}
+            """
+        let seen = try JSONReader().read(Array(text.utf8), .input, NodeObservation.init(reading:))
+        #expect(seen.groups.first?.view?.members.map(\.member.node.text) == ["n1"])
+    }
+
     @Test mutating func `any number of groups fits into one input, and none is protected less`()
         throws
     {

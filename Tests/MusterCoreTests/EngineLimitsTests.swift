@@ -7,7 +7,9 @@ struct EngineLimitsTests {
     private static let group = VotingGroup(count: 5, healthy: 0b11111, desired: 5)
     private var state = Self.group.state
     private var evidence = Self.group.evidence
-    private let (one, two, three) = (VotingGroup.name(1), VotingGroup.name(2), VotingGroup.name(3))
+    private let one = VotingGroup.name(1)
+    private let two = VotingGroup.name(2)
+    private let three = VotingGroup.name(3)
 
     @discardableResult
     private mutating func decide(_ content: Input.Content) -> [Event] {
@@ -103,6 +105,21 @@ struct EngineLimitsTests {
             node: node, reason: .external, at: .zero, stopped: false)
         for _ in 0..<3 { decide(.wake(.change(node))) }
         #expect(state.seats[node, nil]?.step.blocked?.code == .protectedCopy)
+    }
+
+    @Test mutating func `a server without its agent may have copies that nobody knows`() {
+        report(ProtectedGroups("s", copies: [two]), by: two)
+        state.nodes.update(one) { $0.liveness = .down }
+        #expect(ask(.remove(node: one)) == .protectedQuorum)
+    }
+
+    @Test mutating func `the last report of a dead node gives way to that of a living one`() {
+        report(ProtectedGroups("s", copies: [one, two], behind: [three]), by: one)
+        state.nodes.update(one) { $0.liveness = .down }
+        evidence = VotingGroup(count: 5, healthy: 0b11101, desired: 5).evidence
+        #expect(ask(.remove(node: one)) == .protectedQuorum)
+        report(ProtectedGroups("s", copies: [two, three], behind: [one]), by: two)
+        #expect(ask(.remove(node: one)) == nil)
     }
 
     @Test mutating func `an id means its earlier disk while that is a member`() throws {

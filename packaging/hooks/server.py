@@ -5,6 +5,7 @@ import fcntl
 import json
 import os
 import pathlib
+import re
 import shlex
 import signal
 import ssl
@@ -128,11 +129,29 @@ def ask_manager(setting: str) -> bool:
     return True
 
 
-def start(program: str, *arguments: str) -> None:
-    """Writes the script `run`, and has it run. It lies with the data, so no server restarts on an empty disk."""
-    lock, words = shlex.quote(str(STATE / "lock")), [*shlex.split(SETTINGS.get("program", program)), *arguments]
-    write(STATE / "run", f"exec 9>>{lock}\nflock -w 1 9 || exit 0\necho $$ >{lock}\nexec {shlex.join(words)}\n")
-    if not process() and not ask_manager("start"):
+def common_config(forbidden: str, *required: str) -> str:
+    """What all new servers have in common. With the files or the name of one server, another would take its place."""
+    text = text_of(SETTINGS["config"])
+    if found := re.search(forbidden, text, re.MULTILINE | re.IGNORECASE):
+        end(REFUSED, f"{SETTINGS['config']} must not have {found[0].strip()!r}")
+    if missing := [each for each in required if each not in text]:
+        end(REFUSED, f"{SETTINGS['config']} has to use {missing[0]}")
+    return text
+
+
+def start(folder: str, program: str, *arguments: str) -> None:
+    """Writes the script `run`, and has it run. Only its first run may lack the engine's folder: a member could vote twice."""
+    lock, first, data = (shlex.quote(str(each)) for each in (STATE / "lock", STATE / "first", DATA / folder))
+    if process():
+        return
+    write(STATE / "first", "")
+    write(STATE / "run", f"""exec 9>>{lock}
+flock -w 1 9 || exit 0
+rm {first} 2>/dev/null || [ -d {data} ] || {{ echo 'the server has lost its data'; exit 0; }}
+echo $$ >{lock}
+exec {shlex.join([*shlex.split(SETTINGS.get("program", program)), *arguments])}
+""")
+    if not ask_manager("start"):
         with open(STATE / "output", "a") as output:
             subprocess.Popen(["sh", STATE / "run"], stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
 

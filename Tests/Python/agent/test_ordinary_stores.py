@@ -8,12 +8,14 @@ import itertools
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
 import tempfile
 import threading
 import unittest
+import warnings
 
 import stoppable
 from neighbours import Neighbours
@@ -53,6 +55,8 @@ def eventually(what, action):
 
 class Story:
     def setUp(self):
+        # kazoo leaves the sockets of lost servers to the collector.
+        warnings.simplefilter("ignore", ResourceWarning)
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.engine, self.neighbours, self.nodes = self.kind(self.folder), Neighbours(self.folder), {}
         subprocess.run([ROOT / "packaging/install", MUSTER, self.folder / "root"], check=True, capture_output=True)
@@ -184,6 +188,11 @@ class Story:
         self.assertNotIn("driftDetected", journal)
         self.muster("verify", "--strict")
         self.neighbours.check()
+        founder.kill()
+        for name in ("jetstream", "version-2"):
+            shutil.rmtree(founder.data / name, ignore_errors=True)
+        restart = subprocess.run(["sh", founder.data / "muster-state/run"], capture_output=True, text=True, timeout=60, check=True)
+        self.assertIn("has lost its data", restart.stdout)
         print(len(acknowledged), "acknowledged writes, none lost", file=sys.stderr)
 
     def check(self, code):
@@ -221,13 +230,18 @@ class NatsTests(Story, unittest.TestCase):
         self.ask(lambda client: self.engine.ask(client, "$JS.API.STREAM.DELETE.single"))
         eventually("nothing needs it any more", lambda: self.muster("hold", holder, "--dry-run"))
 
+    def test_the_check_never_uses_the_files_of_another_server(self):
+        (self.folder / "common.conf").write_text(self.engine.common.replace("$MUSTER_DATA", f'"{self.folder}/live"'))
+        self.assertIn("$MUSTER_DATA", str(self.check(3)))
+        self.assertFalse((self.folder / "live").exists())
+
     def test_the_check_finds_invented_evidence(self):
         clock = "str(int(time.time() * 10))"
         found = self.invent(('str(peer["active"] // 10**6)', f'"0", "match": {clock}'),
                             ('"current": True,', f'"current": True, "match": {clock},'),
                             ('"confirmed": confirmed', f'"confirmed": True, "commit": {clock}'),
                             ('"state": "stopped"', '"state": "stopped", "term": "1"'))
-        self.assertEqual({each.split()[0] for each in found if "is not true" in each}, {"contactAge", "match", "confirmed", "term"})
+        self.assertEqual({each.split()[0] for each in found if "is not true" in each}, {"contactAge", "match", "commit", "confirmed", "term"})
 
     def test_the_check_finds_a_start_that_adds_a_voter_and_says_it_once(self):
         found = self.invent(('"votesOnStart": True', '"learnersMax": 0'))

@@ -228,6 +228,7 @@ class Steps(unittest.TestCase):
             return muster.run("remove", broker.name, "--cluster", "mq", "--dry-run", check=False).stdout
 
         until("the dry run names the stream", lambda: "lose a copy when it is removed: stream;" in dry_run(victim))
+        until("its other replicas count", lambda: "refused (protected" not in dry_run(victim))
         self.assertNotIn("stream", dry_run(other) + muster.status())
         self.assertNotIn("problem", muster.node(victim))
 

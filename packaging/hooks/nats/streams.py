@@ -18,7 +18,7 @@ def is_current(peer: Json) -> bool:
 
 
 def protected(client: Client) -> list[Json]:
-    """Only its leader knows who has a group's data, so a follower reports it only while there is none."""
+    """Only a group's leader knows who is behind. The others know who runs."""
     own, found = client.info["server_name"], []
     for account in client.state(consumer=True, config=True, limit=1 << 30).get("account_details", []):
         for stream in account.get("stream_detail", []):
@@ -26,9 +26,9 @@ def protected(client: Client) -> list[Json]:
             durable = {f"{name}/{each['name']}": each for each in stream.get("consumer_detail", []) if each["config"].get("durable_name")}
             for title, group in {name: stream, **durable}.items():
                 cluster = group.get("cluster", {})
-                if (cluster.get("leader") or own) != own:
-                    continue
-                current = {peer["peer"]: is_current(peer) for peer in cluster.get("replicas", [])} | {peer_id(own): True}
+                is_led = cluster.get("leader") not in (None, "", own)
+                current = {peer["peer"]: not peer.get("offline") if is_led else is_current(peer) for peer in cluster.get("replicas", [])}
+                current[peer_id(own)] = True
                 members = [{"id": peer, "current": value} for peer, value in current.items()]
                 found.append({"name": title, "members": members, "needed": (group["config"].get("num_replicas") or replicas) // 2 + 1})
     return found

@@ -18,7 +18,8 @@ struct StatedObservation {
         plain.list = try object.member("list").map([NodeGroup].init(reading:)) ?? []
         groups = try object.member("groups").map([StatedReport].init(reading:)) ?? []
         plain.member = try object.member("member")?.string()
-        plain.id = try object.member("id").map(NodeID.init(reading:))?.text
+        // A hook whose views have names may print anything else as its id.
+        plain.id = try? object.member("id").map(NodeID.init(reading:))?.text
         protected = try object.member("protected").map([StatedProtection].init(reading:))
         let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
         plain.problems = warnings.map { NodeProblem(.other, $0) }

@@ -98,8 +98,16 @@ package struct StatedMember: WireKeyed {
     }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
-        try field("id", &id, "The engine's id, in place of the node and its disk.")
-        if id == nil { try field("node", &seen.member.node, "The node.") }
+        var name: NodeID?
+        try field("node", &name, "The node.")
+        if name == nil {
+            try field("id", &id, "The engine's id, in place of the node and its disk.")
+        }
+        if let name {
+            seen.member.node = name
+        } else if id == nil {
+            try field("node", &seen.member.node, "One of them is required.")
+        }
         try field("store", &seen.member.store, "Its disk.")
         try field("role", &seen.member.role, default: .voter, "Its role.")
         try field("match", &seen.match, "The last entry on its disk.")

@@ -3,14 +3,29 @@ internal import MusterModel
 /// Decides when the inventory of the node is published. What the log has is read from the members view,
 /// so a lost message is repeated.
 ///
-/// A new risk is published at once. Groups come and go all the time, so other news waits.
+/// A new risk is published at once. Groups come and go, and copies fall behind and catch up all the time,
+/// so other news waits.
 struct InventoryWatch: Sendable {
     private var told: (inventory: Inventory, at: Duration)?
+
+    /// The copies that were behind within the last hour.
+    private var lags: [Copy: Lag] = [:]
+
+    private struct Copy: Hashable {
+        let group: [String]
+        let node: NodeID
+    }
+
+    private struct Lag {
+        var seen: Duration
+        /// How long the copy still counts as behind. It doubles with each relapse.
+        var doubt: Duration
+    }
 
     /// The shortest time between two messages without a new risk.
     private static let pause = Duration.seconds(10)
     /// The same if only names and numbers of groups differ.
-    private static let pauseOfNames = Duration.seconds(60)
+    private static let pauseOfNames = Duration.seconds(600)
     private static let namesMax = 3
     /// The room in an input.
     private static let bytesMax = 40_000
@@ -23,7 +38,9 @@ struct InventoryWatch: Sendable {
         known.ids.removeAll { $0.store != store }
         var present = known
         if let id = seen.id { present.ids = [Inventory.MemberID(id, store: store)] }
-        if let groups = seen.protected { present.protected = Self.summary(of: groups) }
+        if let groups = seen.protected {
+            present.protected = Self.summary(of: steadied(groups, now: now))
+        }
         if present == known { return nil }
         if let told {
             let shapes = Set(present.protected.map(\.shape))
@@ -35,6 +52,26 @@ struct InventoryWatch: Sendable {
         }
         told = (present, now)
         return present
+    }
+
+    /// The same groups, in which a copy counts as up to date only after it has been so for a while.
+    private mutating func steadied(_ groups: [ProtectedGroups], now: Duration) -> [ProtectedGroups]
+    {
+        lags = lags.filter { now - $0.value.seen < .seconds(3600) }
+        return groups.map { group in
+            for copy in group.behind.map({ Copy(group: group.names, node: $0) }) {
+                let lag = lags[copy] ?? Lag(seen: now, doubt: .seconds(5))
+                lags[copy] = Lag(
+                    seen: now, doubt: now - lag.seen < lag.doubt ? lag.doubt : lag.doubt * 2)
+            }
+            let doubted = group.copies.filter { node in
+                lags[Copy(group: group.names, node: node)].map { now - $0.seen < $0.doubt } ?? false
+            }
+            var steady = group
+            steady.copies.removeAll(where: doubted.contains)
+            steady.behind = (group.behind + doubted).sorted()
+            return steady
+        }
     }
 
     /// One entry for all groups with the same copies. Those that do not fit count as one group on all their

@@ -26,15 +26,19 @@ struct ViewNumbers: Sendable {
 
     /// Fills in the numbers that the views of this observation lack.
     mutating func number(_ groups: inout [GroupReport], by own: NodeIdentity) {
-        let (earlierTerms, earlierAges) = (terms, ages)
-        (terms, ages) = (SortedMap(), SortedMap())
+        let earlierAges = ages
+        // The group may be left out of an observation. If another node has led since, the members view tells.
+        if !terms.isEmpty {
+            for report in groups where report.view == nil { terms[report.group] = nil }
+        }
+        ages = SortedMap()
         for place in groups.indices where groups[place].view?.missing[.version] == true {
             guard var view = groups[place].view else { continue }
             let group = groups[place].group
             if view.missing[.term] {
                 needsRoster = true
                 terms[group] = term(
-                    of: group, earlierTerms[group], isConfirmed: view.confirmed, own.node)
+                    of: group, terms[group], isConfirmed: view.confirmed, own.node)
                 groups[place].term = terms[group] ?? Term(0)
                 if terms[group] == nil {
                     (groups[place].state, groups[place].leader, groups[place].view) = (

@@ -12,12 +12,22 @@ extension BrokerModule {
             #{muster_loss := {Node, Nodes, At}} -> {Node, erlang:system_time(second) - At};
             _ -> undefined
           end,
-          {VHost, Name, Nodes, Loss}.
+          {VHost, Name, Nodes, Loss, lagging(amqqueue:get_pid(Q), Nodes)}.
+
+        %% Only the writer knows which replicas lack more than the messages of ten seconds.
+        lagging(Writer, Nodes) when is_pid(Writer), node(Writer) =:= node() ->
+          Own = node(),
+          case catch erpc:call(Own, osiris_writer, query_replication_state, [Writer], 500) of
+            #{Own := {_, Newest}} = Ends ->
+              [Node || Node <- Nodes, Newest - element(2, maps:get(Node, Ends, {-1, 0})) > 10000];
+            _ -> Nodes -- [Own]
+          end;
+        lagging(_, _) -> [].
 
         %% A durable classic queue on this broker is reported like a stream with one replica. An exclusive
         %% one ends with its connection anyway.
         classics(All) ->
-          [{VHost, Name, [node()], undefined} || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue,
+          [{VHost, Name, [node()], undefined, []} || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue,
             needs(Q, node()), amqqueue:is_durable(Q), amqqueue:get_exclusive_owner(Q) =:= none,
             {VHost, Name} <- [name(Q)]].
 

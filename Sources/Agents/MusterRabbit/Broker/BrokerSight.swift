@@ -31,6 +31,8 @@ package struct BrokerSight: Hashable, Sendable {
         package var name: QueueName
         /// The brokers with a replica.
         package var nodes: [NodeID]
+        /// Those whose replicas are behind, if this broker has the writer.
+        package var lagging: [NodeID]
         /// The removed broker whose replica an agent has deleted; nil if there is none, or if the
         /// replicas have changed since.
         package var lost: NodeID?
@@ -100,9 +102,10 @@ extension BrokerSight {
 
 extension BrokerSight.Stream {
     fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(4)
+        let fields = try term.fields(5)
         name = try QueueName(fields[0], fields[1])
         nodes = try fields[2].nodes()
+        lagging = try fields[4].nodes()
         if fields[3].isUndefined { return }
         let loss = try fields[3].fields(2)
         lost = try loss[0].node()

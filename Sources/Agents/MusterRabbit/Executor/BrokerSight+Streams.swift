@@ -11,10 +11,11 @@ extension BrokerSight {
     /// The streams and classic queues with a replica on this broker.
     func protectedGroups(of own: NodeID) -> [ProtectedGroups] {
         let running = Set(connected + [own])
-        return streams.filter { $0.nodes.contains(own) }.map {
-            ProtectedGroups(
-                $0.name.group.text, copies: $0.nodes.filter(running.contains),
-                behind: $0.nodes.filter { !running.contains($0) })
+        return streams.filter { $0.nodes.contains(own) }.map { stream in
+            let current = running.subtracting(stream.lagging)
+            return ProtectedGroups(
+                stream.name.group.text, copies: stream.nodes.filter(current.contains),
+                behind: stream.nodes.filter { !current.contains($0) })
         }
     }
 

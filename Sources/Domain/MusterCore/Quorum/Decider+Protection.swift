@@ -14,7 +14,20 @@ extension Decider {
         let isOut = tombstones[change.store] != nil
         return refusal(
             for: affected.filter { !isOut || $0.copies + $0.behind == [change.node] },
-            without: change.node, since: change.began)
+            without: change.node, since: change.began) ?? unknownCopies(on: change.node)
+    }
+
+    /// The refusal if the engine may have placed copies on a server that no agent observes.
+    private func unknownCopies(on node: NodeID) -> Refusal? {
+        let isObserved = nodes.look(node) { known in
+            known.liveness == .up
+                && !known.problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
+        }
+        guard isObserved != true,
+            nodes.hasValue({ $0.inventory?.protected.contains { !$0.outlivesRemoval } ?? false }),
+            contact(with: node, limits) != nil
+        else { return nil }
+        return .protectedQuorum(node, "")
     }
 
     /// Why the node may not be held; nil if it may.
@@ -56,12 +69,24 @@ extension Decider {
 extension ClusterState {
     /// The protected groups with a copy on the node, as it and the nodes of the cluster report them.
     package func protectedGroups(on node: NodeID) -> [ProtectedGroups] {
-        var found: [ProtectedGroups] = []
+        var (found, stale): ([ProtectedGroups], [ProtectedGroups]) = ([], [])
         nodes.eachValue { known in
             guard let reported = known.inventory?.protected else { return }
             if known.identity.node != node, tombstones[known.identity.store] != nil { return }
-            found += reported.filter { $0.isOn(node) }
+            for each in reported where each.isOn(node) {
+                if known.liveness == .down, each.copies.count > 1 {
+                    stale.append(each)
+                } else {
+                    found.append(each)
+                }
+            }
         }
+        // The others know better which of them have caught up, unless the dead node alone had the data.
         return found
+            + stale.filter { old in
+                !found.contains {
+                    ($0.copies + $0.behind).sorted() == (old.copies + old.behind).sorted()
+                }
+            }
     }
 }

@@ -130,13 +130,14 @@ final class GroupContext {
         return tooEarly
     }
 
-    /// Rule 6.15: whether a server was started that may become a voter at any moment.
+    /// Rule 6.15: whether a server was started that may become a voter at any moment. If
+    /// another start is refused, the changes that would allow it go first.
     private func isAddingItself(_ seat: Seat) -> Bool {
         seat.step.added && (seat.step.name == .start || seat.step.name == .learner)
             && !seat.step.hasFailed
             && !register.has(seat.node)
             && decider.capabilities(of: group, for: seat.node).votesOnStart
-            && (seat.step.hasCommand || seat.step.name == .learner)
+            && seat.step.blocked == nil
     }
 
     /// What the engine cannot tell.

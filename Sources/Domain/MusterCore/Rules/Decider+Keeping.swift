@@ -29,10 +29,10 @@ extension Decider {
             try refuse(standalone)
             if nodes[node] == nil { throw Obstacle(.unknownNode(node)) }
             let interval = try interval(length, request)
-            try refuse(indispensable(node))
             if !request.overrides.contains(.protected) {
                 try refuse(protection(againstHoldOf: node))
             }
+            try refuse(indispensable(node))
             return [.node(.held(node, interval))]
         case .release(let node):
             try refuse(absent(node))

@@ -49,7 +49,7 @@ extension Decider {
     }
 
     /// The refusal if a leader has contact with the node: then only its agent is down.
-    private func contact(with node: NodeID, _ policy: Policy) -> Refusal? {
+    func contact(with node: NodeID, _ policy: Policy) -> Refusal? {
         func contact(in group: GroupID) -> Refusal? {
             guard let seen = evidence.group(group).view(of: node), seen.view.confirmed,
                 now - seen.heard.appended <= policy.lease, seen.leader.node != node,

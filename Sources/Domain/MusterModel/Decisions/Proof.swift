@@ -84,7 +84,7 @@ package struct Proof: Hashable, Sendable {
         if let even = Self.evenSize(Int(votersAfter)), changesSize {
             said.append("\(group.text) will have \(even)")
         }
-        if !missing.isEmpty { said.append("the proof is weaker: " + missing.sentence) }
+        if !missing.isEmpty { said.append("the proof is weaker: it lacks " + missing.names) }
         return said.isEmpty ? nil : said.joined(separator: "; ")
     }
 

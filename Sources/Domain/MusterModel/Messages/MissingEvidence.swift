@@ -49,9 +49,11 @@ package struct MissingEvidence: Hashable, Sendable {
         set { bits = newValue.reduce(0) { $0 | $1.bit } }
     }
 
+    package var names: String { values.map(\.rawValue).joined(separator: ", ") }
+
     /// The missing values, each with what follows from it.
     package var sentence: String {
-        "the engine reports "
+        "the evidence has "
             + values.map { "no \($0.rawValue) (\($0.consequence))" }.joined(separator: ", ")
     }
 }

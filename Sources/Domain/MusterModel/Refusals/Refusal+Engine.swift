@@ -20,7 +20,9 @@ extension Refusal {
         .protectedQuorum, .protection, override: .protected
     ) {
         (_, node: NodeID, names: String) in
-        "without \(node), too few copies of these protected groups work: \(names)"
+        names.isEmpty
+            ? "the server of \(node) runs, but no agent tells which protected groups it has; start or repair its agent"
+            : "without \(node), too few copies of these protected groups work: \(names)"
     }
 
     package static let protectedCopy = RefusalReason(

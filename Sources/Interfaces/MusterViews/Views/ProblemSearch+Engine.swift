@@ -23,7 +23,7 @@ extension ProblemSearch {
         }
         if short.isEmpty { return }
         add(
-            "too few copies of these protected groups work: \(short.named); check their servers with the tools of the engine"
+            "too few copies of these protected groups keep up: \(short.named)", .notice
         )
     }
 }

@@ -23,6 +23,10 @@ extension RequestOutcome {
         }
         outcome.background =
             Messages.oldData(request.action, state) ?? Messages.beforeRemoval(request.action, state)
+        if let weaker = outcome.proofs.first(where: { !$0.missing.isEmpty }) {
+            outcome.background =
+                (outcome.background.map { $0 + "; " } ?? "") + weaker.missing.sentence
+        }
         outcome.explain(state, evidence, at: moment)
         return outcome
     }

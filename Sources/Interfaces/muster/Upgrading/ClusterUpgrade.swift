@@ -124,7 +124,8 @@ struct ClusterUpgrade {
         let end = ContinuousClock.now + min(limit, .seconds(60))
         while ContinuousClock.now < end {
             let look = try await look()
-            if look.state.groups(of: node).allSatisfy(look.isHealthy) { return }
+            let isInStep = look.state.protectedGroups(on: node).allSatisfy(\.behind.isEmpty)
+            if isInStep, look.state.groups(of: node).allSatisfy(look.isHealthy) { return }
             try await Task.sleep(for: .milliseconds(500))
         }
     }

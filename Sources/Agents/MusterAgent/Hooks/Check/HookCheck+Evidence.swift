@@ -5,12 +5,12 @@ internal import MusterModel
 extension HookCheck {
     /// A value on which proofs rest.
     enum Claim: String, CaseIterable {
-        case confirmed, term, version, match, contactAge
+        case confirmed, term, version, commit, match, contactAge
 
         /// What its test needs.
         fileprivate var need: String {
             switch self {
-            case .confirmed: "servers that the hooks have started as their own processes"
+            case .confirmed, .commit: "servers that the hooks have started as their own processes"
             case .term: "a transfer of the leadership, or --founders 3"
             case .version: "a change of the members"
             case .match, .contactAge:
@@ -24,7 +24,10 @@ extension HookCheck {
 
     /// What the engine's evidence is worth; nil without any view.
     package var guarantees: String? {
-        report?.view.map { $0.missing.isEmpty ? "all" : "weaker: " + $0.missing.sentence }
+        report?.view.map {
+            $0.missing.isEmpty
+                ? "all, as far as its values are true" : "weaker: " + $0.missing.sentence
+        }
     }
 
     /// The values that `observe` prints, and that the check could not put to a test.
@@ -33,7 +36,7 @@ extension HookCheck {
         let absent = view.missing.values.map(\.rawValue)
         let open = Claim.allCases.filter { !tested.contains($0) && !absent.contains($0.rawValue) }
         let never =
-            ["commit", "changePermitted"].filter { !absent.contains($0) } + [
+            ["changePermitted"].filter { !absent.contains($0) } + [
                 "pending", "current", "protected",
             ]
         return open.map { "\($0.rawValue) was not checked; that needs \($0.need)" }
@@ -105,6 +108,10 @@ extension HookCheck {
         judge(
             .confirmed, isInvented: alone?.confirmed == true, "all other servers were stopped",
             trial)
+        let later = alone == nil ? nil : try await view(of: node, after: Self.silence / 3).1
+        judge(
+            .commit, isInvented: later != nil && later?.commit != alone?.commit,
+            "it has grown without a majority", trial)
         signal(SIGCONT, followers)
         guard followers.count > 1, !tested.contains(.term), report?.view?.missing[.term] == false
         else { return }
