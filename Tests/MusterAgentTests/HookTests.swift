@@ -52,7 +52,8 @@ struct HookTests {
             let names = Set(environment.split(separator: "\n").map { $0.prefix { $0 != "=" } })
             #expect(
                 names.subtracting(["PWD", "SHLVL", "_", "OLDPWD"]) == [
-                    "PATH", "MUSTER_CLUSTER", "MUSTER_COMMAND", "MUSTER_ACTION", "MUSTER_GROUP",
+                    "PATH", "MUSTER_STATE", "MUSTER_CLUSTER", "MUSTER_COMMAND", "MUSTER_ACTION",
+                    "MUSTER_GROUP",
                     "MUSTER_NODE", "MUSTER_STORE", "MUSTER_ADDRESS", "MUSTER_DATA",
                 ])
             let record = try JSONReader().read(try folder.bytes("in"), .input) {

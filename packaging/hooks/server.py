@@ -67,10 +67,9 @@ def main(engine: str, known: set[str], hooks: dict[str, Callable[[], Json | None
     if not OWN.rpartition(":")[2].isdigit():
         end(TRY_AGAIN, "the agent needs --address HOST:PORT, with the port for clients")
     read_settings(engine, known)
-    try:
-        print(json.dumps(hooks[ACTION]() or {}))
-    except Exception as error:
-        end(UNKNOWN, f"{type(error).__name__}: {error}")
+    # One line says more to an operator than a traceback. The exit code stays 1: the outcome is unknown.
+    sys.excepthook = lambda kind, error, _: print(f"{kind.__name__}: {error}", file=sys.stderr)
+    print(json.dumps(hooks[ACTION]() or {}))
 
 
 def split(address: str) -> tuple[str, int]:

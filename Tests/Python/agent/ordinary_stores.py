@@ -50,8 +50,9 @@ class ZooKeeper(Engine):
 
     @contextlib.contextmanager
     def connect(self, node):
+        # The callers try again, with another server.
         client = KazooClient(node.address, timeout=4, use_ssl=True, ca=self.certificate, certfile=self.certificate, keyfile=self.key)
-        client.start(timeout=3)
+        client.start(timeout=3)  # as above
         try:
             yield client
         finally:
@@ -62,6 +63,7 @@ class ZooKeeper(Engine):
         client.ensure_path("/orders")
 
     def write(self, client, text):
+        # A write without an answer does not count as acknowledged.
         client.create_async(f"/orders/{text}").get(timeout=3)
 
     def read(self, client):

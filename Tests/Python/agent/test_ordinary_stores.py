@@ -20,7 +20,7 @@ import warnings
 import stoppable
 from neighbours import Neighbours
 from ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
-from patience import free_ports, wait_for
+from patience import PATIENCE, free_ports, wait_for
 
 
 class Node:
@@ -191,7 +191,7 @@ class Story:
         founder.kill()
         for name in ("jetstream", "version-2"):
             shutil.rmtree(founder.data / name, ignore_errors=True)
-        restart = subprocess.run(["sh", founder.data / "muster-state/run"], capture_output=True, text=True, timeout=60, check=True)
+        restart = subprocess.run(["sh", founder.data / "muster-state/run"], capture_output=True, text=True, timeout=PATIENCE, check=True)
         self.assertIn("has lost its data", restart.stdout)
         print(len(acknowledged), "acknowledged writes, none lost", file=sys.stderr)
 

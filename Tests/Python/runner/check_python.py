@@ -5,6 +5,7 @@
 
 The files in unchecked.txt are older than these checks, and are left out. No file is added to that list.
 """
+import os
 import pathlib
 import re
 import subprocess
@@ -29,7 +30,9 @@ def main() -> int:
     # One by one, because programs without a suffix all have the same module name.
     commands += [["mypy", "--strict", "--cache-dir", ".build/mypy", "--follow-imports", "silent", name]
                  for name in checked if not name.startswith("Tests/")]
-    return max(subprocess.run([sys.executable, "-m", *command], cwd=ROOT, check=False).returncode for command in commands)
+    # A program finds the modules beside it.
+    return max(subprocess.run([sys.executable, "-m", *command], cwd=ROOT, check=False,
+                              env=os.environ | {"MYPYPATH": os.path.dirname(command[-1])}).returncode for command in commands)
 
 
 if __name__ == "__main__":

@@ -177,6 +177,7 @@ def of_kafka() -> list[Step]:
         Step("kafka-etcd-story", ETCD_STORIES + " two_of_five_are_lost", needs=KAFKA, environment={"MUSTER_TEST_STORY_LOG": "kafka://{kafka}"}),
         Step("kafka-stopped-for-ages", ETCD_STORIES + " the_broker_is_stopped_for_ages", needs=KAFKA),
         Step("nats-check", ORDINARY_STORES + " NatsTests -k check"),
+        Step("nats-systemd", PYTHON + "agent/test_systemd_nats.py {muster}"),
         Step("zookeeper", ORDINARY_STORES + " ZooKeeperTests"),
         Step("kafka-own-store", PYTHON + "agent/test_own_agent.py {muster}", needs=KAFKA),
         Step("kafka-bad-batches", PYTHON + "kafka_log/test_bad_batches.py {muster}", needs=KAFKA),

@@ -22,9 +22,10 @@ def status(address: str) -> dict[str, str] | None:
 
 
 def zxid(address: str) -> int:
-    """The last entry of a server that has a leader; 0 for others."""
+    """The last entry of a server that has a leader, at least 1; 0 for others."""
     with contextlib.suppress(OSError):
-        return int((status(address) or {}).get("Zxid", "0"), 16)
+        if last := (status(address) or {}).get("Zxid"):
+            return max(1, int(last, 16))
     return 0
 
 

@@ -25,15 +25,7 @@ extension Decider {
             return [
                 .removal(.rescheduled(node, due: max(removal.due, now) + delay, why: .extended))
             ]
-        case .hold(let node, let length):
-            try refuse(standalone)
-            if nodes[node] == nil { throw Obstacle(.unknownNode(node)) }
-            let interval = try interval(length, request)
-            if !request.overrides.contains(.protected) {
-                try refuse(protection(againstHoldOf: node))
-            }
-            try refuse(indispensable(node))
-            return [.node(.held(node, interval))]
+        case .hold(let node, let length): return try hold(request, node, for: length)
         case .release(let node):
             try refuse(absent(node))
             if nodes[node]?.hold == nil && nodes[node]?.drained == nil {
@@ -58,6 +50,17 @@ extension Decider {
     }
 
     // MARK: Hold and pause
+
+    private func hold(_ request: Request, _ node: NodeID, for length: Duration) throws(Obstacle)
+        -> [Event]
+    {
+        try refuse(standalone)
+        if nodes[node] == nil { throw Obstacle(.unknownNode(node)) }
+        let interval = try interval(length, request)
+        if !request.overrides.contains(.protected) { try refuse(protection(againstHoldOf: node)) }
+        try refuse(indispensable(node))
+        return [.node(.held(node, interval))]
+    }
 
     /// Holds and pauses that have expired. The events make this visible in the journal.
     func expirations() -> [Event] {

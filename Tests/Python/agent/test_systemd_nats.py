@@ -1,0 +1,76 @@
+#!/usr/bin/env python3
+"""Follows the guide for NATS on machines with systemd, whose first servers run with Debian's own unit. It needs root.
+
+  test_systemd_nats.py MUSTER      MUSTER is the built program
+"""
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import unittest
+
+import stoppable
+import systemd_machines
+import test_etcd
+from patience import wait_for
+from systemd_machines import SHARED, UNITS, Site
+from test_etcd import Muster
+from test_systemd_etcd import ROOT, Authority
+
+COMMON, SETTINGS = re.findall(r"```(?:conf|ini)\n(.*?)```", (ROOT / "docs/guides/nats.md").read_text(), re.DOTALL)
+COMMANDS = re.findall(r"`(\w+ = systemctl .*?)`", (ROOT / "docs/guides/hooks.md").read_text())
+SERVER = "muster-server@var-lib-nats"
+
+
+@unittest.skipIf(systemd_machines.lack(), systemd_machines.lack())
+class SystemdTests(unittest.TestCase):
+    def machine(self, site, authority, name):
+        machine = site.new_machine()
+        subprocess.run([ROOT / "packaging/install", test_etcd.MUSTER, machine.folder], check=True, capture_output=True)
+        for unit in [*(machine.folder / "usr/lib/systemd/system").iterdir(), UNITS / "nats-server.service"]:
+            shutil.copy(unit, machine.folder / "units")
+        authority.issue(machine, "/etc/nats/cert.pem", "/etc/nats/key.pem")
+        own = COMMON.replace("$MUSTER_ROUTES", str([f"nats://10.0.0.{number}:6222" for number in (1, 2, 3)]))
+        own = own.replace("$MUSTER_ROUTE", f'"{machine.address}:6222"').replace("$MUSTER_DATA", "/var/lib/nats")
+        rule = (machine.folder / "usr/share/muster/hooks/muster-server.rules").read_text()
+        files = {"nats/ca.pem": authority.certificate.read_text(), "nats/common.conf": COMMON, "nats/password": "PASSWORD\n",
+                 "nats-server.conf": f"server_name: {name}\n{own}", "muster/nats.conf": SETTINGS + "\n".join(COMMANDS),
+                 f"muster/agent-{name}.yaml": f"log: sqlite:{SHARED}/muster.db\ncluster: kv\ndata: /var/lib/nats\n"
+                                              f"address: {machine.address}:4222\nhooks: /usr/share/muster/hooks/nats\n",
+                 "polkit-1/rules.d/muster-server.rules": rule.replace('"muster"', '"nats"'),
+                 "systemd/system/muster-server@.service.d/user.conf": "[Service]\nUser=nats\n",
+                 "systemd/system/muster-agent@.service.d/user.conf": f"[Service]\nUser=nats\nGroup=nats\nReadWritePaths=/var/lib/nats {SHARED}\n"}
+        for path, text in files.items():
+            machine.write(f"/etc/{path}", text)
+        machine.boot()
+        machine.run(f"install -d -o nats /var/lib/nats; chown -R nats /etc/nats; systemctl enable {SERVER} muster-agent@{name}")
+        return machine
+
+    def test_a_new_machine_replaces_a_founder_and_returns_after_a_reboot(self):
+        with Muster() as muster, Site(muster.folder, test_etcd.MUSTER) as site:
+            # The agents share the manager's log as another user.
+            for file in [muster.folder, *muster.folder.glob("muster.db*")]:
+                file.chmod(0o777)
+            authority = Authority(site.folder, "ca")
+            *founders, new = machines = [self.machine(site, authority, f"n{number}") for number in (1, 2, 3, 4)]
+            for machine in founders:
+                machine.run("systemctl start nats-server")
+            for number, machine in enumerate(machines, 1):
+                machine.run(f"systemctl start muster-agent@n{number}")
+            muster.wait("kv", "node/n1=member", "node/n2=member", "node/n3=member", "node/n4=up", "group/meta=healthy")
+            muster.run("configure", "--cluster", "kv", "--voters-min", "3")
+            muster.request("replace", "n1", "--with", "n4", cluster="kv")
+            muster.wait("kv", "node/n1=removed")
+            self.assertEqual([founders[0].state("nats-server"), new.state(SERVER)], ["inactive", "active"])
+            new.reboot()
+            wait_for("the server runs again", lambda: new.state(SERVER) == "active")
+            muster.wait("kv", "group/meta=healthy")
+            self.assertEqual(muster.ask("groups")["groups"][0]["voters"], ["n2", "n3", "n4"])
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop()).resolve()
+    stoppable.main()
