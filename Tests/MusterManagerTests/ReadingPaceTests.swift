@@ -1,7 +1,15 @@
 import MusterManager
+import MusterModel
 import Testing
 
 struct ReadingPaceTests {
+    @Test func `a cluster with short time limits is read at once`() {
+        var policy = Policy()
+        #expect(ReadingPace.suits(policy))
+        policy.lease = .seconds(2)
+        #expect(!ReadingPace.suits(policy))
+    }
+
     @Test(arguments: [(10, true), (100, false)])
     func `only frequent heartbeats are collected, until another record comes`(
         _ step: Int, _ collects: Bool

@@ -1,3 +1,4 @@
+internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
 internal import MusterRuntime
@@ -20,6 +21,9 @@ final class ManagerSession: Sendable {
     private let failing = Mutex<Set<String>>([])
     /// The number of partitions of each input topic when the work on a partition began.
     private let inputCounts = Mutex<[Topic: Int32]>([:])
+
+    /// Whether `ReadingPace` suits all clusters.
+    private let mayCollect = Atomic(false)
 
     /// How long work continues after the partitions were released, so that there is no gap before
     /// the successor takes over. Two managers may work at the same time.
@@ -86,7 +90,8 @@ final class ManagerSession: Sendable {
                 mailbox.send(contentsOf: batches.map { .input(.records($0)) })
                 pace.note(
                     heartbeats: batches.reduce(0) { $0 + $1.count },
-                    hasOthers: batches.contains { $0.partition.topic != .heartbeats },
+                    hasOthers: !mayCollect.load(ordering: .relaxed)
+                        || batches.contains { $0.partition.topic != .heartbeats },
                     at: .now - start)
                 if pace.isCollecting, batches.isEmpty {
                     try await Task.sleep(for: ReadingPace.pause)
@@ -245,6 +250,7 @@ final class ManagerSession: Sendable {
     private func drive(_ start: ManagerLoop) async throws -> Outcome {
         var loop = start
         var outcome: Outcome?
+        var paceDue = Self.now
         try await withThrowingDiscardingTaskGroup { tasks in
             while outcome == nil {
                 let deadline = loop.wakeUp.map {
@@ -267,6 +273,12 @@ final class ManagerSession: Sendable {
                 try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
                 options.onTurn(loop.counts, loop.partitionCount)
                 options.onProjection?(loop.reader)
+                if Self.now < paceDue { continue }
+                paceDue = Self.now + .milliseconds(500)
+                let suits = loop.reader.clusters.allSatisfy {
+                    $0.state.policy.map(ReadingPace.suits) ?? true
+                }
+                mayCollect.store(suits, ordering: .relaxed)
             }
             tasks.cancelAll()
         }

@@ -1,3 +1,5 @@
+package import MusterModel
+
 /// When a manager reads next.
 ///
 /// Waking up for a heartbeat costs more than considering it. So while many of them arrive and nothing
@@ -12,6 +14,11 @@ package struct ReadingPace {
     package private(set) var isCollecting = false
 
     package init() {}
+
+    /// Whether a pause is negligible beside the time limits of a cluster.
+    package static func suits(_ policy: Policy) -> Bool {
+        min(policy.lease, policy.observationAgeMax) >= pause * 25
+    }
 
     /// Notes what one read has returned.
     package mutating func note(heartbeats: Int, hasOthers: Bool, at now: Duration) {
