@@ -44,13 +44,13 @@ def read_settings(engine: str, known: set[str]) -> None:
     beside = pathlib.Path(sys.argv[0]).with_name("settings")
     path = beside if beside.exists() else pathlib.Path(f"/etc/muster/{engine}.conf")
     known = known | {"config", "program", "start", "stop", "user", "password-file", "tls-authority", "tls-certificate", "tls-key"}
-    parser = configparser.ConfigParser(interpolation=None)
+    parser = configparser.ConfigParser(interpolation=None, inline_comment_prefixes=("#",))
     try:
         # It names programs, so it needs the protection of a hook.
         if path.stat().st_mode & 0o022 or path.stat().st_uid not in (0, os.geteuid()):
             raise ValueError("others may change it")
         parser.read_string("\n".join(["[hooks]", *map(str.strip, text_of(path).split("\n"))]))
-        SETTINGS.update(parser["hooks"])
+        SETTINGS.update({key: re.sub(r'^"([^"]*)"$', r"\1", value) for key, value in parser["hooks"].items() if value})
         if unknown := set(SETTINGS) - known:
             raise ValueError(f"{min(unknown)!r} is unknown; known are {', '.join(sorted(known))}")
         if missing := {"config", "user", "password-file"} - set(SETTINGS):

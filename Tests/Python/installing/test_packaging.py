@@ -121,6 +121,8 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/muster-alerts.yaml", "usr/share/muster/muster-dashboard.json", "usr/share/muster/nginx.conf",
                 "usr/share/muster/nginx-log.conf",
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
+                "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules", "usr/share/muster/hooks/nats/streams.py",
+                *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "client.py", "server.py")),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)
@@ -130,7 +132,7 @@ class InstallTests(unittest.TestCase):
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)
             for path in folder.root.rglob("*"):
                 if path.is_file():
-                    is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/"))
+                    is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/")) or path.name == "default"
                     self.assertEqual(path.stat().st_mode & 0o777, 0o755 if is_program else 0o644, path)
 
     def test_the_installed_alerts_link_to_the_installed_runbook(self):
