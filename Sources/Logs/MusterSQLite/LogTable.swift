@@ -21,13 +21,20 @@ final class LogTable {
     /// The statements for one topic. The SQL contains the name of the topic, so the name is not
     /// bound at each call, and SQLite can use the partial index for compaction.
     enum Query: Int, CaseIterable {
-        case insert, last, cut, saveCut, read, at, expired, delete, fresh, superseded, tombstones
+        case insert, insertMany, last, cut, saveCut, read, at, expired, delete, fresh, superseded,
+            tombstones
 
         func text(_ topic: Topic) -> String {
             let place = "FROM records WHERE topic = '\(topic.name)' AND partition = ?1"
             switch self {
             case .insert:
                 return "INSERT INTO records VALUES ('\(topic.name)', ?1, ?2, ?3, ?4, ?5, ?6)"
+            case .insertMany:
+                // With FAIL, SQLite keeps no journal to undo the first rows.
+                let rows = (0..<LogTable.rowsAtOnce).map {
+                    "('\(topic.name)', ?1, ?2 + \($0), ?3, ?, ?, ?)"
+                }
+                return "INSERT OR FAIL INTO records VALUES " + rows.joined(separator: ", ")
             case .last: return "SELECT offset, time \(place) ORDER BY offset DESC LIMIT 1"
             case .cut:
                 return "SELECT first, next, time, compacted FROM cuts "
@@ -97,15 +104,29 @@ final class LogTable {
         try statement.run(binding: (4, record.key), (5, headers), (6, record.value))
     }
 
-    /// The same for a record of a batch, with its headers in the form of `HeaderCoding`.
-    func insert(
-        _ view: RecordView, _ headers: [UInt8]?, at partition: TopicPartition, _ offset: Int64,
-        _ time: Timestamp
-    ) throws(LogError) {
-        let statement = try statement(.insert, partition, offset, time.milliseconds)
-        statement.bind(4, borrowing: view.key)
-        statement.bind(6, borrowing: view.value)
-        try statement.run(binding: (5, headers))
+    /// Within one statement, SQLite does not search the end of the table and of its index again.
+    private static let rowsAtOnce = 64
+
+    /// The same for the records of a batch from an index on. After an error, the transaction must not be committed.
+    func insert(_ batch: RecordBatch, from first: Int, offset: Int64, time: Timestamp)
+        throws(LogError)
+    {
+        var next = first
+        while next < batch.count {
+            let rows = batch.count - next >= Self.rowsAtOnce ? Self.rowsAtOnce : 1
+            let statement = try statement(
+                rows > 1 ? .insertMany : .insert, batch.partition, offset + Int64(next - first),
+                time.milliseconds)
+            var headers: [(Int32, [UInt8]?)] = []
+            for row in 0..<rows {
+                let (view, place) = (batch[next + row], Int32(4 + 3 * row))
+                statement.bind(place, borrowing: view.key)
+                headers.append((place + 1, HeaderCoding.encode(headersOf: batch, at: next + row)))
+                statement.bind(place + 2, borrowing: view.value)
+            }
+            try statement.bind(headers[...])
+            next += rows
+        }
     }
 
     func cut(of partition: TopicPartition) throws(LogError) -> Cut {
@@ -247,7 +268,7 @@ extension Statement {
         try bind(values[...])
     }
 
-    private func bind(_ values: ArraySlice<(Int32, [UInt8]?)>) throws(LogError) {
+    fileprivate func bind(_ values: ArraySlice<(Int32, [UInt8]?)>) throws(LogError) {
         guard let (place, value) = values.first else { return try run() }
         guard let value else {
             bindNull(place)

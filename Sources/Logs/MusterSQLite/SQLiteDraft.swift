@@ -90,24 +90,19 @@ package final class SQLiteDraft: Sendable {
     /// Adds records to their partition, after the place of its first one. It returns before they are
     /// written, and a later call reports a failure.
     package func add(_ batch: RecordBatch, from first: Int) async throws(LogError) {
-        let headers = batch.indices.map { HeaderCoding.encode(headersOf: batch, at: $0) }
         let done = Latch()
         writer.async { [self] in
             write { table, state throws(LogError) in
-                var offset = state.ends[batch.partition] ?? 1
+                let offset = state.ends[batch.partition] ?? 1
                 if state.found[batch.partition] == nil {
                     state.found[batch.partition] = max(1, try table.head(of: batch.partition).next)
                 }
                 let found = state.found[batch.partition] ?? 1
-                for index in batch.indices[first...] {
-                    if offset >= found {
-                        try table.insert(
-                            batch[index], headers[index], at: batch.partition, offset, state.time)
-                    }
-                    offset += 1
-                }
-                state.ends[batch.partition] = offset
-                if offset > found { try save(batch.bytes, table, &state) }
+                let (known, end) = (max(0, found - offset), offset + Int64(batch.count - first))
+                try table.insert(
+                    batch, from: first + Int(known), offset: offset + known, time: state.time)
+                state.ends[batch.partition] = end
+                if end > found { try save(batch.bytes, table, &state) }
             }
             done.open()
         }
@@ -190,7 +185,11 @@ package final class SQLiteDraft: Sendable {
             try table.database.execute("COMMIT; BEGIN EXCLUSIVE")
         } else if state.unsynced >= 16 << 20 {
             state.unsynced = 0
-            syncer.async { [self] in sync(descriptor) }
+            syncer.async { [self] in
+                sync(descriptor)
+                // Nobody reads these pages soon, and they would displace those of other programs.
+                posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
+            }
         }
     }
 
