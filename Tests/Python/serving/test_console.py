@@ -211,7 +211,7 @@ class StoryTests(PageCase):
         self.assertEqual(votes, [5, 5], "three voters before, two after, in both groups")
         self.picture("proof")
         flags = page.run("[...document.querySelectorAll('label.flag input')].map(each => each.dataset.key)")
-        self.assertEqual(flags, ["below-floor", "while-frozen", "damped", "held"], "those of the command")
+        self.assertEqual(flags, ["below-floor", "while-frozen", "damped", "held", "risk-protected"], "those of the command")
         page.run("document.querySelector('[data-key=below-floor]').click()")
         page.shows("remove n3: possible")
 
