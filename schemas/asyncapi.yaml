@@ -120,6 +120,8 @@ channels:
         "$ref": "#/components/messages/placeRequested"
       cancelMoveRequested:
         "$ref": "#/components/messages/cancelMoveRequested"
+      holdUntilBackRequested:
+        "$ref": "#/components/messages/holdUntilBackRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -768,6 +770,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.cancelMoveRequested.v1.json"
+    holdUntilBackRequested:
+      name: muster.holdUntilBackRequested.v1
+      title: holdUntilBackRequested
+      summary: "Allow a node to stop, and hold it until it has been away and has caught up."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.holdUntilBackRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal

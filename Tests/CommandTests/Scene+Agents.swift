@@ -74,7 +74,8 @@ extension Scene {
     ///   - cluster: another cluster than that of the scene. It has no views.
     func withHeartbeats(
         _ numbers: [Int], without silent: [Int], reaching reached: [Int] = [], index: Int? = 7,
-        of cluster: String = "orders", body: () async throws -> Void
+        of cluster: String = "orders", serverStart: (@Sendable (Int) -> Int)? = nil,
+        body: () async throws -> Void
     ) async throws {
         try await withLog { log in
             let count = try await log.partitionCounts()[.events] ?? 1
@@ -87,7 +88,12 @@ extension Scene {
                 let age = Int((ContinuousClock.now - start) / .milliseconds(1))
                 let away = Dictionary(
                     uniqueKeysWithValues: silent.map { ($0, reached.contains($0) ? 0 : age) })
-                var lines = numbers.map { (Topic.heartbeats, Self.heartbeat($0, cluster: cluster)) }
+                var lines = numbers.map {
+                    (
+                        Topic.heartbeats,
+                        Self.heartbeat($0, cluster: cluster, serverStart: serverStart?($0))
+                    )
+                }
                 if let index {
                     let view = Self.report((numbers + silent).sorted(), index: index, away: away)
                     lines.append((.events, Self.event("groupObserved", view)))

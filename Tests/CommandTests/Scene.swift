@@ -163,10 +163,14 @@ struct Scene {
     /// One heartbeat of each node.
     var heartbeats: [String] { (1...3).map { Self.heartbeat($0) } }
 
-    static func heartbeat(_ number: Int, cluster: String = "orders") -> String {
-        event(
+    static func heartbeat(_ number: Int, cluster: String = "orders", serverStart: Int? = nil)
+        -> String
+    {
+        let start = serverStart.map { #","serverStart":"\#($0)""# } ?? ""
+        return event(
             "heartbeat",
-            #"{"cluster":"\#(cluster)",\#(identity(number)),"boot":"\#(stores[number - 1])"}"#)
+            #"{"cluster":"\#(cluster)",\#(identity(number)),"boot":"\#(stores[number - 1])"\#(start)}"#
+        )
     }
 
     /// One heartbeat of each node, and a report of n1.

@@ -28,17 +28,40 @@ struct UpgradeTests {
         }
     }
 
+    /// - Returns: how often the program has restarted the server of a node.
+    private static func writeProgram(_ scene: Scene) throws -> @Sendable (Int) -> Int {
+        let program = """
+            #!/bin/sh
+            echo $MUSTER_CLUSTER/$MUSTER_NODE >> done
+            test ! -e broken && echo >> starts-$MUSTER_NODE
+            """
+        try scene.write(program, to: "restart")
+        let folder = scene.folder
+        try FileManager.default.setAttributes(
+            [.posixPermissions: 0o755], ofItemAtPath: folder.appending(path: "restart").path())
+        return { (try? Data(contentsOf: folder.appending(path: "starts-n\($0)")).count) ?? 0 }
+    }
+
+    @Test func `a node that never restarts is not upgraded`() async throws {
+        try await Scene.withManager { scene in
+            try await scene.withHeartbeats([1, 2, 3], without: []) {
+                try await eventually("the upgrade says so") {
+                    let run = try await scene.muster(
+                        "upgrade", "n3", "--id", "v2", "--run", "/bin/true", "--timeout", "3s")
+                    try #require(run.status == 6, "\(run.out) \(run.err)")
+                    return run.out.contains("has not restarted within")
+                }
+            }
+        }
+    }
+
     @Test func `an upgrade stops at the first failed node, and continues from there`() async throws
     {
         try await Scene.withManager { scene in
-            let program = "echo $MUSTER_CLUSTER/$MUSTER_NODE >> done\ntest ! -e broken\n"
-            try scene.write("#!/bin/sh\n" + program, to: "restart")
-            try FileManager.default.setAttributes(
-                [.posixPermissions: 0o755],
-                ofItemAtPath: scene.folder.appending(path: "restart").path())
+            let starts = try Self.writeProgram(scene)
             try scene.write("", to: "broken")
             let words = ["upgrade", "n3", "n2", "--id", "v2", "--run", "restart"]
-            try await scene.withHeartbeats([1, 2, 3], without: []) {
+            try await scene.withHeartbeats([1, 2, 3], without: [], serverStart: starts) {
                 for more in [[], ["--run", "restart"]] {
                     let plan = try await scene.muster.run(
                         ["upgrade", "--id", "v2", "--dry-run", "-o", "name"] + more)
@@ -54,7 +77,7 @@ struct UpgradeTests {
                 try FileManager.default.removeItem(at: scene.folder.appending(path: "broken"))
                 // A refusal is remembered under the id of its request.
                 let refused = try await scene.muster(
-                    "cancel", "n3", "--id", "upgrade-v2-n3-restarted")
+                    "cancel", "n3", "--id", "upgrade-v2-n3-done")
                 #expect(refused.status == 6, "\(refused.out)")
                 let second = try await scene.muster.run(words)
                 #expect(second.status == 0, "\(second.out) \(second.err)")

@@ -3,40 +3,13 @@ import MusterModel
 import Testing
 
 /// Rules 1.12, 2.9 and 4.10, in a group of five healthy voters.
-struct EngineLimitsTests {
+struct EngineLimitsTests: Deciding {
     private static let group = VotingGroup(count: 5, healthy: 0b11111, desired: 5)
-    private var state = Self.group.state
-    private var evidence = Self.group.evidence
+    var state = Self.group.state
+    var evidence = Self.group.evidence
     private let one = VotingGroup.name(1)
     private let two = VotingGroup.name(2)
     private let three = VotingGroup.name(3)
-
-    @discardableResult
-    private mutating func decide(_ content: Input.Content) -> [Event] {
-        let input = Input(cluster: state.id, source: .dryRun, content: content)
-        let events = state.decide(input, evidence: evidence, at: VotingGroup.now)
-        let decision = Decision(
-            at: VotingGroup.now, cause: .timer(.liveness), considered: [], evidence: nil,
-            principal: nil,
-            correlation: "", manager: ManagerIdentity(id: Identifier(high: 1, low: 1), version: ""),
-            events: events)
-        state.evolve(decision, hash: .zero)
-        return events
-    }
-
-    /// - Returns: why it is refused.
-    private mutating func ask(_ action: Request.Action, _ overrides: Request.Override...) -> Refusal
-        .Code?
-    {
-        let request = Request(
-            id: RequestID(unchecked: "r\(state.head.sequence)"),
-            principal: Principal(unchecked: "test"), reason: "",
-            validFor: .seconds(60), onlyAt: nil, overrides: overrides, action: action)
-        for case .request(.rejected(_, let refusal, _)) in decide(.request(request)) {
-            return refusal.code
-        }
-        return nil
-    }
 
     private mutating func report(_ groups: ProtectedGroups..., id: String? = nil, by node: NodeID) {
         guard let identity = state.nodes[node]?.identity else { return }
@@ -61,7 +34,10 @@ struct EngineLimitsTests {
         group.learner = NodeID(unchecked: "spare")
         (state, evidence) = (group.state, group.evidence)
         report(ProtectedGroups("s", copies: [one]), by: one)
-        for action in [hold(one), .remove(node: one), .replace(node: one, with: group.learner)] {
+        for action in [
+            hold(one), .holdUntilBack(node: one, lasting: .seconds(60)), .remove(node: one),
+            .replace(node: one, with: group.learner),
+        ] {
             #expect(ask(action) == .protectedCopy)
         }
         state.nodes.update(one) { $0.liveness = .down }

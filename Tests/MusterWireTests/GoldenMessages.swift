@@ -100,6 +100,7 @@ enum GoldenMessages {
                         CopyProgress(group: Sample.g1, bytes: 1 << 40, bytesTotal: 1 << 41),
                         CopyProgress(group: Sample.g2, bytes: 0, bytesTotal: nil),
                     ]))),
+        input("heartbeat.started", .heartbeat(Sample.startedHeartbeat)),
         input(
             "heartbeat.least",
             .heartbeat(
@@ -140,6 +141,10 @@ enum GoldenMessages {
             ("forgetRequested", .forget(node: Sample.n3), true),
             ("forgetRequested.least", .forget(node: nil), false),
             ("drainRequested", .drain(node: Sample.n3), true), ("placeRequested", .place, true),
+            (
+                "holdUntilBackRequested", .holdUntilBack(node: Sample.n3, lasting: .seconds(900)),
+                true
+            ),
             ("cancelMoveRequested", .cancelMove(group: Sample.g1), true),
             ("moveRequested", .move(group: Sample.g1, from: Sample.n1, to: Sample.n3), true),
         ]
@@ -194,6 +199,7 @@ enum GoldenMessages {
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
             ("decision.log", Sample.decision(cause, Sample.logEvents, full: false)),
             ("decision.inventory", Sample.decision(cause, Sample.inventoryEvents, full: false)),
+            ("decision.gate", Sample.gateDecision(cause)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
         ]
     }()
@@ -244,6 +250,11 @@ enum GoldenMessages {
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.spaceState)
         ),
         (
+            "snapshot.gate",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.gateState)
+        ),
+        (
             "snapshot.inventory",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
@@ -290,7 +301,7 @@ enum GoldenMessages {
     private static let laterMembers: [GoldenMessage] =
         [
             ("member.later", Sample.laterState), ("member.histories", Sample.historyState),
-            ("member.inventory", Sample.inventoryState),
+            ("member.inventory", Sample.inventoryState), ("member.gate", Sample.gateState),
         ]
         .compactMap { name, state in
             MemberRecord(state, Sample.n1).map {

@@ -40,14 +40,14 @@ extension EtcdExecutor {
     }
 
     /// The hooks, with etcd's data directory in `MUSTER_ETCD_DATA_DIR`; nil if there are none.
-    func localHooks() async -> HookExecutor? {
+    func localHooks() async -> (any ServerControl)? {
         // If the directory cannot be read, the hook fails with a better message.
         let path = (try? await disk())?.directory(in: folder.path) ?? folder.path
         return hooks?.with(["MUSTER_ETCD_DATA_DIR=" + path])
     }
 
     /// Takes the data of the node's etcd away. The server's next start uses the same directory.
-    func clear(_ work: Work, _ hooks: HookExecutor) async -> CommandOutcome {
+    func clear(_ work: Work, _ hooks: any ServerControl) async -> CommandOutcome {
         do throws(LocalProblem) {
             try await BlockingThread.run { [folder] () throws(LocalProblem) in
                 try EtcdDisk(in: folder.path, of: folder.mark).place?.note(in: folder.path)

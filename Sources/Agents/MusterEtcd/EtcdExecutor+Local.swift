@@ -53,7 +53,7 @@ extension EtcdExecutor {
 
     /// Clears the disk unless a member has its data. The agent's files may be newer than the data.
     private func clear(
-        _ work: Work, _ hooks: HookExecutor, unlessOf members: [EtcdMember]
+        _ work: Work, _ hooks: any ServerControl, unlessOf members: [EtcdMember]
     ) async -> CommandOutcome {
         // A directory that cannot be read is not cleared either.
         let owner = try? await disk().owner
@@ -71,7 +71,7 @@ extension EtcdExecutor {
     /// - Parameter own: the member; nil if this disk has none.
     private func start(
         _ work: Work, _ own: EtcdMember?, _ members: [EtcdMember],
-        _ bindings: [UInt64: EtcdBinding], _ hooks: HookExecutor
+        _ bindings: [UInt64: EtcdBinding], _ hooks: any ServerControl
     ) async -> CommandOutcome {
         guard let own else { return .failed(.preconditionFailed, "this disk is not a member") }
         if let refusal = misplaced(own, work.command, bindings) { return refusal }
@@ -117,7 +117,7 @@ extension EtcdExecutor {
 
     private func bringUp(
         _ work: Work, _ own: EtcdMember, _ members: [EtcdMember],
-        _ bindings: [UInt64: EtcdBinding], _ hooks: HookExecutor
+        _ bindings: [UInt64: EtcdBinding], _ hooks: any ServerControl
     ) async -> CommandOutcome {
         let variables = startVariables(of: own, beside: members, bindings)
         let outcome = await hooks.with(variables).carryOut(work) { _ in }
@@ -156,7 +156,7 @@ extension EtcdExecutor {
     ///
     /// - Returns: why the member cannot be started; nil if it can.
     private func makeRoom(
-        for own: EtcdMember, _ members: [EtcdMember], _ work: Work, _ hooks: HookExecutor
+        for own: EtcdMember, _ members: [EtcdMember], _ work: Work, _ hooks: any ServerControl
     ) async -> CommandOutcome? {
         let old = folder.mark.member
         if old == own.hex { return nil }

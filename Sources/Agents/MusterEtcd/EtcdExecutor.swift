@@ -16,7 +16,7 @@ internal import Synchronization
 package final class EtcdExecutor: Executor {
     let options: EtcdOptions
     let folder: NodeFolder
-    let hooks: HookExecutor?
+    let hooks: (any ServerControl)?
     let client: EtcdClient
     let state = Mutex(State())
 
@@ -42,7 +42,7 @@ package final class EtcdExecutor: Executor {
 
     /// - Parameter hooks: starts, stops and clears etcd on this machine; nil if the agent cannot do
     ///   this.
-    package init(options: EtcdOptions, folder: NodeFolder, hooks: HookExecutor?) {
+    package init(options: EtcdOptions, folder: NodeFolder, hooks: (any ServerControl)?) {
         self.options = options
         self.folder = folder
         self.hooks = hooks
@@ -61,7 +61,19 @@ package final class EtcdExecutor: Executor {
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
         var seen = try await observeServer()
         if !seen.blank { seen.problems = (seen.problems + (await slowProblems())).limited }
+        if seen.member != nil { seen.serverStart = await serverStart() }
         return seen
+    }
+
+    /// When the process of the server began, in milliseconds; nil if its metrics do not say it.
+    private func serverStart() async -> UInt64? {
+        let name = "process_start_time_seconds ".utf8
+        // Without it, a restart is noticed only if the server is seen stopped.
+        let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
+        guard let line = metrics?.utf8.split(separator: 10).last(where: { $0.starts(with: name) }),
+            let seconds = Double(Substring(line.dropFirst(name.count)))
+        else { return nil }
+        return UInt64(exactly: (seconds * 1000).rounded())
     }
 
     private func observeServer() async throws(ExecutorProblem) -> NodeObservation {

@@ -16,7 +16,7 @@ package final class EtcdNode: Executor {
 
     private static let proofAgeMax = Duration.seconds(30)
 
-    package init(options: EtcdOptions, folder: NodeFolder, hooks: HookExecutor?) {
+    package init(options: EtcdOptions, folder: NodeFolder, hooks: (any ServerControl)?) {
         etcd = EtcdExecutor(options: options, folder: folder, hooks: hooks)
         etcd.client.expect(nil, at: options.endpoint)
     }

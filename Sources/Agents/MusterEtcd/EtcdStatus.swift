@@ -13,6 +13,7 @@ struct EtcdStatus: Hashable, Sendable {
     /// The last entry that it knows to be committed.
     var index: UInt64
     var applied: UInt64
+    var isLearner: Bool
     /// The version of the server, for example `3.5.30`; empty if it does not say it.
     var version: String
     /// What the member reports as wrong, in its words, such as active alarms. The separate API for
@@ -27,6 +28,7 @@ struct EtcdStatus: Hashable, Sendable {
         index = try object.member("raftIndex")?.integer() ?? 0
         term = try object.member("raftTerm")?.integer() ?? 0
         applied = try object.member("raftAppliedIndex")?.integer() ?? index
+        isLearner = try object.member("isLearner")?.bool() ?? false
         version = try object.member("version")?.string() ?? ""
         errors = try object.member("errors").map([String].init(reading:)) ?? []
     }

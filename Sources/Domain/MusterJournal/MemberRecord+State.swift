@@ -21,8 +21,25 @@ extension MemberRecord {
         livenessSince = known.livenessSince
         address = known.address
         zone = known.zone
+        groups = Self.entries(of: node, known, in: state)
+        isFresh = known.blank && known.groups.isEmpty && state.engine == nil && state.groups.isEmpty
+        removalDue = known.removal?.due
+        // A refused join does not matter after a request has added the node.
+        let isIn = membership != .known && membership != .removed
+        let ofJoining: [Refusal.Code] = [.notListed, .tombstoned, .learnerSlot]
+        let refused = state.standingRefusal(of: node).flatMap {
+            isIn && ofJoining.contains($0.code) ? nil : $0
+        }
+        refusal = known.conflict ?? refused
+        problems = known.problems
+        inventory = state.inventory(of: known)
+    }
+
+    private static func entries(of node: NodeID, _ known: NodeState, in state: ClusterState)
+        -> [GroupEntry]
+    {
         var entries = SortedMap<GroupID, GroupEntry>()
-        let (present, listed) = (store, known.groups)
+        let (present, listed) = (known.identity.store, known.groups)
 
         for group in state.groups(of: node) {
             let entry = state.groups.look(group) { known -> GroupEntry? in
@@ -42,16 +59,6 @@ extension MemberRecord {
             let entry = GroupEntry(group: group, role: nil, leader: false, sync: nil)
             entries.update(group, default: entry) { $0.sync = sync }
         }
-        groups = entries.values
-        removalDue = known.removal?.due
-        // A refused join does not matter after a request has added the node.
-        let isIn = membership != .known && membership != .removed
-        let ofJoining: [Refusal.Code] = [.notListed, .tombstoned, .learnerSlot]
-        let refused = state.standingRefusal(of: node).flatMap {
-            isIn && ofJoining.contains($0.code) ? nil : $0
-        }
-        refusal = known.conflict ?? refused
-        problems = known.problems
-        inventory = state.inventory(of: known)
+        return entries.values
     }
 }

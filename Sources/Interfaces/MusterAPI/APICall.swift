@@ -78,6 +78,9 @@ package struct APICall: Hashable, Sendable {
     /// Creates a call of a command without arguments and options.
     init(_ word: String) { words = [word] }
 
+    /// Creates a call that the server makes itself.
+    init(words: [String]) { self.words = words }
+
     /// Runs the command, and returns its exit code and its results.
     func results(
         by program: Program, on log: SharedLog

@@ -21,6 +21,7 @@ struct StatedObservation {
         // A hook whose views have names may print anything else as its id.
         plain.id = try? object.member("id").map(NodeID.init(reading:))?.text
         protected = try object.member("protected").map([StatedProtection].init(reading:))
+        plain.serverStart = try object.member("serverStart")?.integer()
         let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
         plain.problems = warnings.map { NodeProblem(.other, $0) }
         plain.space = try object.member("space").map(DiskSpace.init(reading:))

@@ -138,7 +138,9 @@ extension AgentLoop {
             $0.group < $1.group
         }
         guard soft.count < 2 * Self.reportsUnderWayMax else { return }
-        sendSoftly([.heartbeat(Heartbeat(identity: identity, boot: boot, copies: copies))])
+        var heartbeat = Heartbeat(identity: identity, boot: boot, copies: copies)
+        heartbeat.serverStart = seen?.serverStart
+        sendSoftly([.heartbeat(heartbeat)])
     }
 
     /// If so many messages are in progress, the log does not answer, and no more reports are sent.

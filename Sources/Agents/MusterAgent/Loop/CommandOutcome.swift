@@ -49,6 +49,8 @@ package struct NodeObservation: Hashable, Sendable {
     package var id: String?
     /// The groups that the engine places itself, one by one; nil if they are not known now.
     package var protected: [ProtectedGroups]?
+    /// Differs after each start of the node's server; nil if it is not known now.
+    package var serverStart: UInt64?
     /// What is wrong with the node now.
     package var problems: [NodeProblem]
     /// The space of the node's disk; nil if placement should not rely on it.

@@ -14,6 +14,8 @@ package struct HTTPExchange: Sendable {
     private let body: String?
     private let limit: Duration
     private let security: TLSFiles
+    /// Nil: GET, or POST with a body.
+    package var method: String?
 
     /// - Parameters:
     ///   - body: the text to post; nil for a GET.
@@ -85,6 +87,7 @@ package struct HTTPExchange: Sendable {
             // No proxy, whatever the environment says.
             set(CURLOPT_PROXY, ""),
             body == nil ? CURLE_OK : set(CURLOPT_COPYPOSTFIELDS, body),
+            set(CURLOPT_CUSTOMREQUEST, method),
             // 0 would be no limit.
             set(CURLOPT_TIMEOUT_MS, Int(max(1, limit.milliseconds))),
             // When the time is over, a name lookup goes on without us.

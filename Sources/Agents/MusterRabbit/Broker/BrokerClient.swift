@@ -41,6 +41,12 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
     }
 
+    /// A number that differs after each start of the broker.
+    func start() async throws(ErlangProblem) -> UInt64 {
+        let answer = try await call("started", .list([]))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in try answer.count() }
+    }
+
     /// The groups of all quorum queues of the cluster.
     func groups() async throws(ErlangProblem) -> Set<GroupID> {
         let answer = try await call("names", .list([]))

@@ -13,7 +13,7 @@ package enum BrokerModule {
     /// `observe`: the broker, and all quorum queues with a member on it. Of each other node, only its
     /// own broker is asked, because a frozen one delays every answer.
     private static let observation = #"""
-        -export([observe/1, names/1, record/1, claim/1, change/1, release/1, held/1,
+        -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
           forget/1, join/1, sizes/1]).
 
         %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
@@ -64,6 +64,10 @@ package enum BrokerModule {
         %% Between `rabbitmq-upgrade drain` and `revive`.
         is_in_maintenance(Node) ->
           (catch rabbit_maintenance:is_being_drained_local_read(Node)) =:= true.
+
+        %% Differs after each start, also after `stop_app` and `start_app`.
+        started(_) ->
+          erlang:phash2({os:getpid(), erlang:system_info(creation), whereis(rabbit_sup)}, 1 bsl 32).
 
         names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
 

@@ -52,11 +52,7 @@ package final class RabbitExecutor: Executor {
         try checkDisk(sight)
         try await noteData()
         let roster = try await roster()
-        var problems = memory.withLock {
-            sight.problems(of: options.node, among: roster, after: $0)
-        }
-        // A broker that is being started joins the others then.
-        if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
+        var problems = problems(of: sight, among: roster)
         problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
@@ -84,12 +80,25 @@ package final class RabbitExecutor: Executor {
             groups: reports.sorted { $0.group < $1.group },
             member: isBlank ? nil : sight.disk, problems: problems)
         addSpace(to: &seen)
+        // The next observation reports a broker that has just stopped.
+        seen.serverStart = try? await client.start()
         seen.protected = sight.protectedGroups(of: options.node)
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
             seen.deleted = await deleted(list, roster)
         }
         return seen
+    }
+
+    private func problems(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>)
+        -> [NodeProblem]
+    {
+        var problems = memory.withLock {
+            sight.problems(of: options.node, among: roster, after: $0)
+        }
+        // A broker that is being started joins the others then.
+        if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
+        return problems
     }
 
     private func engine(_ cluster: String?) -> EngineIdentity? {

@@ -4,9 +4,10 @@ internal import MusterModel
 // and its servers are stopped at the end.
 
 extension Decider {
-    /// Judges the proposals about a node, its change, and what is wanted of its servers and its disk.
+    /// Judges the hold of a node, its proposals, its change, and what is wanted of its servers and its disk.
     func judgeChange(of node: NodeID, _ listen: Listener) {
-        guard isManaged, listen(.proposals(node), .settled(unless: endedProposals(of: node)))
+        guard listen(.hold(node), verdict(onHoldOf: node)), isManaged,
+            listen(.proposals(node), .settled(unless: endedProposals(of: node)))
         else {
             return
         }

@@ -29,7 +29,7 @@ extension ClusterState {
             .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
             .syncChanged,
             .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
-            .inventoryChanged:
+            .inventoryChanged, .stopAllowed, .wentAway:
             // These change only the state of the node.
             break
         }
@@ -65,7 +65,7 @@ extension ClusterState {
         new.trail = old.trail
         new.returned = at
         new.roleIsSet = old.roleIsSet
-        new.hold = old.hold
+        (new.hold, new.plannedStop) = (old.hold, old.plannedStop)
         new.isAdmitted = old.isAdmitted
         new.drained = old.drained
         new.flaps = old.flaps

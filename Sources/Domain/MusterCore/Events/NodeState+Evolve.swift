@@ -31,9 +31,13 @@ extension NodeState {
         case .conflictEnded: (conflict, conflictStart) = (nil, nil)
         case .logAccepted: (regressed, refused, notes) = (nil, nil, [])
         case .matchNoted(_, _, let matches): note(matches, at: now)
-        case .held(_, let interval): hold = interval
+        case .held(_, let interval): (hold, plannedStop) = (interval, nil)
+        case .stopAllowed(_, let start):
+            plannedStop = PlannedStop(identity: identity, serverStart: start)
+        case .wentAway: plannedStop?.awaySince = now
         case .released(_, let why):
             hold = nil
+            if why != .back { plannedStop = nil }
             if why == .request { drained = nil }
         case .drained: drained = drained ?? now
         case .syncChanged(_, let group, let status): sync[group] = status

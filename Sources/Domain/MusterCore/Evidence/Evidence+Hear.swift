@@ -30,6 +30,7 @@ extension Evidence {
             copies: heartbeat.copies.map {
                 NodeEvidence.Copy(progress: $0, moved: heard.appended)
             })
+        nodes.update(node) { $0.serverStart = heartbeat.serverStart }
         return true
     }
 
@@ -162,6 +163,7 @@ extension NodeEvidence {
         }
         boot = heartbeat.boot
         heard = new
+        if let stated = heartbeat.serverStart { serverStart = stated }
         if heartbeat.copies.isEmpty {
             if !copies.isEmpty { copies = [] }
             return true

@@ -8,6 +8,7 @@ final class EvidenceReader {
     private var isSearching = false
     private var hasReadGap = false
     private var hasReadBehind = false
+    private var hasReadServerStart = false
     /// Which nodes were read, by position in the evidence; empty before the first one.
     private var nodes: [Bool] = []
     /// Keys are positions in the evidence.
@@ -29,7 +30,7 @@ final class EvidenceReader {
     /// Begins another decision, for which nothing was read yet.
     func forget() {
         if !isUsed { return }
-        (isUsed, hasReadGap, hasReadBehind) = (false, false, false)
+        (isUsed, hasReadGap, hasReadBehind, hasReadServerStart) = (false, false, false, false)
         for place in nodes.indices { nodes[place] = false }
         if !groups.isEmpty { groups = SortedMap() }
     }
@@ -60,6 +61,12 @@ final class EvidenceReader {
     /// The evidence about a node; nil if there is none.
     func node(_ node: NodeID) -> NodeEvidence? { look(node) { copy $0 } }
 
+    /// The last stated start of a node's server; nil if there is none.
+    func serverStart(of node: NodeID) -> UInt64? {
+        hasReadServerStart = true
+        return look(node) { $0.serverStart } ?? nil
+    }
+
     /// Reads the evidence about a node in place; nil if there is none.
     func look<Result>(_ node: NodeID, _ body: (borrowing NodeEvidence) -> Result) -> Result? {
         isUsed = true
@@ -88,7 +95,9 @@ final class EvidenceReader {
         if hasReadGap { read.gap = evidence.gap }
         if hasReadBehind { read.behind = evidence.behind }
         for place in nodes.indices where nodes[place] {
-            _ = read.nodes.append(evidence.nodes.keys[place], evidence.nodes.values[place])
+            var known = evidence.nodes.values[place]
+            if !hasReadServerStart { known.serverStart = nil }
+            _ = read.nodes.append(evidence.nodes.keys[place], known)
         }
         for (place, reading) in groups {
             let part = reading.part(of: evidence.groups.values[place])

@@ -4,7 +4,7 @@ internal import MusterModel
 
 extension GroupContext {
     /// The newest leader's view, if it is not outdated.
-    private var freshView: GroupEvidence.Observation? {
+    var freshView: GroupEvidence.Observation? {
         guard let observation, observation.term >= seen.termMax,
             now - observation.heard.appended <= reportAgeMax
         else { return nil }

@@ -132,7 +132,7 @@ final class GroupContext {
 
     /// Rule 6.15: whether a server was started that may become a voter at any moment. If
     /// another start is refused, the changes that would allow it go first.
-    private func isAddingItself(_ seat: Seat) -> Bool {
+    func isAddingItself(_ seat: Seat) -> Bool {
         seat.step.added && (seat.step.name == .start || seat.step.name == .learner)
             && !seat.step.hasFailed
             && !register.has(seat.node)
@@ -144,7 +144,7 @@ final class GroupContext {
     var missing: MissingEvidence { observation?.view.missing ?? MissingEvidence() }
 
     /// The refusal if the command for another seat has no outcome yet.
-    private var busy: Refusal? {
+    var busy: Refusal? {
         for seat in seats where seat.node != mover {
             if isAddingItself(seat) {
                 return .changeInFlight(

@@ -12,14 +12,19 @@ extension ClusterState {
         var result: [Subject] = heard == nil ? [.liveness] : []
         let disputed = unusualGroups { $0.disputed != nil }
         result += disputed.filter { heard?.contains($0) ?? true }.map(Subject.seats)
-        guard case .some = policy else { return result }
+        guard case .some = policy else {
+            nodes.eachValue { if $0.isHeldUntilBack { result.append(.change($0.identity.node)) } }
+            return result
+        }
 
         var ofNodes: [Subject] = []
         for (node, known) in nodes {
             if known.removal != nil && (heard == nil || isMember(node)) {
                 result.append(.removal(node))
             }
-            if changes.place(holding: node) != nil || isCandidate(known, heard) {
+            if changes.place(holding: node) != nil || known.isHeldUntilBack
+                || isCandidate(known, heard)
+            {
                 ofNodes.append(.change(node))
             }
         }

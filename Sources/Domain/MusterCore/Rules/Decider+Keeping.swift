@@ -26,9 +26,12 @@ extension Decider {
                 .removal(.rescheduled(node, due: max(removal.due, now) + delay, why: .extended))
             ]
         case .hold(let node, let length): return try hold(request, node, for: length)
+        case .holdUntilBack(let node, let length):
+            return try allowStop(request, of: node, for: length)
         case .release(let node):
             try refuse(absent(node))
             if nodes[node]?.hold == nil && nodes[node]?.drained == nil {
+                if nodes[node]?.cameBack == true { return [] }
                 throw Obstacle(.notHeld(node))
             }
             return [.node(.released(node, why: .request))] + restartedDeadline(of: node)
@@ -79,7 +82,7 @@ extension Decider {
     }
 
     /// A hold or a pause that begins now.
-    private func interval(_ length: Duration, _ request: Request) throws(Obstacle) -> Interval {
+    func interval(_ length: Duration, _ request: Request) throws(Obstacle) -> Interval {
         let limit = Interval.lengthMax
         if length <= .zero || length > limit {
             throw Obstacle(.outOfRange(length.milliseconds, limit))
@@ -93,11 +96,7 @@ extension Decider {
         for group in groups.keys where cluster.isVoter(node, in: group) {
             let context = GroupContext(self, group, mover: node)
             if let unusable = context.unusable, !unusable.code.isPassing { return unusable }
-            let rest = context.healthyVoters.filter { $0 != node }
-            let (count, needed) = (context.voters.count, Proof.quorum(of: context.voters.count))
-            if rest.count < needed {
-                return .quorumBesidesHeld(in: group, node, rest, count, rest.count, needed)
-            }
+            if let refusal = context.shortage(without: node) { return refusal }
         }
         return nil
     }

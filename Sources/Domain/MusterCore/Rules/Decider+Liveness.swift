@@ -13,6 +13,8 @@ extension Decider {
             if !first.isEmpty { return first }
             if let events = answerGap(policy) { return events }
             if let events = guardAgainstBlindness(policy) { return events }
+        } else if case let ended = expirations(), !ended.isEmpty {
+            return ended
         }
         // Liveness is evaluated without a policy, too. Then it has no consequences.
         let policy = limits

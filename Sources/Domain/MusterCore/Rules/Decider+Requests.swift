@@ -30,7 +30,7 @@ extension Decider {
             return try moveReplica(request, of: group, from: old, to: new)
         case .drain(let node): return try drain(request, node)
         case .configure, .cancel, .cancelMove, .extend, .hold, .release, .place, .pause, .resume,
-            .adopt,
+            .adopt, .holdUntilBack,
             .forget:
             return completed(request).after(try settle(request))
         }
@@ -79,7 +79,7 @@ extension Decider {
     /// because the override would not help.
     func untouchable(_ request: Request) -> Refusal? {
         switch request.action {
-        case .hold, .release: return nil
+        case .hold, .holdUntilBack, .release: return nil
         default: break
         }
         guard let node = request.action.node, !request.overrides.contains(.held),

@@ -22,6 +22,8 @@ package enum Matter: Hashable, Sendable {
     case placement
     /// The requests that wait until a node has no replica.
     case drain(NodeID)
+    /// A hold that ends when its node is back.
+    case hold(NodeID)
 
     init(_ seat: Seat) { self = .seat(seat.node, seat.group) }
 
@@ -30,7 +32,7 @@ package enum Matter: Hashable, Sendable {
         switch self {
         case .seat(_, let group): group
         case .dispute(let group), .move(let group), .replicas(let group): group
-        case .liveness, .removal, .proposals, .change, .placement, .drain: nil
+        case .liveness, .removal, .proposals, .change, .placement, .drain, .hold: nil
         }
     }
 }
@@ -51,6 +53,7 @@ extension Matter: Comparable {
             case .replicas: (7, nil)
             case .placement: (8, nil)
             case .drain(let node): (9, node)
+            case .hold(let node): (10, node)
             }
         return (kind, group ?? GroupID(unchecked: ""), node ?? NodeID(unchecked: ""))
     }

@@ -21,6 +21,10 @@ package enum Event: Hashable, Sendable {
     package enum ReleaseReason: String, CaseIterable, Hashable, Sendable {
         case request
         case expired
+        /// The node has been away, and has caught up.
+        case back
+        /// The node has returned without its data, and needs a replacement.
+        case diskLost
     }
 }
 

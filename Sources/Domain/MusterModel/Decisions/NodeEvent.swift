@@ -42,6 +42,10 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case drained(NodeID, by: Principal, request: RequestID? = nil)
     /// Automation ignores the node until the end of the interval.
     indirect case held(NodeID, Interval)
+    /// The hold that has just begun ends when the node is back.
+    indirect case stopAllowed(NodeID, serverStart: UInt64?)
+    /// The server of such a node has stopped or restarted.
+    case wentAway(NodeID)
     case released(NodeID, why: Event.ReleaseReason)
     indirect case joinRefused(NodeID, store: StoreID, Refusal)
     /// The join is complete.
@@ -62,7 +66,7 @@ package enum NodeEvent: Hashable, Sendable {
             .stopAnnounced(let node), .leaveAnnounced(let node, _), .suspected(let node, _, _),
             .down(let node, _), .returned(let node), .seenUp(let node, _),
             .refused(let node, _, _), .identityConflict(let node, _), .conflictEnded(let node),
-            .logAccepted(let node),
+            .logAccepted(let node), .stopAllowed(let node, _), .wentAway(let node),
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _), .joinRefused(let node, _, _), .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),

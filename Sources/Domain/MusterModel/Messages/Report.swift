@@ -124,6 +124,8 @@ package struct Heartbeat: Hashable, Sendable {
     package var identity: NodeIdentity
     package var boot: BootID
     package var copies: [CopyProgress]
+    /// Differs after each start of the node's server; nil if it is not known now.
+    package var serverStart: UInt64?
 
     package init(identity: NodeIdentity, boot: BootID, copies: [CopyProgress]) {
         self.identity = identity

@@ -48,6 +48,8 @@ package struct Request: Hashable, Sendable {
         case extend(node: NodeID, by: Duration)
         /// Hold the node for maintenance.
         case hold(node: NodeID, lasting: Duration)
+        /// Allow the node to stop, and hold it until it is back.
+        case holdUntilBack(node: NodeID, lasting: Duration)
         case release(node: NodeID)
         /// Move the replicas of a node to other nodes. It stays in the cluster.
         case drain(node: NodeID)
@@ -107,7 +109,7 @@ extension Request.Action {
         case .add(let node, _, _, _), .remove(let node), .cancel(let node), .extend(let node, _),
             .promote(let node), .demote(let node), .transfer(_, let node), .replace(let node, _),
             .hold(let node, _), .release(let node), .retry(let node), .drain(let node),
-            .move(_, let node, _):
+            .move(_, let node, _), .holdUntilBack(let node, _):
             node
         case .adopt(let node), .forget(let node): node
         }

@@ -57,6 +57,8 @@ package struct NodeEvidence: Hashable, Sendable {
     package var copies: [Copy]
     /// Another process with the node's name that was heard after this one; nil if there was none.
     package var rival: Rival?
+    /// The last stated start of its server; nil if none was stated.
+    package var serverStart: UInt64?
 
     /// Another process with the same name: an older start, the same start again, or one with
     /// another disk.

@@ -92,6 +92,11 @@ extension NodeState {
         _modify { yield &fields.own.value.leaving }
     }
 
+    package var plannedStop: PlannedStop? {
+        get { fields.shared.value.plannedStop }
+        _modify { yield &fields.own.value.plannedStop }
+    }
+
     package var hold: Interval? {
         get { fields.shared.value.hold }
         _modify { yield &fields.own.value.hold }

@@ -35,6 +35,7 @@ package struct NodeState: Hashable, Sendable {
         @usableFromInline var leaving = false
         /// The hold of the node. It has no effect after its end.
         @Boxed var hold: Interval?
+        @Boxed var plannedStop: PlannedStop?
         /// The flap score (rule 3.8).
         @usableFromInline var flaps = FlapScore()
         @Boxed var conflict: Refusal?

@@ -10,6 +10,9 @@ extension Heartbeat: WireObject {
         )
         try field("boot", &boot, "The process.")
         try field("copies", &copies, default: [], "The copies to the node in progress.")
+        try field(
+            "serverStart", &serverStart, since: 5,
+            "A number that differs after each start of the node's server; absent if unknown.")
     }
 }
 

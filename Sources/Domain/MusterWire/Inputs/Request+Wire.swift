@@ -54,7 +54,7 @@ extension Request.Action: WireUnion {
         .release(node: .zero), .pause(lasting: Interval.lengthDefault), .resume,
         .retry(node: .zero), .approve(.zero), .adopt(node: nil), .forget(node: nil),
         .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
-        .cancelMove(group: .zero),
+        .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Interval.lengthDefault),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -74,6 +74,12 @@ extension Request.Action: WireUnion {
                 "Hold a node for maintenance: automation ignores it until the time is over.")
             try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
             field.set(&self, to: .hold(node: node, lasting: duration))
+        case .holdUntilBack(var node, var duration):
+            try field.kind(
+                "muster.holdUntilBackRequested.v1", &node,
+                "Allow a node to stop, and hold it until it has been away and has caught up.")
+            try field("lasting", keeping: &duration, "The longest duration, at most 86,400,000.")
+            field.set(&self, to: .holdUntilBack(node: node, lasting: duration))
         case .release(var node):
             try field.kind(
                 "muster.releaseRequested.v1", &node,

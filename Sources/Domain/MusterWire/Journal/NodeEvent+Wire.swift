@@ -16,6 +16,7 @@ extension NodeEvent: EventPart {
         .removed(.zero, store: .zero, reason: .request), .strayObserved(.zero, .zero),
         .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero), .spaceObserved(.zero, nil),
         .logAccepted(.zero), .inventoryChanged(.zero, .zero),
+        .stopAllowed(.zero, serverStart: nil), .wentAway(.zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -28,6 +29,13 @@ extension NodeEvent: EventPart {
         case .syncChanged, .drained, .held, .released, .forgotten, .joinRefused, .joined, .removed:
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
+        case .stopAllowed(var node, var start):
+            try field.kind("stopAllowed", &node, "It may stop. Its hold ends when it is back.")
+            try field("serverStart", &start, "The start of its server; absent if unknown.")
+            field.set(&self, to: .stopAllowed(node, serverStart: start))
+        case .wentAway(var node):
+            try field.kind("nodeWentAway", &node, "Its server has stopped, as its hold allows.")
+            field.set(&self, to: .wentAway(node))
         case .inventoryChanged(var node, var inventory):
             try field.kind("inventoryChanged", &node, "Its agent reports another inventory.")
             try field("inventory", &inventory, "The ids of its members, and its protected groups.")
@@ -156,7 +164,7 @@ extension NodeEvent: EventPart {
             field.set(&self, to: .held(node, interval))
         case .released(var node, var why):
             try field.kind("nodeReleased", &node, "The hold has ended.")
-            try field("why", &why, "Whether a request ended it, or its time was over.")
+            try field("why", &why, "What has ended it.")
             field.set(&self, to: .released(node, why: why))
         case .forgotten(var node):
             try field.kind("nodeForgotten", &node, "It is not shown any more. Tombstones stay.")

@@ -30,6 +30,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var listener: UInt64?
     /// Nil if its agent has reported none.
     package var inventory: Inventory?
+    /// Whether its disk is blank, and the cluster has had no data up to this decision.
+    package var isFresh = false
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -143,6 +145,9 @@ extension MemberRecord: WireObject {
         )
         try field(
             "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
+        try field(
+            "fresh", &isFresh, since: 5, default: false,
+            "Whether its disk is blank, and the cluster has had no data up to this decision.")
     }
 }
 

@@ -45,6 +45,7 @@ extension NodeEvidence: WireKeyed, WireMapValue {
             "rival", &rival,
             "The newest record of another process with the node's name: an older start, the same start again, or another store; absent if there is none."
         )
+        try field("serverStart", &serverStart, since: 5, "The last stated start of its server.")
     }
 }
 

@@ -52,6 +52,7 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("space", &space, since: 5, "The space of its disk; absent if unknown.")
         try field(
             "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
+        try field("plannedStop", &plannedStop, since: 5, "The stop that its last hold allows.")
     }
 
     /// What the node has reported itself.

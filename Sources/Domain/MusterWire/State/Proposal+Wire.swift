@@ -51,3 +51,13 @@ extension Blindness: WireObject {
         try field("of", &of, "The number of its nodes, or the allowed lag in milliseconds.")
     }
 }
+
+extension PlannedStop: WireObject {
+    package static var zero: Self { Self(identity: .zero, serverStart: nil) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try identity.visit(&field)
+        try field("serverStart", &serverStart, "The start of its server; absent if unknown.")
+        try field("awaySince", &awaySince, "When its stop was seen; absent if it was not.")
+    }
+}

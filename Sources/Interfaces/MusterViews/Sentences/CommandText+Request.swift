@@ -34,6 +34,8 @@ extension CommandText {
             ("replace", [node.text], newcomer.map { ["--with", $0.text] } ?? [])
         case .cancel(let node): ("cancel", [node.text], [])
         case .extend(let node, let by): ("extend", [node.text], ["--by", time(by)])
+        case .holdUntilBack(let node, let lasting):
+            ("hold", [node.text], ["--until-back", "--for", time(lasting)])
         case .hold(let node, let lasting): ("hold", [node.text], ["--for", time(lasting)])
         case .release(let node): ("release", [node.text], [])
         case .cancelMove(let group): ("cancel", [], ["--group", group.text])

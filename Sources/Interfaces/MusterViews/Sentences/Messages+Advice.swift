@@ -56,7 +56,10 @@ extension Messages {
         var leaving: NodeID?
         if case .remove(let node) = action { leaving = node }
         if case .replace(let node, let other) = action, other != node { leaving = node }
-        if case .hold(let node, _) = action, case let own = state.protectedGroups(on: node),
+        var held: NodeID?
+        if case .hold(let node, _) = action { held = node }
+        if case .holdUntilBack(let node, _) = action { held = node }
+        if let node = held, case let own = state.protectedGroups(on: node),
             !own.isEmpty
         {
             return "\(node.text): these protected groups have a copy there: \(own.named)"

@@ -52,8 +52,7 @@ extension Messages {
                 + (replaced.map { ", with a new disk instead of \($0)" } ?? "") + ")"
         case .groupsChanged(let node, _, let groups):
             "\(node.text) has " + (groups.isEmpty ? "no group" : counted(groups.count, "group"))
-        case .groupsAdded(let identity, _, let added):
-            "\(identity.node.text) lists \(added.difference)"
+        case .groupsAdded(let who, _, let added): "\(who.node.text) lists \(added.difference)"
         case .problemsChanged(let node, let problems): words(problems, of: node)
         case .spaceObserved(let node, let space): words(space, of: node)
         case .stopAnnounced(let node): "\(node.text) reports that it stops"
@@ -80,20 +79,25 @@ extension Messages {
             "the server of \(node.text) leads no separate group \(group.text) any more"
         case .strayAccepted(let node, let group):
             "\(group.text) continues with the members that \(node.text) reports"
-        case .matchNoted(let node, _, let matches):
-            "the last known entries of \(node.text): "
-                + matches.map { "\($0.group.text) \($0.index)" }.joined(separator: ", ")
+        case .matchNoted(let node, _, let matches): words(matches, of: node)
         case .joined(let node): "\(node.text) has joined"
         case .removed(let node, _, let reason): "\(node.text) was removed (\(reason.rawValue))"
         case .syncChanged(let node, let group, let status):
             "the copy of \(group.text) on \(node.text): \(sync(status))"
         case .held(let node, let interval): "\(node.text) is held \(words(interval))"
+        case .stopAllowed(let node, _): "\(node.text) may stop; its hold ends when it is back"
+        case .wentAway(let node): "the server of \(node.text) has stopped, as its hold allows"
         case .released(let node, .request): "\(node.text) is released from its hold or its drain"
         case .released(let node, let why): "the hold of \(node.text) has ended (\(why.rawValue))"
         case .forgotten(let node): "\(node.text) is forgotten"
         case .drained(let node, let principal, _):
             "\(principal.text) drains \(node.text): its replicas move to other nodes"
         }
+    }
+
+    private static func words(_ matches: [LogMatch], of node: NodeID) -> String {
+        "the last known entries of \(node.text): "
+            + matches.map { "\($0.group.text) \($0.index)" }.joined(separator: ", ")
     }
 
     private static func words(_ problems: [NodeProblem], of node: NodeID) -> String {

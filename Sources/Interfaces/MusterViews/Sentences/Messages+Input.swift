@@ -55,6 +55,7 @@ extension Messages {
             "replace \(node.text)" + (newcomer.map { " with \($0.text)" } ?? "")
         case .cancel(let node): "cancel the change of \(node.text)"
         case .extend(let node, let by): "postpone the removal of \(node.text) by \(length(by))"
+        case .holdUntilBack(let node, _): "hold \(node.text) until it is back"
         case .hold(let node, let lasting): "hold \(node.text) for \(length(lasting))"
         case .release(let node): "release \(node.text)"
         case .cancelMove(let group): "cancel the move of \(group.text)"

@@ -99,6 +99,9 @@ extension Messages {
         case .strayObserved: "a view counts only if it can follow from the known configuration"
         case .strayAccepted:
             "a group goes on without most of its voters only if they confirm no leader of their own"
+        case .stopAllowed: "a node may stop if every group can do without it, given all holds"
+        case .released(_, .back): "a hold until back ends when the node has caught up again"
+        case .released(_, .diskLost): "a hold until back does not delay the repair of a lost disk"
         case .released(_, .expired): expiryRule
         case .matchNoted:
             "Muster records the last known log entry of a silent node; if the node comes back with "
@@ -110,7 +113,7 @@ extension Messages {
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
             .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted,
-            .inventoryChanged:
+            .inventoryChanged, .wentAway:
             nil
         }
     }

@@ -13,7 +13,7 @@ package struct ClusterSnapshot {
     ///
     /// A reader is always slightly late. With short leases it would otherwise see all nodes as
     /// unhealthy. If no heartbeat arrived for three leases, the time is `now`.
-    private let healthTime: Timestamp
+    package let healthTime: Timestamp
     /// The health of the groups, if it was computed in advance.
     private var known = SortedMap<GroupID, GroupHealth>()
 

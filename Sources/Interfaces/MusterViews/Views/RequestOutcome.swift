@@ -56,7 +56,7 @@ package struct RequestOutcome: ResultObject {
     /// Whether suggested commands name the cluster: it is one of several, or this command named it.
     package var namesCluster = false
     /// Whether nothing had to be changed.
-    var isIdle = false
+    package var isIdle = false
     package var position: Position?
 
     package init(cluster: ClusterID, request: Request, _ word: Word, isDry: Bool = false) {

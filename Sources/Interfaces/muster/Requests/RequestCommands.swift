@@ -190,29 +190,6 @@ enum RequestCommands {
 
     // MARK: Automation
 
-    private static let lasting = CommandOption(
-        "for", value: "TIME", .duration, "the duration, at most 24h", default: "1h")
-
-    private static let hold = command(
-        "hold", "protect a node from automatic changes during maintenance",
-        discussion: """
-            A held node is not promoted or removed, does not become leader, and does not count as \
-            healthy in proofs about other nodes. Muster refuses a hold if a group would have no \
-            majority of other healthy voters. A hold ends automatically. Requests to change a held \
-            node need --held.
-            """,
-        examples: [
-            .init("hold n3 --for 30m --reason \"new disk\"", "protect n3 for half an hour"),
-            .init("hold n3 --dry-run", "check whether the groups work without n3"),
-        ],
-        options: [lasting, RequestOptions.protected]
-    ) { call in try nodes(call).map { .hold(node: $0, lasting: length(call)) } }
-
-    private static let release = command(
-        "release", "end the hold of a node, or use it for replicas again",
-        examples: [.init("release n3 --reason done", "end the hold of n3")]
-    ) { call in try nodes(call).map { .release(node: $0) } }
-
     private static let drain = command(
         "drain", "move the replicas of a node to other nodes, and keep it in the cluster",
         discussion: """
@@ -259,30 +236,6 @@ enum RequestCommands {
         ],
         arguments: []
     ) { _ in [.place] }
-
-    private static let pause = command(
-        "pause", "pause the automatic changes of a cluster",
-        discussion: """
-            Changes in progress continue, and requests are still accepted. A pause ends \
-            automatically. Removal delays then start again from zero.
-            """,
-        examples: [
-            .init(
-                "pause --for 2h --reason \"data centre move\"",
-                "pause automatic changes for two hours")
-        ],
-        arguments: [], options: [lasting]
-    ) { call in [.pause(lasting: length(call))] }
-
-    private static let resume = command(
-        "resume", "resume the automatic changes of a cluster",
-        examples: [.init("resume --reason \"move done\"", "resume automatic changes")],
-        arguments: []
-    ) { _ in [.resume] }
-
-    private static func length(_ call: Invocation) -> Duration {
-        call.duration(lasting.name) ?? Interval.lengthDefault
-    }
 
     private static let retry = command(
         "retry", "retry the stalled change of a node immediately",
@@ -360,7 +313,7 @@ enum RequestCommands {
     // MARK: Building blocks
 
     /// A command that sends requests. Most have nodes as arguments, and a request for each.
-    private static func command(
+    static func command(
         _ name: String, _ summary: String, discussion: String = "", examples: [Command.Example],
         arguments: [CommandArgument] = [CommonOptions.nodes], options: [CommandOption] = [],
         actions: @escaping @Sendable (Invocation) throws -> [Request.Action]

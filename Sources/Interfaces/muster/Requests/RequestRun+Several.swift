@@ -29,7 +29,12 @@ extension RequestRun {
             outcomes = try await together(runs)
         } else {
             for run in runs where outcomes.allSatisfy({ $0.exitCode == .ok }) {
-                outcomes.append(try await run.outcome())
+                if case .holdUntilBack = run.request.action, isWaiting {
+                    let gate = StopGate(run: run, patience: StopGate.patience(of: call))
+                    outcomes.append(try await gate.outcome())
+                } else {
+                    outcomes.append(try await run.outcome())
+                }
             }
         }
         try show(outcomes, call)

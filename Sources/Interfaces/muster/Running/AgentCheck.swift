@@ -41,11 +41,12 @@ enum AgentCheck {
             examples: agent.examples + [
                 .init("agent --check --hooks /etc/muster/hooks", "check the programs for commands")
             ],
-            options: agent.options + [check, changeRunning] + sizes,
+            options: agent.options + [check, changeRunning] + sizes + EtcdErrands.options,
             exitCodes: agent.exitCodes + [.unhealthy],
             result: .page(CheckReport.self, rows: "findings", name: "hook")
         ) { call in
             if call.flag(check.name) { return try await run(call) }
+            if let code = try await EtcdErrands.run(call) { return code }
             return try await agent.run?(call) ?? .ok
         }
     }()

@@ -122,6 +122,7 @@ enum AgentCommand {
                 ? missingNode
                 : CommandError.usage("--data is missing", advice: "name the node's data directory")
         }
+        if let code = try await EtcdRun.keep(call, node: named, data: given) { return code }
         let engine = try EngineChoice.make(call, data: given)
         let data = engine?.folder ?? given
         guard let node = try engine?.name(named) ?? named else { throw missingNode }
@@ -134,7 +135,8 @@ enum AgentCommand {
         // A leaving node has its own time limit. A second signal ends it at once.
         let limit: Duration? = call.flag("leave") ? nil : .seconds(30)
         return try await call.withExistingLog { log in
-            try await monitoring.run("agent", on: log, stopLimit: limit) {
+            let others = try engine?.services(call, of: node, RosterReader(log, of: cluster)) ?? []
+            try await monitoring.run("agent", on: log, stopLimit: limit, beside: others) {
                 let folder = try await open(data, for: owner, call, log)
                 try await Agent(
                     log: log, settings: settings, folder: folder,

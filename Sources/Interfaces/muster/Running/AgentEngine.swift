@@ -35,10 +35,15 @@ protocol AgentEngine {
     func executor(
         _ hooks: HookExecutor?, of node: NodeID, in cluster: ClusterID
     ) -> @Sendable (NodeFolder, any EventLog) -> any Executor
+
+    /// What runs beside the agent.
+    func services(_ call: Invocation, of node: NodeID, _ roster: RosterReader) throws -> [Service]
 }
 
 extension AgentEngine {
     var folder: String? { nil }
+
+    func services(_ call: Invocation, of node: NodeID, _ roster: RosterReader) -> [Service] { [] }
 
     /// The name of the option that selects the engine.
     static var selector: String { options[0].name }

@@ -40,7 +40,7 @@ enum ManagerCommand {
                 flag: "allow-short-removal-delay",
                 summary: "accept removal delays below 60 s, for tests and demonstrations",
                 isSetting: true),
-        ] + ListenOptions.monitoring + LogServer.options,
+        ] + ListenOptions.monitoring + LogServer.options + KubernetesServices.options,
         exitCodes: [.notPermitted, .interrupted, .terminated]
     ) { call in
         try confirmNewLog(call)
@@ -73,7 +73,11 @@ enum ManagerCommand {
                 try Task.checkCancellation()
                 return log
             }
-            let server = try LogServer.services(call, shared)
+            var server = try LogServer.services(call, shared)
+            if server.isEmpty, KubernetesServices.isWanted(call) {
+                server = [Service("log") { await shared.run() }]
+            }
+            server += try KubernetesServices.services(call, shared)
             try await monitoring.run(
                 "manager", on: log, beside: server, own: LogServer.securityOfMonitoring(call)
             ) { try await manager.run() }

@@ -25,14 +25,14 @@ enum ServeCommand {
                 "serve on all networks"),
         ],
         options: [ListenOptions.console(isSetting: true)] + ListenOptions.further
-            + LogServer.options,
+            + LogServer.options + KubernetesServices.options,
         exitCodes: [.notPermitted, .notFound, .interrupted, .terminated]
     ) { call in
         StopSignalWatch.succeedUntilWatched()
         let servesLog = try servesLog(call)
         let tokens = servesLog ? nil : try tokens(call)
-        let writes = servesLog || tokens != nil
-        if writes, let url = call.text("log"), url.hasPrefix("https:") {
+        let writes = servesLog || tokens != nil || KubernetesServices.isWanted(call)
+        if servesLog || tokens != nil, let url = call.text("log"), url.hasPrefix("https:") {
             // Everybody would write under the name of this server's credential.
             throw CommandError.of(RemoteLog.indirect(url))
         }
@@ -42,7 +42,8 @@ enum ServeCommand {
         do {
             if servesLog {
                 try await log.openNow()
-                try await call.run(LogServer.services(call, log) { call.supervisor?.tell(.ready) })
+                let server = try LogServer.services(call, log) { call.supervisor?.tell(.ready) }
+                try await call.run(server + KubernetesServices.services(call, log))
             } else {
                 try await run(call, log, tokens)
             }
@@ -95,6 +96,7 @@ enum ServeCommand {
             call.supervisor?.tell(.ready)
         }
         // A signal stops the services properly from here on, so who reads the note may send one.
-        try await call.run(console.services(server, begin: begin))
+        try await call.run(
+            console.services(server, begin: begin) + KubernetesServices.services(call, log))
     }
 }

@@ -72,21 +72,18 @@ struct ClusterUpgrade {
         let begun = try await look()
         if begun.state.nodes[node]?.hold?.reason != reason {
             try check(begun, node)
-            try await moveLeaderships(of: node, begun)
-            try await waitForOthers(of: node)
-            say("\(node.text): is held")
-            try await ask(.hold(node: node, lasting: min(limit * 2, Interval.lengthMax)))
+        } else if begun.state.nodes[node]?.isHeldUntilBack == false {
+            // The hold of an earlier version of this command would not end by itself.
+            try await ask(.release(node: node))
         }
-        let restarted = request("restarted", node, begun.state)
-        if !hasCompleted(restarted, begun.state) {
-            say("\(node.text): \(program?.path ?? "") restarts the node")
-            try await program?.run(node, begun.state, call, limit: limit)
-            // This records in the journal that the program was run.
-            try await ask(
-                .hold(node: node, lasting: min(limit * 2, Interval.lengthMax)), as: restarted)
-        }
+        let hold = run(.holdUntilBack(node: node, lasting: min(limit * 2, Interval.lengthMax)))
+        try succeed(await StopGate(run: hold, patience: min(limit, .seconds(60))).outcome())
+        say("\(node.text): is held")
+        say("\(node.text): \(program?.path ?? "") restarts the node")
+        try await program?.run(node, begun.state, call, limit: limit)
         say("\(node.text): is catching up")
-        try await waitUntilWell(node)
+        try await waitUntilBack(node)
+        // This records in the journal that the node is upgraded.
         try await ask(.release(node: node), as: request("done", node, try await look().state))
         say("\(node.text): is upgraded")
     }
@@ -103,62 +100,29 @@ struct ClusterUpgrade {
         }
     }
 
-    private func moveLeaderships(of node: NodeID, _ look: ClusterSnapshot) async throws {
-        for (group, register) in look.state.groups where register.leader == node {
-            let healthy = look.provable(of: group)?.healthy ?? []
-            let able = healthy.filter { $0 != node && look.state.nodes[$0]?.hold == nil }
-            // An upgraded node can keep the leadership until the end.
-            guard let next = able.first(where: { isDone($0, look.state) }) ?? able.first else {
-                throw Obstacle("leads \(group.text), and no other voter can become leader")
-            }
-            say("\(node.text): \(next.text) takes over \(group.text)")
-            try await ask(.transfer(group: group, to: next))
-        }
-    }
-
-    /// Waits until every voter of the node's groups is healthy. A new leader shows that with its
-    /// second view. Before that, a hold would be refused.
-    ///
-    /// After the time limit, the refusal of the hold explains the problem.
-    private func waitForOthers(of node: NodeID) async throws {
-        let end = ContinuousClock.now + min(limit, .seconds(60))
-        while ContinuousClock.now < end {
-            let look = try await look()
-            let isInStep = look.state.protectedGroups(on: node).allSatisfy(\.behind.isEmpty)
-            if isInStep, look.state.groups(of: node).allSatisfy(look.isHealthy) { return }
-            try await Task.sleep(for: .milliseconds(500))
-        }
-    }
-
-    /// Waits until the node is up and healthy in all its groups, according to evidence after its
-    /// restart.
-    private func waitUntilWell(_ node: NodeID) async throws {
-        let end = ContinuousClock.now + limit
+    /// Waits until the manager has seen that the node was away and has caught up.
+    private func waitUntilBack(_ node: NodeID) async throws {
+        let begin = ContinuousClock.now
         while true {
-            var look = try await look()
-            let restarted = look.state.nodes[node]?.hold?.since ?? .zero
-            // Held nodes never count as healthy.
-            look.state.nodes.update(node) { $0.hold = nil }
-            let behind = look.state.groups(of: node).first { group in
-                guard let health = look.provable(of: group), health.voters.contains(node) else {
-                    return false
-                }
-                let seen = look.evidence?.groups[group]?.view?.heard.appended ?? .zero
-                return seen <= restarted || !health.healthy.contains(node)
-            }
-            let heard = look.evidence?.nodes[node]?.heard.appended ?? .zero
-            let isUp = look.state.nodes[node]?.liveness == .up && heard > restarted
-            if isUp, behind == nil { return }
-            if ContinuousClock.now >= end {
+            let known = try await look().state.nodes[node]
+            if known?.cameBack == true { return }
+            guard let known, let stop = known.plannedStop else {
                 throw Obstacle(
-                    isUp
-                        ? "has not caught up in \(behind?.text ?? "its groups") within "
-                            + Messages.length(limit)
-                        : "has not returned within \(Messages.length(limit))")
+                    "its hold has ended before it was back; see `muster why \(node.text)`")
+            }
+            let isUp = known.liveness == .up && !known.stopAnnounced
+            let isUnchanged = isUp && stop.awaySince == nil
+            let patience = isUnchanged ? min(limit, Self.restartLimit) : limit
+            if .now - begin >= patience {
+                let lack = isUnchanged ? "restarted" : isUp ? "caught up" : "returned"
+                throw Obstacle("has not \(lack) within \(Messages.length(patience))")
             }
             try await Task.sleep(for: .milliseconds(500))
         }
     }
+
+    /// How long after the program a restart may begin. `shutdown -r` waits for a minute.
+    private static let restartLimit = Duration.seconds(120)
 
     // MARK: Requests
 
@@ -197,11 +161,17 @@ struct ClusterUpgrade {
     ///
     /// - Throws: `Obstacle` if the request is not completed.
     private func ask(_ action: Request.Action, as id: RequestID? = nil) async throws {
+        try succeed(await run(action, as: id).outcome())
+    }
+
+    private func run(_ action: Request.Action, as id: RequestID? = nil) -> RequestRun {
         let request = Request(
             id: id ?? RequestOptions.randomID(), principal: principal, reason: reason,
             validFor: Request.validityDefault, onlyAt: nil, overrides: overrides, action: action)
-        let run = RequestRun(call: call, request: request, limit: .seconds(60))
-        let outcome = try await run.outcome()
+        return RequestRun(call: call, request: request, limit: .seconds(60))
+    }
+
+    private func succeed(_ outcome: RequestOutcome) throws {
         if outcome.exitCode != .ok { throw Obstacle(outcome.sentence) }
     }
 

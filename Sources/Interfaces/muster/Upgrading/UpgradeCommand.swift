@@ -8,14 +8,14 @@ enum UpgradeCommand {
     static let command = Command(
         "upgrade", "restart nodes one after another, for example with a new version",
         discussion: """
-            For each node, Muster transfers its leaderships, holds the node, runs PROGRAM to \
-            restart it, waits until it has caught up in all its groups, and releases it. The next \
+            For each node, Muster runs `hold --until-back`, runs PROGRAM to restart it, and waits \
+            until it has been away and has caught up in all its groups. The next \
             node follows only if the cluster has no problem. Without NODE, the command upgrades \
             all members, leaders last.
 
             PROGRAM gets the name of the node in MUSTER_NODE, its cluster in MUSTER_CLUSTER and \
             its address in MUSTER_ADDRESS. It must end with exit code 0 after the restart. It may \
-            run twice for a node if this command was interrupted.
+            run again for the node at which this command has stopped.
 
             The command ends with exit code 6 at the first problem. When the problem is solved, \
             repeat the same command. It continues where it stopped, because --id identifies the \

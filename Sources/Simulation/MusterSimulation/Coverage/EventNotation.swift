@@ -64,6 +64,7 @@ package enum EventNotation {
         case .spaceObserved(let node, let space):
             "\(node) " + (space.map { "\($0.free >> 30) of \($0.total >> 30)" } ?? "-")
         case .held(let node, let interval): "\(node) for \(length(interval))"
+        case .stopAllowed(let node, _), .wentAway(let node): "\(node)"
         case .released(let node, let why): "\(node) \(why.rawValue)"
         case .removed(let node, _, let reason): "\(node) \(reason.rawValue)"
         case .matchNoted(let node, _, let matches):

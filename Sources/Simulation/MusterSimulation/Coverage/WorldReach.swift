@@ -17,6 +17,8 @@ package enum WorldReach {
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
         "nodeGroupsAdded": "the groups of a node fit into its announcement",
+        "nodeWentAway": "only people of worlds with --weak hold a node until it is back",
+        "stopAllowed": "only people of worlds with --weak hold a node until it is back",
         "sizeObserved": "no agent of a world reports space",
         "spaceObserved": "no agent of a world reports space",
     ].merging(old(OldEvent.kinds)) { own, _ in own }

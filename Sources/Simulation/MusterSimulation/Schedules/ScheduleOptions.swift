@@ -51,6 +51,8 @@ package struct ScheduleOptions: Sendable {
     package var missing = MissingEvidence()
     /// Whether the leader says which members have caught up, and nobody tells an index.
     package var judgesMembers = false
+    /// Whether people hold nodes until they are back.
+    var usesGate = false
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])

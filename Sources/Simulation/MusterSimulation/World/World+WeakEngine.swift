@@ -18,6 +18,7 @@ extension ScheduleOptions {
             capabilities = Capabilities(learnersMax: 0)
             capabilities.votesOnStart = dice.happens(perMille: 600)
         }
+        usesGate = dice.happens(perMille: 700)
     }
 }
 

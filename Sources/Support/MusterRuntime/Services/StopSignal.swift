@@ -92,7 +92,7 @@ package final class StopSignalWatch {
 
     /// Whether the process ignores the signal. The parent may want this process to survive the
     /// terminal, like `nohup`.
-    private static func isIgnored(_ number: Int32) -> Bool {
+    package static func isIgnored(_ number: Int32) -> Bool {
         var action = sigaction()
         sigaction(number, nil, &action)
         let ignored = unsafeBitCast(SIG_IGN, to: Int.self)

@@ -1,7 +1,7 @@
 internal import MusterModel
 internal import MusterRuntime
 
-extension HookExecutor {
+extension ServerControl {
     /// Takes the server's data out of the data directory, and the hook does what else is necessary.
     /// The data is kept aside, unless the command allows to delete it. No other file is touched.
     ///
@@ -13,7 +13,9 @@ extension HookExecutor {
         (stopping.command.action, clearing.command.action) = (.stopMember, .prepareNode)
         let told: String?
         do throws(LocalProblem) {
-            if try await BlockingThread.run(folder.holdsNoData) == false, await isRunning() {
+            if try await BlockingThread.run(folder.holdsNoData) == false,
+                await isRunning() || restartsServer
+            {
                 let outcome = await carryOut(stopping) { _ in }
                 guard case .succeeded = outcome else { return outcome }
             }

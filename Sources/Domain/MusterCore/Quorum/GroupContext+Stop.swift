@@ -1,0 +1,61 @@
+internal import MusterModel
+
+// Rule 7.11: whether a group can do without a voter for a while, and whether it has it again.
+extension GroupContext {
+    /// The refusal if the healthy voters beside this one are no majority.
+    func shortage(without node: NodeID) -> Refusal? {
+        let rest = healthyVoters.filter { $0 != node }
+        let needed = Proof.quorum(of: voters.count)
+        return rest.count < needed
+            ? .quorumBesidesHeld(in: group, node, rest, voters.count, rest.count, needed) : nil
+    }
+
+    /// Why the server of the node may not stop now; nil if it may. A change in flight may take
+    /// another voter away, so its outcome comes first.
+    func refuseStop(of node: NodeID) -> Refusal? {
+        // Its own command may give it a vote.
+        let isComing = seats.contains {
+            $0.node == node && $0.want == .voter && ($0.step.hasCommand || isAddingItself($0))
+        }
+        if isComing, let busy = GroupContext(decider, group, mover: nil).busy { return busy }
+        let votes = voters.contains(node) || register.voters.contains(node)
+        return !votes || hasNoVote(from: node) ? nil : unusable ?? shortage(without: node)
+    }
+
+    /// Whether the voter is proved to be out already. That is more than unhealthy: one that lags,
+    /// or whose agent is silent or asks a wrong server, may be part of the majority.
+    private func hasNoVote(from node: NodeID) -> Bool {
+        guard let latest = freshView, latest.view.confirmed else {
+            let isEmpty = nodes.look(node) { known in
+                known.blank && known.groups.isEmpty
+                    && register.member(node)?.isOn(known.identity.store) == false
+            }
+            let hangs = nodes[node]?.problems.contains { $0.code == .serverSilent } == true
+            return isEmpty == true || ownState(node) == .stopped || hangs && condition == .lost
+        }
+        let reached = voters.filter {
+            lastContact(with: $0).map { latest.heard.appended - $0 <= policy.lease } ?? false
+        }
+        if reached.contains(node) { return false }
+        // Otherwise it may be coming back just when the group needs it.
+        let staying = reached.count {
+            nodes[$0]?.stopAnnounced != true && !cluster.isHeld($0, at: now)
+        }
+        return staying >= Proof.quorum(of: voters.count) || ownState(node) == .stopped
+    }
+
+    /// Whether the voter is healthy by reports from after that moment.
+    func hasAgain(_ node: NodeID, since moment: Timestamp) -> Bool {
+        guard freshView?.view.confirmed == true, healthyVoters.contains(node),
+            let contact = lastContact(with: node)
+        else { return false }
+        return contact > moment
+    }
+
+    /// When the leader of the newest view last reached the member; nil if it does not say.
+    private func lastContact(with node: NodeID) -> Timestamp? {
+        guard let observation else { return nil }
+        let age = observation.leader.node == node ? .zero : view(of: node)?.contactAge
+        return age.map { observation.heard.appended - $0 }
+    }
+}

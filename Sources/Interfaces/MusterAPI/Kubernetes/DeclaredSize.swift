@@ -1,0 +1,163 @@
+import MusterCommandLine
+import MusterCore
+import MusterModel
+import MusterRuntime
+
+/// Makes the members of a cluster the pods that a StatefulSet declares. It only sends requests, one at a
+/// time, so every step has the usual proofs. The gate keeps a surplus pod until its member is removed.
+actor DeclaredSize {
+    private let set: String
+    private let api: KubernetesAPI
+    private let cluster: ClusterCommands
+    /// The options of `configure` for a log in which the cluster has no policy, and for each start.
+    private let policy: [String]
+    private let logger: Logger
+
+    private var isConfigured = false
+    /// When the id of the cluster is written again, because a tool may replace the ConfigMap.
+    private var nextNote = ContinuousClock.now
+    /// Why the last round has done nothing; nil if nothing was in its way.
+    private var obstacle: String?
+    /// The steps that were requested and are still wanted. Their pauses grow.
+    private var attempts: [Step: (next: ContinuousClock.Instant, pause: Duration)] = [:]
+
+    private struct Step: Hashable {
+        let command: String
+        let node: NodeID
+    }
+
+    init(
+        of set: String, _ api: KubernetesAPI, _ cluster: ClusterCommands, policy: [String],
+        logger: Logger
+    ) {
+        self.set = set
+        self.api = api
+        self.cluster = cluster
+        self.policy = policy
+        self.logger = logger
+    }
+
+    /// Whether the pod is of a set that was scaled to 0. All members stay, and no quorum is wanted.
+    func isShutDown(_ pod: String) async throws -> Bool {
+        if ordinal(of: pod) == nil { return false }
+        return try await api.replicas(of: set) == 0
+    }
+
+    /// Why a pod beyond the declared size may not go yet; nil for other pods, and if it may.
+    func whyItStays(_ pod: String) async throws -> String? {
+        guard let place = ordinal(of: pod), let size = try await api.replicas(of: set),
+            place >= size,
+            let state = try await cluster.state(), Self.takesPart(NodeID(unchecked: pod), state)
+        else { return nil }
+        return "\(set) shrinks to \(size) pods, and the member \(pod) is removed before its pod"
+            + (obstacle.map { "; \($0)" } ?? "")
+    }
+
+    /// Works until the task is cancelled.
+    func run() async {
+        while !Task.isCancelled {
+            // A cancellation ends the wait, and the condition of the loop sees it.
+            try? await Task.sleep(for: .seconds(2))
+            let found: String?
+            do {
+                found = try await advance()
+            } catch {
+                found = ClusterCommands.sentence(error)
+            }
+            // Ages in a sentence change with every round.
+            if let found, found.filter({ !$0.isNumber }) != obstacle?.filter({ !$0.isNumber }) {
+                logger.warning("the declared size waits: \(found)")
+            }
+            obstacle = found
+        }
+    }
+
+    /// - Returns: what is in the way; nil if nothing is.
+    private func advance() async throws -> String? {
+        guard let state = try await cluster.state() else { return nil }
+        if let engine = state.engine, .now >= nextNote {
+            nextNote = .now + .seconds(30)
+            try await api.set("formed", to: engine.cluster, in: set)
+        }
+        guard isConfigured, let limits = state.policy else { return try await configure() }
+        guard let size = try await api.replicas(of: set) else {
+            return "there is no StatefulSet \(set)"
+        }
+        guard (Int(limits.votersMin)...Int(limits.votersMax)).contains(size) else {
+            return "the policy allows \(limits.votersMin) to \(limits.votersMax) voters"
+        }
+        let steps = steps(to: size, state)
+        attempts = attempts.filter { steps.contains($0.key) || state.changes[$0.key.node] != nil }
+        if state.pause != nil { return steps.isEmpty ? nil : "automation is paused" }
+        var first: String?
+        for step in steps where attempts[step].map({ .now >= $0.next }) ?? true {
+            guard let refusal = try await take(step, size, state) else { return nil }
+            first = first ?? refusal
+        }
+        return first
+    }
+
+    private func configure() async throws -> String? {
+        let (words, reason) = (["configure"] + policy, "the settings of \(set)")
+        if let refusal = try await cluster.run(words + ["--dry-run"], because: reason).refusal {
+            return refusal
+        }
+        let refusal = try await cluster.run(words, because: reason).refusal
+        isConfigured = refusal == nil
+        // Only the manager refuses a short removal delay, and each refusal is in the journal.
+        if let refusal {
+            logger.error("the policy is not accepted: \(refusal)")
+            try await Task.sleep(for: .seconds(60))
+        }
+        return refusal
+    }
+
+    /// What brings the cluster closer to that size, the most urgent first.
+    private func steps(to size: Int, _ state: ClusterState) -> [Step] {
+        // A new log knows a member whose pod is gone only from its group.
+        let members = state.groups.values.flatMap { $0.configuration?.members.map(\.node) ?? [] }
+        let pods = Set(state.nodes.keys + members)
+            .compactMap { node in ordinal(of: node.text).map { (place: $0, node: node) } }
+            .sorted { $0.place < $1.place }
+        let wanted = pods.filter { $0.place < size }.map(\.node)
+        let surplus = pods.filter { $0.place >= size }.map(\.node).reversed()
+        let running = state.changes.values.filter { !$0.isStalled }
+        let missing = wanted.filter { node in
+            running.isEmpty && state.changes[node] == nil && state.nodes[node]?.liveness == .up
+                && state.nodes[node]?.stopAnnounced == false
+                && !state.groups.keys.allSatisfy { state.isVoter(node, in: $0) }
+        }
+        let leaving = surplus.filter { node in
+            Self.takesPart(node, state) && !running.contains(where: \.kind.isRemoval)
+        }
+        let gone = surplus.filter {
+            !Self.takesPart($0, state) && state.nodes[$0]?.liveness == .down
+        }
+        return missing.map { Step(command: state.isMember($0) ? "promote" : "add", node: $0) }
+            + leaving.map { Step(command: "remove", node: $0) }
+            + gone.map { Step(command: "forget", node: $0) }
+    }
+
+    /// A dry run comes first, so that refusals do not fill the journal.
+    private func take(_ step: Step, _ size: Int, _ state: ClusterState) async throws -> String? {
+        let reason = "\(set) declares \(size) pods"
+        // The gate holds a surplus pod like any other, but it does not come back.
+        let isSurplus = ordinal(of: step.node.text) ?? 0 >= size
+        let isHeld = isSurplus && state.nodes[step.node]?.isHeldUntilBack == true
+        let words = [step.command] + (isHeld ? ["--held"] : [])
+        let dry = try await cluster.run(words + ["--dry-run"], step.node.text, because: reason)
+        if let refusal = dry.refusal { return refusal }
+        let pause = min(attempts[step].map { $0.pause * 2 } ?? .seconds(10), .seconds(600))
+        attempts[step] = (.now + pause, pause)
+        let outcome = try await cluster.run(words, step.node.text, because: reason)
+        return outcome.code == .timedOut ? nil : outcome.refusal
+    }
+
+    private static func takesPart(_ node: NodeID, _ state: ClusterState) -> Bool {
+        state.isMember(node) || state.changes[node]?.isStalled == false
+    }
+
+    private func ordinal(of name: String) -> Int? {
+        name.hasPrefix(set + "-") ? Int(name.dropFirst(set.count + 1)) : nil
+    }
+}

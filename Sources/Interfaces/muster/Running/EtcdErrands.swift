@@ -1,0 +1,35 @@
+import MusterAgent
+import MusterCommandLine
+import MusterEtcd
+import MusterRuntime
+
+/// What `muster agent` does for its etcd at once and without a log, beside the running agent.
+enum EtcdErrands {
+    private static let ready = CommandOption(
+        flag: "ready",
+        summary: "only ask whether the server of --etcd is a voter that has caught up")
+    private static let force = CommandOption(
+        flag: "force-new-cluster",
+        summary: "after a majority is lost for good: restart the server of --etcd-run as the only "
+            + "member; no other server may keep its data")
+    static let options = [ready, force]
+
+    /// Nil if the options ask for none.
+    static func run(_ call: Invocation) async throws -> ExitCode? {
+        guard let errand = options.first(where: { call.flag($0.name) }) else { return nil }
+        if call.text("etcd") == nil { throw CommandError.usage("--\(errand.name) needs --etcd") }
+        let trouble = try await EtcdEngine(call, data: "").server.whyNotReady()
+        if errand.name == ready.name {
+            if let trouble { throw CommandError(.unhealthy, "not ready: \(trouble)") }
+            return .ok
+        }
+        if trouble == nil { throw CommandError(.conflict, "the cluster has a majority") }
+        guard let data = call.text("data"), let mark = NodeFolder.mark(in: data),
+            !NodeFolder.holdsNoData(data, of: mark, EtcdDisk.engine)
+        else { throw CommandError(.conflict, "--data has no data of a member") }
+        let outcome = await KeeperOrders(in: data).with([KeptEtcd.force + "=true"]).restartServer()
+        guard case .succeeded = outcome else { throw CommandError(.failed, "\(outcome.detail)") }
+        call.output.note("etcd is started as the only member; see `muster status`")
+        return .ok
+    }
+}
