@@ -65,7 +65,7 @@ class DockerTests(unittest.TestCase):
         # All later stages are based on this one, and the default target is the same image.
         self.assertEqual({words[0] for words in stages[2:]}, {stages[1][-1]})
         self.assertEqual(stages[-1], [stages[1][-1]])
-        self.assertEqual([words[0] for words in self.words("USER")], ["10001", "root", "10001"])
+        self.assertEqual([words[0] for words in self.words("USER")], ["10001", "root", "10001", "root", "10001"])
 
     def test_the_health_check_of_the_broker_only_connects(self):
         kind, *command = self.compose["services"]["kafka"]["healthcheck"]["test"]

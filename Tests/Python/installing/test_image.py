@@ -41,16 +41,33 @@ class ImageTests(unittest.TestCase):
         base = cls.buildah("from", "scratch")
         cls.buildah("add", base, debian_root.archive("bookworm"), "/")
         cls.buildah("config", "--env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
+        # As in the official image, no package starts its service.
+        cls.buildah("run", base, "sh", "-ec", "printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod 755 /usr/sbin/policy-rc.d")
         cls.buildah("commit", base, debian)
         cls.buildah("run", base, "sh", "-ec", f"apt-get update; apt-get install -y --no-install-recommends {FOR_SWIFT}")
         cls.buildah("config", "--env", "PATH=/toolchain/bin:/usr/sbin:/usr/bin:/sbin:/bin", base)
         cls.buildah("commit", "--rm", base, swift)
         toolchain = pathlib.Path(shutil.which("swift")).resolve().parents[1]
         BUILD.mkdir(parents=True, exist_ok=True)
-        cls.buildah("build", "--pull-never", "--volume", f"{toolchain}:/toolchain:ro", "--volume", f"{BUILD}:/src/.build",
-                    "--file", ROOT / "docker/Dockerfile", "--tag", "localhost/muster", ROOT)
+        # The steps for Kubernetes run pods from these folders.
+        roots = BUILD / "roots"
+        shutil.rmtree(roots, ignore_errors=True)
+        roots.mkdir()
+        for target in ("muster", "etcd", "rabbitmq"):
+            name = "muster" if target == "muster" else f"muster-{target}"
+            cls.buildah("build", "--pull-never", "--layers", "--volume", f"{toolchain}:/toolchain:ro", "--volume", f"{BUILD}:/src/.build",
+                        "--file", ROOT / "docker/Dockerfile", "--target", target, "--tag", f"localhost/{name}", ROOT)
+            cls.unpack(cls.buildah("from", "--pull-never", f"localhost/{name}"), roots / name)
+        broker = cls.buildah("from", "--pull-never", debian)
+        cls.buildah("run", broker, "sh", "-ec", "apt-get update; apt-get install -y --no-install-recommends rabbitmq-server")
+        cls.unpack(broker, roots / "rabbitmq")
         cls.container = cls.buildah("from", "--pull-never", "localhost/muster")
         cls.settings = json.loads(cls.buildah("inspect", "--type", "image", "localhost/muster"))["OCIv1"]["config"]
+
+    @classmethod
+    def unpack(cls, container: str, folder: pathlib.Path) -> None:
+        subprocess.run(["cp", "--archive", cls.buildah("mount", container), folder], check=True)
+        cls.buildah("rm", container)
 
     def inside(self, *words: str) -> str:
         """Runs a command as the user of the image, with a volume that belongs to this user."""

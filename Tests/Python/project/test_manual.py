@@ -10,7 +10,7 @@ import released
 from test_rules import LITERAL, ROOT, File, tree
 
 # The number of words in `docs`, without the generated reference.
-WORDS_MAX = 47_500
+WORDS_MAX = 48_500
 DIARY = re.compile(r"\b20\d\d-\d\d-\d\d\b|\b[Ii]ssues? #?\d|\b[Ii]n (a second|an earlier|the previous|the last) run\b|\bslow day|\b[Bb]efore, (it|they|Muster|the)\b")
 JARGON = re.compile(r"(?<![-`_/.\"\w])(store|boot|sagas?|seats?|floor|tombstoned|damped|standalone|appended|configuration \\)(?![-`/=\w])")
 INTERPOLATION = re.compile(r"(?<=\\)\((?:[^()]|\([^()]*\))*\)")

@@ -112,6 +112,7 @@ def of_claims() -> list[Step]:
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
         claim("nats-start", ORDINARY_STORES + " NatsTests -k adds_a_voter"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
+        claim("etcd-kept", PYTHON + "etcd/test_kept_etcd.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(150)),
         suite(SIMULATED, Level.CI),
@@ -141,6 +142,8 @@ def of_installations() -> list[Step]:
     return [
         Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200),
         Step("released-programs", PYTHON + "fixtures/released.py", 7200),
+        Step("kubernetes-etcd", PYTHON + "in_kubernetes/test_etcd_chart.py .build/image/roots", after=("image",), lanes=2),
+        Step("kubernetes-rabbitmq", PYTHON + "in_kubernetes/test_rabbitmq_chart.py .build/image/roots", after=("image",), lanes=2),
         Step("debian-package", PYTHON + f"installing/test_deb.py {RELEASE_BUILD}", after=("image",)),
         Step("large-clusters", PYTHON + f"manager/test_large_clusters.py {RELEASE_BUILD}", after=("image",)),
     ]

@@ -96,6 +96,9 @@ If a controller does not know a request of the agent, `muster status` names it."
     ], """\
 The step `rabbitmq-upgrade` upgrades running brokers from 4.1.3 to 4.2.5, and then moves them to the store Khepri. If a
 broker lacks a function that the agent needs, `muster status` names it."""),
+    System("Kubernetes", [Release("1.34.3", "conda-forge", "kubernetes-etcd")], """\
+The API server, the controllers, the scheduler and Helm 4.2.0 are real. The kubelet, volumes and DNS are stand-ins. The operators of
+RabbitMQ and Prometheus are not tried."""),
     System("librdkafka", [
         Release("2.0.2", "Debian 12", "kafka-clients", "librdkafka1"),
         Release(NEW_LIBRDKAFKA, "PyPI, `confluent-kafka`", NEW_CLIENT),

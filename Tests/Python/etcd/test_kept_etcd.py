@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+"""Agents that run their own etcd, and the question whether a node may stop: by command, recipe, HTTP and admission review.
+
+  test_kept_etcd.py MUSTER
+"""
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import ssl
+import subprocess
+import sys
+import unittest
+
+import stoppable
+from patience import PATIENCE, closed_port, free_ports, wait_for
+from served_log import ROOT, WAIT, ServedLog, token_of
+
+MUSTER = "muster"
+NAMES = ("e1", "e2", "e3")
+GUIDE = (ROOT / "docs/guides/upgrading.md").read_text()
+SECRET = "0123456789abcdef"
+
+
+def recipe(language: str) -> str:
+    return re.search(rf"(?ms)^```{language}\n(.*?)^```", GUIDE)[1]
+
+
+class KeptTests(unittest.TestCase):
+    def setUp(self):
+        self.log = self.enterContext(ServedLog(MUSTER))
+        self.log.environment["PATH"] = f"{self.log.folder}:{os.path.dirname(MUSTER)}:{os.environ['PATH']}"
+        self.ports, self.keepers = {name: free_ports(2) for name in NAMES}, {}
+        self.manager = self.log.serve("manager")
+        self.start("e1", "e2")
+        wait_for("the first founder waits", lambda: "the founder e3 is not up" in self.log.said("e1"))
+        self.start("e3")
+        self.wait_until_ready("e1")
+        self.log.muster("agent", "--ready", *self.urls("e2"), code=3)
+        self.log.muster("configure", "--join-policy", "open", "--stabilization", "1s", "--trust-delay", "1s", *WAIT)
+        self.wait_until_ready(*NAMES)
+        self.wait_until_calm()
+
+    def urls(self, name):
+        return [f"--{option}=http://127.0.0.1:{port}" for option, port in zip(("etcd", "etcd-peer"), self.ports[name], strict=True)]
+
+    def start(self, *names):
+        for name in names:
+            self.keepers[name] = self.log.start(
+                name, MUSTER, "agent", "--cluster=kv", f"--node={name}", f"--data={name}", *self.urls(name), f"--etcd-run={shutil.which('etcd')}",
+                "--beat-every=500ms", "--observe-every=500ms", *(f"--etcd-founder={each}" for each in NAMES), ETCD_PRE_VOTE="true")
+            self.log.callback(self.stop, name)
+
+    def stop(self, *names):
+        for name in names:
+            self.keepers[name].terminate()
+        self.assertEqual([self.keepers[name].wait(PATIENCE) for name in names], [0] * len(names))
+
+    def child(self, name, kind):
+        """The newest process of the server or the agent."""
+        return int(re.findall(rf"the {kind} is started process=(\d+)", self.log.said(name))[-1])
+
+    def wait_until_ready(self, *names):
+        wait_for("ready", lambda: all(self.log.muster("agent", "--ready", *self.urls(name), code=None).returncode == 0 for name in names), every=0.5)
+
+    def wait_until_calm(self):
+        wait_for("each node may stop", lambda: self.log.muster("hold", *NAMES, "--until-back", "--dry-run", code=None).returncode == 0, every=0.5)
+
+    def events(self, *kinds):
+        lines = map(json.loads, self.log.muster("log", "-o", "jsonl").stdout.splitlines())
+        return [(line["event"], line.get("node")) for line in lines if line["event"] in kinds]
+
+    def lose_log(self):
+        self.log.kill(self.manager)
+        for path in self.log.folder.glob("muster.db*"):
+            if path.is_file():
+                path.unlink()
+
+    def post(self, port, path, body, **headers):
+        with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=ssl._create_unverified_context(), timeout=PATIENCE)) as connection:
+            connection.request("POST", path, json.dumps(body), {"Content-Type": "application/json", **headers})
+            answer = connection.getresponse()
+            return answer.status, json.load(answer)
+
+    def test_servers_outlive_muster_and_empty_disks_form_nothing(self):
+        server, agent = self.child("e1", "server"), self.child("e1", "agent")
+        self.lose_log()
+        os.kill(agent, signal.SIGKILL)
+        wait_for("the next agent fails", lambda: "the agent has ended with exit code" in self.log.said("e1"))
+        self.assertFalse(pathlib.Path(f"/proc/{agent}").exists(), "it is reaped")
+        self.stop("e2", "e3")
+        mark = self.log.folder / "e2/muster-node"
+        identity = mark.read_bytes()
+        mark.write_text("damaged")
+        self.start("e2", "e3")
+        self.wait_until_ready(*NAMES)
+        self.assertEqual(self.child("e1", "server"), server)
+        self.keepers["e1"].send_signal(signal.SIGQUIT)
+        wait_for("the server got the signal, and is started again", lambda: self.child("e1", "server") != server)
+
+        # Only one founder has data, and no server can tell the new log about the members.
+        self.stop(*NAMES)
+        mark.write_bytes(identity)
+        for name in ("e1", "e3"):
+            shutil.rmtree(self.log.folder / name)
+        self.log.serve("manager")
+        self.start(*NAMES)
+        wait_for("the founder refuses", lambda: "has data, or the log knows a cluster" in self.log.said("e1"))
+        self.stop("e2")
+        shutil.rmtree(self.log.folder / "e2")
+        self.start("e2")
+        wait_for("all disks are empty", lambda: self.events("nodeStarted").count(("nodeStarted", "e2")) >= 2)
+        self.stop("e1")
+        before = self.log.said("e1")
+        self.start("e1")
+        wait_for("it still refuses", lambda: "the log knows a cluster" in self.log.said("e1").removeprefix(before))
+        self.assertEqual(before.count("a new one is formed"), 1)
+        self.assertFalse((self.log.folder / "e1/member").exists())
+
+    def test_one_node_stops_at_a_time_in_a_cluster_without_a_policy(self):
+        self.stop(*NAMES)
+        self.lose_log()
+        self.manager = self.log.serve("manager")
+        self.start(*NAMES)
+        self.wait_until_calm()
+        self.ask_over_http()
+        self.follow_the_recipes()
+        self.review_deletions()
+        # The probe has no user in etcd.
+        for words in ("user add root:test", "user grant-role root root", "auth enable"):
+            subprocess.run(["etcdctl", f"--endpoints=127.0.0.1:{self.ports['e1'][0]}", "--command-timeout=1m", *words.split()], check=True, capture_output=True)
+        self.wait_until_ready(*NAMES)
+
+    def ask_over_http(self):
+        token = token_of(self.log.credential("operator", "tool"))
+
+        def ask(name):
+            return self.post(self.log.port, f"/api/v1/hold/{name}", {"until-back": True}, Authorization=f"Bearer {token}")[0]
+
+        wait_for("e1 may stop", lambda: ask("e1") == 200)
+        answers = self.events("requestRejected", "requestCompleted")
+        self.assertEqual({ask("e2") for _ in range(20)}, {409})
+        wait_for("a repetition", lambda: ask("e1") == 200)
+        self.assertEqual(self.events("requestRejected", "requestCompleted"), answers)
+        self.log.muster("release", "e1", *WAIT)
+
+    def follow_the_recipes(self):
+        restart = self.log.folder / "systemctl"
+        restart.write_text(f"#!/bin/sh\nkill $(sed -n 's/.*the server is started process=//p' {self.log.folder}/$NODE.txt | tail -n 1)\n")
+        restart.chmod(0o755)
+        (self.log.folder / "play.yaml").write_text(recipe("yaml") + '  gather_facts: false\n  environment: {NODE: "{{ inventory_hostname }}"}\n')
+        unit = "\n".join(re.findall(r"ExecStart=(.*)", recipe("ini"))).replace("%H", "e1")
+        play = [sys.executable, "-m", "ansible", "playbook", "-c", "local", "-i", "e2,e3", "-e", f"ansible_python_interpreter={sys.executable}", "play.yaml"]
+        variables = {**self.log.environment, "NODE": "e1", "HOME": str(self.log.folder), "LC_ALL": "C.UTF-8"}
+        for words in (["sh", "-ec", unit], play):
+            done = subprocess.run(words, cwd=self.log.folder, env=variables, input="", capture_output=True, text=True, timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.wait_until_calm()
+        kinds = ("stopAllowed", "nodeWentAway", "nodeReleased")
+        self.assertEqual(self.events(*kinds)[-9:], [(kind, name) for name in NAMES for kind in kinds])
+        self.assertEqual(self.events("commandIssued"), [])
+        self.log.muster("verify", "--strict")
+
+    def review_deletions(self):
+        (port,) = free_ports(1)
+        shutil.copy(self.log.certificate("gate"), self.log.folder / "ca.crt")
+        for name, text in {"namespace": "default", "token": "unused", "secret": SECRET + "\r\n"}.items():
+            (self.log.folder / name).write_text(text)
+        self.log.start("serve", MUSTER, "serve", "--listen=127.0.0.1:0", f"--gate=127.0.0.1:{port}", "--gate-cluster=kv", "--gate-secret=secret",
+                       "--gate-account=.", "--listen-certificate=gate.pem", "--listen-key=gate.key",
+                       KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(closed_port()))
+        wait_for("the gate listens", lambda: "serving" in self.log.said("serve"))
+
+        def refusal(name, state="running", **more):
+            pod = {"metadata": {"name": name, "labels": {"muster/cluster": "kv"}}, "status": {"containerStatuses": [{"state": {state: {}}}]}}
+            request = {"uid": "u", "name": name, "namespace": "default", "operation": "DELETE", "resource": {"resource": "pods"}, "oldObject": pod, **more}
+            response = self.post(port, f"/admit/{SECRET}", {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request})[1]["response"]
+            self.assertEqual((response["uid"], response.get("status", {}).get("code")), ("u", None if response["allowed"] else 429))
+            return response.get("status", {}).get("message")
+
+        self.assertEqual([self.post(port, path, [])[0] for path in ("/admit/wrong", f"/admit/{SECRET}")], [404, 400])
+        wait_for("a dry run", lambda: not refusal("e2", dryRun=True))
+        wait_for("e1 may go", lambda: not refusal("e1"))
+        wait_for("e2 is needed", lambda: "quorum" in refusal("e2"))
+        self.assertIsNone(refusal("e2", "waiting"))
+        self.assertIn("unknownNode", refusal("--help"))
+        self.assertIn("cannot be asked", refusal("e1", operation="CREATE", subResource="eviction", oldObject=None))
+        self.log.muster("release", "e1", *WAIT)
+        wait_for("the gate has seen that", lambda: not refusal("e2", dryRun=True))
+        self.log.kill(self.manager)
+        wait_for("nothing is allowed without a manager", lambda: "no manager" in refusal("e1"))
+
+
+if __name__ == "__main__":
+    MUSTER = os.path.abspath(sys.argv.pop(1))
+    stoppable.main()

@@ -1,0 +1,105 @@
+"""Kubernetes' own API server, controllers and scheduler, with kubectl and Helm. They run in the network namespace of the test."""
+import json
+import os
+import pathlib
+import secrets
+import shutil
+import ssl
+import subprocess
+import sys
+import urllib.error
+import urllib.request
+
+from patience import PATIENCE, wait_for
+from step import ROOT, leave_out
+
+ADDRESS = "10.90.0.1"
+PROGRAMS = ROOT / ".build/kubernetes"
+PACKAGES = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=4.2.0", "etcd"]
+CONTROLLERS = ("statefulset,disruption,garbagecollector,serviceaccount,persistentvolume-binder,pvc-protection,pv-protection,"
+               "root-ca-cert-publisher,namespace")
+
+
+def enter() -> None:
+    """Installs the programs, and runs this test again with its own network, mounts and processes. Nothing outlives it."""
+    if os.getpid() == 1:
+        for line in ("link set lo up", "link add pods address 02:00:00:00:00:01 type bridge", f"address add {ADDRESS}/16 dev pods", "link set pods up"):
+            subprocess.run(["ip", *line.split()], check=True)
+        return
+    if os.geteuid() != 0 or not shutil.which("micromamba"):
+        leave_out("it needs root and micromamba")
+    if not (PROGRAMS / "complete").exists():
+        shutil.rmtree(PROGRAMS, ignore_errors=True)
+        subprocess.run(["micromamba", "create", "--yes", "--quiet", "--prefix", PROGRAMS, "--channel", "conda-forge", "--override-channels", *PACKAGES],
+                       check=True)
+        (PROGRAMS / "complete").touch()
+    environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
+    os.execvpe("unshare", ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child", sys.executable, *sys.argv], environment)
+
+
+def certificate(folder: pathlib.Path, names: str) -> None:
+    """Writes ca.crt, and tls.crt with tls.key for servers and clients."""
+    folder.mkdir(exist_ok=True)
+    request = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "90"]
+    own = f"-subj /O=test -CA ca.crt -CAkey ca.key -keyout tls.key -out tls.crt -addext basicConstraints=CA:false -addext subjectAltName={names}"
+    for words in ("-subj /CN=authority -keyout ca.key -out ca.crt", own):
+        subprocess.run(request + words.split(), cwd=folder, check=True, capture_output=True)
+
+
+class ControlPlane:
+    def __init__(self, folder: pathlib.Path):
+        self.folder, self.token, self.processes = folder, secrets.token_hex(16), []
+        self.environment = {"PATH": f"{PROGRAMS}/bin:{os.environ['PATH']}", "HOME": str(folder), "KUBECONFIG": str(folder / "kubeconfig")}
+        certificate(folder, f"IP:{ADDRESS}")
+        self.tls = ssl.create_default_context(cafile=folder / "ca.crt")
+        (folder / "tokens.csv").write_text(f"{self.token},admin,1,system:masters\n")
+        for line in (f"set-cluster t --server https://{ADDRESS}:6443 --certificate-authority {folder}/ca.crt", f"set-credentials t --token {self.token}",
+                     "set-context t --cluster t --user t", "use-context t"):
+            self.run(f"kubectl config {line}")
+
+    def __enter__(self):
+        self.start("etcd --data-dir etcd --unsafe-no-fsync")
+        self.start(f"""kube-apiserver --etcd-servers http://127.0.0.1:2379 --bind-address {ADDRESS} --advertise-address {ADDRESS}
+            --endpoint-reconciler-type none --tls-cert-file tls.crt --tls-private-key-file tls.key --token-auth-file tokens.csv
+            --authorization-mode RBAC --service-account-key-file tls.key --service-account-signing-key-file tls.key
+            --service-account-issuer https://{ADDRESS} --service-cluster-ip-range 10.90.200.0/24 --disable-admission-plugins TaintNodesByCondition""")
+        wait_for("the API server", lambda: not self.attempt("kubectl get --raw /readyz").returncode, every=1)
+        common = "--kubeconfig kubeconfig --secure-port 0 --leader-elect=false"
+        self.start(f"kube-controller-manager {common} --use-service-account-credentials --controllers {CONTROLLERS}")
+        self.start(f"kube-scheduler {common}")
+        wait_for("the controllers", lambda: self.get("serviceaccounts/default"), every=0.5)
+        print(self.run("kubectl version; helm version --short"), flush=True)
+        return self
+
+    def __exit__(self, *_):
+        for process in self.processes:
+            process.kill()
+            process.wait()
+
+    def start(self, line: str) -> None:
+        with open(self.folder / f"{line.split()[0]}.out", "w") as log:
+            self.processes.append(subprocess.Popen(line.split(), cwd=self.folder, env=self.environment, stdout=log, stderr=log))
+
+    def attempt(self, line: str, text: str = "") -> subprocess.CompletedProcess:
+        return subprocess.run(["sh", "-ec", line], input=text, cwd=ROOT, env=self.environment, capture_output=True, text=True, timeout=PATIENCE, check=False)
+
+    def run(self, line: str, text: str = "") -> str:
+        done = self.attempt(line, text)
+        assert done.returncode == 0, f"{line}: {done.stdout}{done.stderr}"
+        return done.stdout
+
+    def ask(self, method: str, path: str, body: dict | None = None) -> tuple[int, dict]:
+        """A relative path is in the namespace `default`."""
+        path = path if path.startswith("/") else f"/api/v1/namespaces/default/{path}"
+        headers = {"Authorization": f"Bearer {self.token}", "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json"}
+        request = urllib.request.Request(f"https://{ADDRESS}:6443{path}", body and json.dumps(body).encode(), headers, method=method)
+        try:
+            with urllib.request.urlopen(request, context=self.tls, timeout=PATIENCE) as answer:
+                return answer.status, json.load(answer)
+        except urllib.error.HTTPError as error:
+            return error.code, json.load(error)
+
+    def get(self, path: str) -> dict:
+        """Empty if there is no such object."""
+        status, found = self.ask("GET", path)
+        return found if status == 200 else {}

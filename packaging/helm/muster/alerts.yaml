@@ -1,0 +1,1 @@
+../../prometheus/muster-alerts.yaml
