@@ -27,15 +27,6 @@ VOLUME /var/lib/muster
 ENTRYPOINT ["muster"]
 CMD ["manager"]
 
-# The same image with etcd, for the Helm chart and the demo `muster demo etcd`.
-FROM muster AS etcd
-USER root
-RUN apt-get update \
-    && apt-get install -y --no-install-recommends etcd-server etcd-client \
-    && rm -rf /var/lib/apt/lists/*
-USER 10001
-CMD ["demo", "etcd"]
-
 # The same image with Erlang, for the agent beside a broker of RabbitMQ.
 FROM muster AS rabbitmq
 USER root
@@ -44,6 +35,15 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/*
 USER 10001
 CMD ["agent"]
+
+# The same image with etcd, for the Helm chart and the demo `muster demo etcd`.
+FROM muster AS etcd
+USER root
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends etcd-server etcd-client \
+    && rm -rf /var/lib/apt/lists/*
+USER 10001
+CMD ["demo", "etcd"]
 
 # The default target.
 FROM muster

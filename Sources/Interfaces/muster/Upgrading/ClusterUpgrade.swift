@@ -108,7 +108,7 @@ struct ClusterUpgrade {
             if known?.cameBack == true { return }
             guard let known, let stop = known.plannedStop else {
                 throw Obstacle(
-                    "its hold has ended before it was back; see `muster why \(node.text)`")
+                    "its hold has ended before it was back")
             }
             let isUp = known.liveness == .up && !known.stopAnnounced
             let isUnchanged = isUp && stop.awaySince == nil
