@@ -61,7 +61,8 @@ package final class EtcdExecutor: Executor {
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
         var seen = try await observeServer()
         if !seen.blank { seen.problems = (seen.problems + (await slowProblems())).limited }
-        if seen.member != nil { seen.serverStart = await serverStart() }
+        let isOwn = folder.mark.engine.map { $0 == seen.engine?.cluster } ?? true
+        if seen.member != nil, isOwn { seen.serverStart = await serverStart() }
         return seen
     }
 
