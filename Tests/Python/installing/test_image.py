@@ -35,7 +35,8 @@ class ImageTests(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-image-")))
+        # Each layer is a complete copy, and the usual folder of the tests is in memory.
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-image-", dir="/var/tmp")))
         lines = (ROOT / "docker/Dockerfile").read_text().splitlines()
         swift, debian = [f"docker.io/library/{line.split()[1]}" for line in lines if line.startswith("FROM ") and ":" in line]
         base = cls.buildah("from", "scratch")
