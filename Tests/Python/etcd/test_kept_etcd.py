@@ -96,11 +96,27 @@ class KeptTests(unittest.TestCase):
         mark = self.log.folder / "e2/muster-node"
         identity = mark.read_bytes()
         mark.write_text("damaged")
+        strangers = [self.log.folder / f"e3/muster-{name}" for name in ("start", "stop", "stopped")]
+        for path in strangers:
+            path.write_text(path.name)
         self.start("e2", "e3")
         self.wait_until_ready(*NAMES)
+        self.assertEqual([path.read_text() for path in strangers], [path.name for path in strangers])
         self.assertEqual(self.child("e1", "server"), server)
         self.keepers["e1"].send_signal(signal.SIGQUIT)
         wait_for("the server got the signal, and is started again", lambda: self.child("e1", "server") != server)
+
+        # The next keeper starts no second server beside the one of a killed keeper.
+        orphan = self.child("e3", "server")
+        self.log.kill(self.keepers["e3"])
+        try:
+            agent = self.child("e3", "agent")
+            self.start("e3")
+            wait_for("the keeper works", lambda: self.child("e3", "agent") != agent)
+            self.assertEqual(self.child("e3", "server"), orphan)
+        finally:
+            os.kill(orphan, signal.SIGKILL)
+        wait_for("it takes over", lambda: self.child("e3", "server") != orphan)
 
         # Only one founder has data, and no server can tell the new log about the members.
         self.stop(*NAMES)

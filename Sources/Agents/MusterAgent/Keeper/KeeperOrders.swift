@@ -6,6 +6,8 @@ internal import MusterRuntime
 ///
 /// An order to start counts once, so a disk that is emptied later never starts as the old member. An
 /// order to stop lasts for as long as the data, also after a restart.
+///
+/// A file is an order only if it begins with `heading`. No other file is obeyed, replaced or removed.
 package struct KeeperOrders: ServerControl {
     private let folder: String
     private var variables: [String] = []
@@ -14,6 +16,8 @@ package struct KeeperOrders: ServerControl {
     private var stop: String { folder + "/muster-stop" }
     /// The keeper gives `stop` this name when the server has ended.
     private var stopped: String { folder + "/muster-stopped" }
+
+    private static let heading = Array("An order of Muster's agent for its server.\n".utf8)
 
     package init(in folder: String) { self.folder = folder }
 
@@ -59,8 +63,12 @@ package struct KeeperOrders: ServerControl {
     private func give(_ order: String) async -> CommandOutcome {
         do throws(LocalProblem) {
             try await BlockingThread.run { () throws(LocalProblem) in
-                _ = try LocalFile.replace(
-                    order, with: Array(variables.joined(separator: "\0").utf8))
+                for path in [order, stopped]
+                where try LocalFile.status(of: path) != nil && Self.content(of: path) == nil {
+                    throw LocalProblem("\(path) is not a file of the agent; move it away")
+                }
+                let text = variables.joined(separator: "\0")
+                _ = try LocalFile.replace(order, with: Self.heading + text.utf8)
             }
         } catch {
             return .failed(.failed, error.description)
@@ -71,7 +79,7 @@ package struct KeeperOrders: ServerControl {
             // The loop ends if the task was cancelled.
             try? await Task.sleep(for: .milliseconds(50))
         }
-        unlink(order)
+        Self.remove(order)
         return .unknown(detail: "the process that runs the server has not taken \(order)")
     }
 
@@ -80,15 +88,31 @@ package struct KeeperOrders: ServerControl {
     /// Takes the order to start; nil if there is none.
     func takeStart() -> [String]? {
         // The agent reports an order that is not taken.
-        guard let bytes = try? LocalFile.read(start, max: 1 << 20), unlink(start) == 0 else {
-            return nil
-        }
+        guard let bytes = Self.content(of: start), Self.remove(start) else { return nil }
         return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
     }
 
-    var isToStop: Bool { LocalFile.exists(stop) }
-    var isStopped: Bool { LocalFile.exists(stopped) }
+    var isToStop: Bool { Self.content(of: stop) != nil }
+    var isStopped: Bool { Self.content(of: stopped) != nil }
 
-    func confirmStop() { rename(stop, stopped) }
-    func forgetStop() { unlink(stopped) }
+    func confirmStop() {
+        if isToStop, isStopped || !LocalFile.exists(stopped) { rename(stop, stopped) }
+    }
+
+    func forgetStop() { Self.remove(stopped) }
+
+    // MARK: Files
+
+    /// What follows the heading; nil if the file is no order.
+    private static func content(of path: String) -> ArraySlice<UInt8>? {
+        // What cannot be read is not proved to be an order.
+        guard let bytes = try? LocalFile.read(path, first: 64 << 10), bytes.starts(with: heading)
+        else { return nil }
+        return bytes.dropFirst(heading.count)
+    }
+
+    @discardableResult
+    private static func remove(_ path: String) -> Bool {
+        content(of: path) != nil && unlink(path) == 0
+    }
 }
