@@ -125,6 +125,20 @@ class DiskTests(unittest.TestCase):
                                     timeout=PATIENCE, check=False)
             self.assertIn("is in use by another agent", second.stderr)
 
+    def test_the_rest_of_the_data_vanishes_after_the_start_of_the_agent(self):
+        etcd = Machines(3, names_folder_above=False)
+        with self.managed(etcd) as (muster, server):
+            before = self.member_id(etcd, server.name)
+            muster.agents[server.name].terminate()
+            muster.agents[server.name].wait(PATIENCE)
+            etcd.kill(server)
+            shutil.rmtree(server.folder / "member/wal")
+            (server.folder / "member/snap/db").write_bytes(b"")
+            muster.beside(etcd, server)
+            wait_for("it is announced", lambda: f"{server.name} is up (voter, start 2)" in muster.run("log", "--cluster", "kv").stdout)
+            shutil.rmtree(server.folder / "member")
+            self.wait_for_new_member(etcd, muster, server, before)
+
     def test_a_node_whose_settings_name_the_data_directory_is_added_again(self):
         etcd = Machines(4, names_folder_above=False)
         with self.managed(etcd) as (muster, server):

@@ -199,6 +199,9 @@ extension Agent {
             let complete = await BlockingThread.run { [folder, mark, seen] in
                 var seen = seen
                 seen.store = mark.identity.store
+                seen.hasLostData =
+                    seen.isOfDisk && mark.hasData
+                    && NodeFolder.holdsNoData(folder.path, of: mark, folder.disk)
                 folder.tidy(&seen, of: mark)
                 if let problem = DiskSpace(of: folder.path)?.problem(in: folder.path) {
                     seen.problems.append(problem)

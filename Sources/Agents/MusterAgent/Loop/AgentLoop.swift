@@ -247,7 +247,10 @@ package struct AgentLoop: Sendable {
 
     /// Whether the node had data and has none now, without a command that cleared it.
     private func isEmptied(_ observation: NodeObservation) -> Bool {
-        guard phase == .working, let seen, !seen.blank else { return false }
+        // The data may have vanished before this start has seen it.
+        guard phase == .working, let seen, !seen.blank || observation.hasLostData else {
+            return false
+        }
         return observation.isOfDisk && observation.blank
             && !commands.contains { $0.value.isUnderWay }
     }

@@ -66,6 +66,8 @@ package struct NodeObservation: Hashable, Sendable {
     /// Whether `blank` is about the files on the disk. If they disappear, the disk was emptied or
     /// replaced while the agent ran.
     package var isOfDisk = false
+    /// Whether the disk has no data, although its identity says that it had some.
+    package var hasLostData = false
     /// Whether the servers contain data of another cluster than the node's store is bound to. They
     /// are not changed until Muster's cluster accepts the node with this data.
     package var isForeign = false
