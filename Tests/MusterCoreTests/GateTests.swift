@@ -57,6 +57,16 @@ struct GateTests: Deciding {
         #expect(stop(1) == .changeInFlight)
     }
 
+    @Test mutating func `a learner is not back while its server is stopped`() {
+        let group = VotingGroup(count: 1, healthy: 1, desired: 1, learner: one)
+        (state, evidence) = (group.state, group.evidence)
+        #expect(stop(1) == nil)
+        state.nodes.update(one) { $0.problems = [NodeProblem(.serverDown, "no server answers")] }
+        #expect(staysHeld() == true)
+        state.nodes.update(one) { $0.problems = [] }
+        #expect(staysHeld() == false)
+    }
+
     @Test mutating func `a repetition has its own proof`() {
         #expect(stop(2) == nil)
         #expect(stop(2) == nil)

@@ -68,7 +68,7 @@ class UpgradeTests(unittest.TestCase):
         brokers[0].control("enable_feature_flag", "khepri_db")
         brokers[0].declare(["later"])
         until("the new queue is known", lambda: "later" in muster.voters())
-        self.assertTrue(muster.is_placed(on=brokers))
+        self.assertTrue(muster.is_placed(on=brokers), muster.voters())
         self.assertEqual(self.stores(muster), stores)
 
     def stores(self, muster):

@@ -115,7 +115,7 @@ extension Decider {
         let node = known.identity.node
         let copies = cluster.protectedGroups(on: node)
         let votes = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
-        if votes.isEmpty && copies.isEmpty { return true }
+        if !cluster.isMember(node) && copies.isEmpty { return true }
         if isStopped(known) || copies.contains(where: { $0.behind.contains(node) }) { return false }
         return votes.allSatisfy {
             GroupContext(self, $0, mover: nil, subject: node).hasAgain(node, since: away)
