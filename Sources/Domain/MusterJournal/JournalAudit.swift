@@ -111,7 +111,6 @@ package struct JournalAudit {
             findHeaderless(position)
             return void(.homeless, position)
         }
-        let hash = SHA256.hash(of: value)
         let before = envelope.flatMap { head(of: $0.cluster) }
         var problems: [AuditFinding] = []
         do {
@@ -120,7 +119,7 @@ package struct JournalAudit {
             let messages = messages
             let reading = Result { () throws(JournalReader.Failure) in
                 try reader.read(
-                    view.value, hash: hash, at: view.offset, of: partition
+                    view.value, at: view.offset, of: partition
                 ) { state, decision in
                     problems =
                         DecisionCheck(decision, on: state, at: position, messages).findings
@@ -138,6 +137,7 @@ package struct JournalAudit {
                         .unreadable, position, cluster, sequence,
                         "decision \(sequence) \(error)"))
             case .void:
+                let hash = SHA256.hash(of: value)
                 examineVoid(envelope, view, hash, position, head: before)
             }
         } catch {

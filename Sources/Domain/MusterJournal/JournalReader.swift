@@ -79,6 +79,8 @@ package struct JournalReader {
     /// The clusters in the order in which they were first seen; look them up by `index(of:)`.
     package private(set) var clusters: [Cluster] = []
     private var places: [ClusterID: Int] = [:]
+    /// The cluster of the last record.
+    private var latest = 0
     /// Clusters with records but without a first one, and the offset where this was noticed.
     package private(set) var rootless: [ClusterID: Offset] = [:]
     /// The hash of each partition's header, which the first record of a cluster extends.
@@ -140,15 +142,22 @@ package struct JournalReader {
     ///
     /// - Parameters:
     ///   - value: the bytes as they lie in the log; nil is a tombstone, which is void.
-    ///   - hash: the hash of these bytes, where somebody has computed it already.
     ///   - judge: gets each accepted decision before it is applied, and the state that it extends.
     package mutating func read(
-        _ value: UnsafeRawBufferPointer?, hash known: Hash? = nil, at offset: Offset,
-        of partition: Int32, judge: ((ClusterState, Decision) -> Void)? = nil
+        _ value: UnsafeRawBufferPointer?, at offset: Offset, of partition: Int32,
+        judge: ((ClusterState, Decision) -> Void)? = nil
+    ) throws(Failure) -> Reading {
+        try read(value, nil, at: offset, of: partition, judge: judge)
+    }
+
+    /// The same for a record that may have been parsed already.
+    mutating func read(
+        _ value: UnsafeRawBufferPointer?, _ parsed: ParsedBatch.Record?, at offset: Offset,
+        of partition: Int32, judge: ((ClusterState, Decision) -> Void)?
     ) throws(Failure) -> Reading {
         positions[partition] = offset.next
         guard let value else { return void() }
-        guard let envelope = JournalEnvelope(of: value) else {
+        guard let envelope = parsed?.envelope ?? JournalEnvelope(of: value) else {
             guard JournalHeader.begins(value) else { return void() }
             if headers[partition] == nil { try begin(partition, [UInt8](value), at: offset) }
             return .header
@@ -162,7 +171,7 @@ package struct JournalReader {
         }
         if offset < clusters[index].from { return .void(nil) }
         let isOwn = isNextOwn(value, index)
-        let hash = isOwn ? clusters[index].own[0].hash : known ?? SHA256.hash(of: value)
+        let hash = isOwn ? clusters[index].own[0].hash : parsed?.hash ?? SHA256.hash(of: value)
         if clusters[index].stopped != nil, !passes(envelope, value, hash, index) {
             return .void(nil)
         }
@@ -179,7 +188,11 @@ package struct JournalReader {
                 clusters[index].own.removeFirst(1)
             } else {
                 forgetOwn(index)
-                decision = try records.decision(of: value, withEvent: withEvents)
+                if let parsed {
+                    decision = parsed.decision
+                } else {
+                    decision = try records.decision(of: value, withEvent: withEvents)
+                }
             }
         } catch {
             return stop(index, envelope, hash, error)
@@ -216,9 +229,9 @@ package struct JournalReader {
     package mutating func read(
         _ value: [UInt8]?, at offset: Offset, of partition: Int32
     ) throws(Failure) -> Reading {
-        guard let value else { return try read(nil, hash: nil, at: offset, of: partition) }
+        guard let value else { return try read(nil, nil, at: offset, of: partition, judge: nil) }
         return try value.withUnsafeBufferPointer { bytes throws(Failure) -> Reading in
-            try read(UnsafeRawBufferPointer(bytes), hash: nil, at: offset, of: partition)
+            try read(UnsafeRawBufferPointer(bytes), at: offset, of: partition)
         }
     }
 
@@ -269,7 +282,10 @@ package struct JournalReader {
     }
 
     private mutating func place(of envelope: JournalEnvelope, in partition: Int32) -> Int? {
-        if let index = places[envelope.cluster] {
+        // Records of one cluster often follow each other.
+        let isSame = latest < clusters.count && clusters.span[latest].state.id == envelope.cluster
+        if let index = isSame ? latest : places[envelope.cluster] {
+            latest = index
             return clusters[index].partition == partition ? index : nil
         }
         guard self.partition(of: envelope.cluster) == partition,

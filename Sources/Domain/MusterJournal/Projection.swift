@@ -29,19 +29,25 @@ package struct Projection {
     /// Reads the next records of a journal partition.
     ///
     /// - Parameters:
-    ///   - hashes: those of the values, where somebody has computed them already.
     ///   - judge: gets each accepted decision before it is applied, and the state that it extends.
     ///   - onAccepted: gets each accepted decision, with the state after it.
     package mutating func read(
-        _ batch: RecordBatch, hashes: [Hash]? = nil,
-        judge: ((ClusterState, Decision) -> Void)? = nil,
+        _ batch: RecordBatch, judge: ((ClusterState, Decision) -> Void)? = nil,
+        onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
+    ) throws {
+        try read(batch, parsed: nil, judge: judge, onAccepted: onAccepted)
+    }
+
+    fileprivate mutating func read(
+        _ batch: RecordBatch, parsed: [ParsedBatch.Record?]?,
+        judge: ((ClusterState, Decision) -> Void)?,
         onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
     ) throws {
         try withExtendedLifetime(batch) {
             for index in batch.indices {
                 let view = batch[index]
                 let reading = try reader.read(
-                    view.value, hash: hashes?[index], at: view.offset,
+                    view.value, parsed?[index], at: view.offset,
                     of: batch.partition.partition, judge: judge)
                 recordCount += 1
                 newest = max(newest ?? view.appended, view.appended)
@@ -82,7 +88,7 @@ package struct ProjectionLoader {
     package var cluster: ClusterID?
     /// Told of every record read: how many so far, and how many there are in all.
     package var onProgress: ((UInt64, UInt64) -> Void)?
-    /// Gets the records of the journal in order, while earlier ones are being folded.
+    /// Gets the records of the journal in order, before they are folded.
     package var onRead: (@Sendable (RecordBatch) async throws -> Void)?
     /// Told of every accepted decision, with the state after it.
     package var onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
@@ -142,53 +148,56 @@ package struct ProjectionLoader {
                     reader.assign(TopicPartition(.journal, partition), from: from)
                 }
             }
-            var current = open.isEmpty ? [] : try await Self.fetch(reader, onRead)
-            while !open.isEmpty || !current.isEmpty {
-                // A reader returns nothing to a cancelled task.
-                if current.isEmpty { try Task.checkCancellation() }
-                finish(current, reader, &open)
-                if current.isEmpty { try await closeGaps(log, &open) }
-                // One thread reads and hashes what comes next while this one folds.
-                let (isOver, onRead) = (open.isEmpty, onRead)
-                async let following = isOver ? [] : Self.fetch(reader, onRead)
-                for batch in current {
-                    try projection.read(
-                        batch.records, hashes: batch.hashes, onAccepted: onAccepted)
+            var covered: [Int32: Offset] = [:]
+            for cluster in projection.reader.clusters {
+                covered[cluster.partition] = max(covered[cluster.partition] ?? .zero, cluster.from)
+            }
+            // Other threads parse what comes next while this one folds.
+            var parsing: [Task<ParsedBatch, Never>] = []
+            while !open.isEmpty || !parsing.isEmpty {
+                if !open.isEmpty, parsing.count < Self.parsingMax {
+                    parsing += try await fetch(log, reader, &open).map { batch in
+                        let start = covered[batch.partition.partition] ?? .zero
+                        return Task.detached { [withEvents] in
+                            ParsedBatch(batch, from: start, withEvents: withEvents)
+                        }
+                    }
+                    continue
                 }
+                let batch = await parsing.removeFirst().value
+                try projection.read(
+                    batch.records, parsed: batch.parsed, judge: nil, onAccepted: onAccepted)
                 onProgress?(projection.recordCount, total)
-                current = try await following
             }
         }
     }
 
-    /// Records with the hashes of their values, made where they were read.
-    private struct HashedBatch: Sendable {
-        let records: RecordBatch
-        let hashes: [Hash]
-    }
+    /// With so many threads that parse, the fold is the slower part.
+    private static let parsingMax = 4
 
-    private static func fetch(
-        _ reader: any LogReader, _ onRead: (@Sendable (RecordBatch) async throws -> Void)?
-    ) async throws -> [HashedBatch] {
-        let batches = try await reader.next(max: 4096, waitingUpTo: .seconds(5))
+    /// The next records.
+    ///
+    /// - Parameter open: the partitions that are not read to their ends, with these ends.
+    private func fetch(
+        _ log: any EventLog, _ reader: any LogReader, _ open: inout [Int32: Offset]
+    ) async throws -> [RecordBatch] {
+        let batches = try await reader.next(max: 1024, waitingUpTo: .seconds(5))
         for batch in batches { try await onRead?(batch) }
-        return batches.map { batch in
-            withExtendedLifetime(batch) {
-                HashedBatch(
-                    records: batch,
-                    hashes: batch.indices.map { index in
-                        batch[index].value.map { SHA256.hash(of: $0) } ?? .zero
-                    })
-            }
+        finish(batches, reader, &open)
+        if batches.isEmpty {
+            // A reader returns nothing to a cancelled task.
+            try Task.checkCancellation()
+            try await closeGaps(log, &open)
         }
+        return batches
     }
 
     private func finish(
-        _ batches: [HashedBatch], _ reader: any LogReader, _ open: inout [Int32: Offset]
+        _ batches: [RecordBatch], _ reader: any LogReader, _ open: inout [Int32: Offset]
     ) {
         for batch in batches {
-            let partition = batch.records.partition
-            if let end = open[partition.partition], batch.records.next >= end {
+            let partition = batch.partition
+            if let end = open[partition.partition], batch.next >= end {
                 open[partition.partition] = nil
                 reader.unassign(partition)
             }

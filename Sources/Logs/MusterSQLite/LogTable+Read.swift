@@ -9,8 +9,8 @@ extension LogTable {
             .read, position.partition, Int64(clamping: position.offset.value), Int64(max))
         guard try statement.step() else { return nil }
         defer { statement.reset() }
-        var size = LogTable.size(statement)
-        var arena = RecordArena(bytes: Swift.max(bytes, size), records: min(max, bytes / 256))
+        var row = Row(statement)
+        var arena = RecordArena(bytes: Swift.max(bytes, row.size), records: min(max, bytes / 256))
         var last = position.offset
         var least = Int64(clamping: position.offset.value)
         repeat {
@@ -18,10 +18,10 @@ extension LogTable {
             least = Int64(clamping: last.next.value)
             arena.add(
                 offset: last, appended: Timestamp(milliseconds: statement.integer(1)),
-                key: statement.bytes(2), headers: statement.bytes(3), value: statement.bytes(4))
+                key: row.key, headers: row.headers, value: row.value)
             guard try statement.step() else { break }
-            size = LogTable.size(statement)
-        } while arena.hasRoom(for: size)
+            row = Row(statement)
+        } while arena.hasRoom(for: row.size)
         return arena.finish(
             partition: position.partition, start: position.offset, next: last.next)
     }
@@ -84,7 +84,16 @@ extension LogTable {
                 + "\(position.offset) on, but none was found")
     }
 
-    private static func size(_ row: Statement) -> Int {
-        (row.bytes(2)?.count ?? 0) + (row.bytes(3)?.count ?? 0) + (row.bytes(4)?.count ?? 0)
+    /// The bytes of a record. They are valid until the next step of the statement.
+    private struct Row {
+        let key: UnsafeRawBufferPointer?
+        let headers: UnsafeRawBufferPointer?
+        let value: UnsafeRawBufferPointer?
+
+        init(_ row: Statement) {
+            (key, headers, value) = (row.bytes(2), row.bytes(3), row.bytes(4))
+        }
+
+        var size: Int { (key?.count ?? 0) + (headers?.count ?? 0) + (value?.count ?? 0) }
     }
 }

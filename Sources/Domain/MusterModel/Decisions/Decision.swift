@@ -7,7 +7,7 @@ package struct Decision: Hashable, Sendable {
     /// input that was considered for the cluster.
     package var considered: [Position]
     /// The evidence that `decide` has read; nil if it read none.
-    package var evidence: Evidence?
+    @Boxed package var evidence: Evidence?
     /// The principal of the request; nil without one.
     package var principal: Principal?
     /// The correlation of the input or of the change; empty if there is none.

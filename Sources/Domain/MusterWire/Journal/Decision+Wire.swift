@@ -15,7 +15,7 @@ extension Decision: WireObject {
         try field("at", &at, "The time of the decision; never before the previous one.")
         try field("cause", &cause, "The cause.")
         try field(
-            "considered", &considered.nexts, default: [],
+            "considered", &considered.nexts, default: .zero,
             "For each input partition whose position changed, the offset after the last considered input."
         )
         try field("evidence", &evidence, "The evidence that was read; absent if there is none.")

@@ -33,10 +33,35 @@ struct NextOffset: WireObject, Equatable {
     }
 }
 
+/// Positions in the form of a list of `NextOffset`.
+struct NextOffsets: WireForm, Equatable {
+    var positions: [Position]
+
+    static var zero: NextOffsets { NextOffsets(positions: []) }
+
+    init(positions: [Position]) { self.positions = positions }
+
+    init(reading value: JSONValue) throws(JSONReadError) {
+        positions = try value.array().read { element throws(JSONReadError) in
+            let next = try NextOffset(reading: element)
+            return Position(next.partition, next.offset)
+        }
+    }
+
+    func write(to writer: inout JSONWriter) {
+        writer.array(of: positions) { writer, position in
+            var next = NextOffset(partition: position.partition, offset: position.offset)
+            next.write(to: &writer)
+        }
+    }
+
+    static func schema(_ shapes: SchemaShapes) -> SchemaNode { [NextOffset].schema(shapes) }
+}
+
 extension [Position] {
-    var nexts: [NextOffset] {
-        get { map { NextOffset(partition: $0.partition, offset: $0.offset) } }
-        set { self = newValue.map { Position($0.partition, $0.offset) } }
+    var nexts: NextOffsets {
+        get { NextOffsets(positions: self) }
+        set { self = newValue.positions }
     }
 }
 
