@@ -64,11 +64,14 @@ extension Decider {
 
     // MARK: Moves
 
+    /// Each step of a move asks about its few nodes. `placement` would look at all nodes and moves.
+    private func host(_ node: NodeID) -> Placement.Host? { cluster.host(node, limits, at: now) }
+
     /// Why a move cannot succeed, whoever has asked for it.
     private func whyImpossible(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
         let change = move.change
         if let new = move.newNode, let why = whyNotTo(new, move, in: group, own) { return why }
-        if change.kind == .transfer, !(placement.hosts[change.node]?.takes ?? false) {
+        if change.kind == .transfer, host(change.node)?.takes != true {
             return .superseded(in: group, change.node)
         }
         // Somebody else has left since. The group needs the old member until another one comes.
@@ -93,14 +96,14 @@ extension Decider {
             move.change.requests.isEmpty
             && known.failedCopies.map { $0.last >= move.change.began } == true
         let isUnable = known.isInTrouble || isHeld || hasFailedSince
-        if placement.hosts[new]?.keeps != true || !isInside && isUnable
-            || turns.displaced.contains(group)
+        if host(new)?.keeps != true || !isInside && isUnable
+            || isDisplaced(in: group)
         {
             return .superseded(in: group, new)
         }
         if newcomerVotes(move, in: group) { return nil }
         // Its space was not known at the beginning, or others have filled the disk since.
-        if let disk = placement.hosts[new]?.disk,
+        if known.space != nil, let disk = placement.hosts[new]?.disk,
             disk.isNearlyFull || disk.room == 0 && seats.isCopyWaiting(in: group)
         {
             return .superseded(in: group, new)
@@ -125,7 +128,9 @@ extension Decider {
         let isNeedless =
             switch move.why {
             case .lost:
-                move.oldNode.flatMap { groups[group]?.member($0) }.map(placement.keeps) == true
+                move.oldNode.flatMap { groups[group]?.member($0) }.map {
+                    host($0.node)?.keepsReplica($0) ?? true
+                } == true
                     || leavesTooFew(move, in: group)
             case .missing: voters.count { $0 != move.newNode } >= replicas
             case .surplus: leavesTooFew(move, in: group)
@@ -159,7 +164,10 @@ extension Decider {
         if move.newNode == nil, let old = move.oldNode, state.member(old)?.role == .learner {
             return nil
         }
-        func votes(_ node: NodeID) -> Bool { state.member(node).map(placement.votes) ?? true }
+        func votes(_ node: NodeID) -> Bool {
+            state.member(node).map { host(node)?.votes(as: $0) ?? false } ?? true
+        }
+        if (state.configuration?.members ?? []).allSatisfy({ votes($0.node) }) { return nil }
         let codes = own.compactMap(\.step.blocked?.code)
         let canWait =
             !own.contains(where: \.hasLeft) && move.oldNode.map(votes) ?? move.why.isBalance

@@ -58,7 +58,7 @@ extension ClusterState {
             var new = NodeState(up, at: at)
             new.isAdmitted = isPlaced && isMember(node)
             nodes[node] = new
-            for group in groups.keys { adoptRole(of: node, in: group) }
+            for group in groups(of: node) { adoptRole(of: node, in: group) }
             return
         }
         var new = NodeState(up, at: at)

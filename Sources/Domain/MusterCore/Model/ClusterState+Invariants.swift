@@ -33,7 +33,7 @@ extension ClusterState {
         if index.isKept, case let fresh = GroupIndex(groups), fresh.isKept {
             found.expect(
                 index.nodes == fresh.nodes && index.unusual == fresh.unusual
-                    && index.sizes == fresh.sizes,
+                    && index.moving == fresh.moving && index.sizes == fresh.sizes,
                 "the index differs from the groups")
         }
         if let freeze {

@@ -128,7 +128,10 @@ extension GroupState {
     /// The member with that name; nil if there is none.
     @inline(__always)
     package func member(_ node: NodeID) -> Member? {
-        configuration?.members.first { $0.node == node }
+        guard let members = configuration?.members else { return nil }
+        let all = members.span
+        for place in all.indices where all[place].node == node { return all[place] }
+        return nil
     }
 
     /// Whether the node is a member.

@@ -8,7 +8,7 @@ extension ClusterState {
     package var hasOldSteps: Bool {
         guard seats.all.isEmpty else { return false }
         if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
-        return isPlaced && !unusualGroups { $0.move?.change.oldSteps.isEmpty == false }.isEmpty
+        return isPlaced && moves.contains { !$0.change.oldSteps.isEmpty }
     }
 
     /// The state with seats instead of old steps.

@@ -32,17 +32,11 @@ extension ClusterState {
         if hasOldSteps { return seated.placement(at: moment) }
         var hosts = SortedMap<NodeID, Placement.Host>()
         let policy = policy ?? Policy()
-        for (place, node) in nodes.keys.enumerated() where isMember(node) {
-            _ = hosts.append(node, nodes.look(at: place) { host(node, $0, policy, at: moment) })
+        for node in nodes.keys {
+            if let host = host(node, policy, at: moment) { _ = hosts.append(node, host) }
         }
-        // A member that was never heard keeps its replicas, until somebody removes it.
-        for (node, change) in changes
-        where change.kind.isRemoval && nodes.place(holding: node) == nil {
-            var host = Placement.Host(
-                store: change.store, zone: "", keeps: false, takes: false, isUp: false)
-            host.isGivenUp = change.overrides.contains(.belowFloor)
-            host.replicas = tally(of: node).votes
-            hosts[node] = host
+        for node in changes.keys where nodes.place(holding: node) == nil {
+            hosts[node] = host(node, policy, at: moment)
         }
         var placement = Placement(hosts: hosts, copiesPerNode: policy.copiesPerNode)
         for seat in seats.all {
@@ -66,6 +60,21 @@ extension ClusterState {
     func giver(in move: Move) -> NodeID? {
         guard let old = move.oldNode, old != move.newNode else { return nil }
         return nodes.look(old) { $0.identity.store } == move.change.store ? old : nil
+    }
+
+    /// One node, without what moves bring and take; nil if it is no member.
+    func host(_ node: NodeID, _ policy: Policy, at moment: Timestamp) -> Placement.Host? {
+        if let known = nodes[node] {
+            return known.isAdmitted || isInAnyGroup(node)
+                ? host(node, known, policy, at: moment) : nil
+        }
+        // A member that was never heard keeps its replicas, until somebody removes it.
+        guard let change = changes[node], change.kind.isRemoval else { return nil }
+        var host = Placement.Host(
+            store: change.store, zone: "", keeps: false, takes: false, isUp: false)
+        host.isGivenUp = change.overrides.contains(.belowFloor)
+        host.replicas = tally(of: node).votes
+        return host
     }
 
     private func host(_ node: NodeID, _ known: NodeState, _ policy: Policy, at moment: Timestamp)

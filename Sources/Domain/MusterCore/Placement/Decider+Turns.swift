@@ -9,6 +9,12 @@ extension Decider {
         !seats.isCopyWaiting(in: group) || turns.mayBegin[group] != nil
     }
 
+    /// Whether the group's move ends, because a more urgent one needs its place.
+    func isDisplaced(in group: GroupID) -> Bool {
+        seats.of(group).contains { copy(for: $0)?.canYield == true }
+            && turns.displaced.contains(group)
+    }
+
     /// What a move waits for that does not have its turn.
     func waitForTurn(of move: Move) -> Verdict {
         let policy = limits

@@ -98,3 +98,11 @@ extension Placement {
         package var isNearlyFull: Bool { space.used.saturating(minus: going) > relieved }
     }
 }
+
+extension Placement.Host {
+    /// Whether it keeps this replica, for which it also needs the member's disk.
+    func keepsReplica(_ member: Member) -> Bool { keeps && member.isOn(store) }
+
+    /// Whether it is up, with the member's disk.
+    func votes(as member: Member) -> Bool { isUp && member.isOn(store) }
+}

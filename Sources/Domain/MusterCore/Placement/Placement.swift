@@ -136,7 +136,7 @@ package struct Placement: Sendable {
 
     /// The same for one member, which also needs its disk.
     func keeps(_ member: Member) -> Bool {
-        hosts.look(member.node) { $0.keeps && member.isOn($0.store) } ?? true
+        hosts.look(member.node) { $0.keepsReplica(member) } ?? true
     }
 
     /// Whether a member's disk was lost, and its node can get the replica again on the new one.
@@ -159,7 +159,7 @@ package struct Placement: Sendable {
 
     /// Whether the member can vote: its node is up, with the member's disk.
     func votes(_ member: Member) -> Bool {
-        hosts.look(member.node) { $0.isUp && member.isOn($0.store) } ?? false
+        hosts.look(member.node) { $0.votes(as: member) } ?? false
     }
 
     func zone(of node: NodeID) -> String { hosts.look(node) { $0.zone } ?? "" }

@@ -66,13 +66,11 @@ extension ClusterState {
 
     /// Whether the node is a member of a group with another store, or a learner that should vote.
     ///
-    /// - Parameter heard: the groups to consider; nil: all.
+    /// - Parameter heard: the groups that have to be considered; nil: all.
     private func isChangeWanted(_ known: NodeState, _ heard: [GroupID]?) -> Bool {
         let (node, store, role) = (known.identity.node, known.identity.store, known.role)
         if index.isKept {
-            let isWanted =
-                role == .voter && tally(of: node).learns > 0 || isOnOtherDisk(node, than: store)
-            if !isWanted || heard == nil { return isWanted }
+            return role == .voter && tally(of: node).learns > 0 || isOnOtherDisk(node, than: store)
         }
         func wants(_ group: borrowing GroupState) -> Bool {
             group.member(node).map { !$0.isOn(store) || $0.role == .learner && role == .voter }

@@ -13,7 +13,7 @@ extension ClusterState {
 
     /// The moves, in group order.
     package var movesByGroup: [(group: GroupID, move: Move)] {
-        unusualGroups { $0.move != nil }.compactMap { group in
+        (index.isKept ? index.moving.keys : groups.keys).compactMap { group in
             groups.look(group) { $0.move.map { (group, $0) } } ?? nil
         }
     }

@@ -12,6 +12,8 @@ package struct GroupIndex: Equatable, Sendable {
     package private(set) var nodes = SortedMap<NodeID, Holding>()
     /// The groups that are not plain: see `GroupState.isPlain`.
     package private(set) var unusual = SortedMap<GroupID, Bool>()
+    /// The groups that have a move.
+    package private(set) var moving = SortedMap<GroupID, Bool>()
     /// How many of the groups without a move have each size.
     package private(set) var sizes = SortedMap<Size, Int>()
 
@@ -60,6 +62,7 @@ package struct GroupIndex: Equatable, Sendable {
         fileprivate var leader: NodeID?
         fileprivate var members: [Member]
         fileprivate let isPlain: Bool
+        fileprivate let isMoving: Bool
         /// Nil during a move.
         fileprivate var size: Size?
 
@@ -67,7 +70,8 @@ package struct GroupIndex: Equatable, Sendable {
             leader = group.leader
             members = group.configuration?.members ?? []
             isPlain = group.isPlain
-            size = group.move == nil ? Size(group, members) : nil
+            isMoving = group.move != nil
+            size = isMoving ? nil : Size(group, members)
         }
     }
 
@@ -102,6 +106,7 @@ package struct GroupIndex: Equatable, Sendable {
 
     private mutating func count(_ entry: Entry, of group: GroupID, _ gain: Int) {
         if !entry.isPlain { unusual[group] = gain > 0 ? true : nil }
+        if entry.isMoving { moving[group] = gain > 0 ? true : nil }
         if let size = entry.size { sizes.add(gain, to: size) }
         if let leader = entry.leader { change(leader) { $0.tally.leads += gain } }
         for member in entry.members {
@@ -127,9 +132,9 @@ package struct GroupIndex: Equatable, Sendable {
 }
 
 extension GroupState {
-    /// Whether its members and its leader are known and undisputed, and no replica moves.
+    /// Whether its members and its leader are known and undisputed.
     package var isPlain: Bool {
-        move == nil && disputed == nil && configuration != nil && leader != nil
+        disputed == nil && configuration != nil && leader != nil
     }
 }
 

@@ -24,11 +24,13 @@ package struct Seats: Hashable, Sendable {
     }
 
     /// The seats in a group; for nil, those of whole nodes.
-    package func of(_ group: GroupID?) -> ArraySlice<Seat> {
+    package func of(_ group: GroupID?) -> ArraySlice<Seat> { all[places(of: group)] }
+
+    private func places(of group: GroupID?) -> Range<Int> {
         let start = first(notBefore: nil, group)
         var end = start
         while end < all.count && all[end].group == group { end += 1 }
-        return all[start..<end]
+        return start..<end
     }
 
     /// The seats that a change asks for.
@@ -39,17 +41,23 @@ package struct Seats: Hashable, Sendable {
 
     /// Whether the next step of the group's move begins a copy.
     package func isCopyWaiting(in group: GroupID) -> Bool {
-        let own = of(group).lazy.filter { $0.owner == .move(group) }
-        return own.contains { $0.want.isEntry && $0.step.name.isEntry }
-            && !own.contains {
-                $0.want.isEntry ? $0.step.hasBegun : $0.hasLeft || $0.step.outstanding != nil
+        let seats = all.span
+        var isWaiting = false
+        for place in places(of: group) where seats[place].owner == .move(group) {
+            if seats[place].want.isEntry {
+                if seats[place].step.hasBegun { return false }
+                if seats[place].step.name.isEntry { isWaiting = true }
+            } else if seats[place].hasLeft || seats[place].step.outstanding != nil {
+                return false
             }
+        }
+        return isWaiting
     }
 
     /// Changes the seats of a change, and removes those for which `body` returns false.
     package mutating func update(of owner: Seat.Owner, _ body: (inout Seat) -> Bool) {
         var range = all.indices
-        if case .move(let group) = owner { range = of(group).indices }
+        if case .move(let group) = owner { range = places(of: group) }
         if !all[range].contains(where: { $0.owner == owner }) { return }
         let kept = all[range].compactMap { seat in
             var seat = seat
@@ -59,7 +67,7 @@ package struct Seats: Hashable, Sendable {
     }
 
     /// Removes the seats in a group.
-    package mutating func removeAll(in group: GroupID?) { all.removeSubrange(of(group).indices) }
+    package mutating func removeAll(in group: GroupID?) { all.removeSubrange(places(of: group)) }
 
     private func index(of node: NodeID, _ group: GroupID?) -> Int? {
         let index = first(notBefore: node, group)

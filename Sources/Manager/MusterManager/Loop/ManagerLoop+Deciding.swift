@@ -194,15 +194,15 @@ extension ManagerLoop {
             if subjects.contains(.liveness) { due = nil }
             var (events, next): ([Event], Int) = ([], 0)
             while next < subjects.count {
-                let evaluation = current ?? evaluation(index, time)
-                current = evaluation
-                let answer = evaluation.firstAnswer(to: subjects[next...].dropLast(known))
-                if let soonest = evaluation.due { due = min(due ?? soonest, soonest) }
+                if current == nil { current = evaluation(index, time) }
+                let answer = current?.firstAnswer(to: subjects[next...].dropLast(known))
+                if let soonest = current?.due { due = min(due ?? soonest, soonest) }
                 guard let answer else { break }
                 next = answer.place + 1
                 let subject = subjects[answer.place]
                 let at = max(time, ahead(index).at)
 
+                // While an evaluation holds the state, a decision would copy the list of all groups.
                 (current, known) = (nil, 0)
                 let input = Input(
                     cluster: reader.clusters.span[index].state.id, source: .manager,
