@@ -169,13 +169,12 @@ struct LargeClusterBenchmark {
     private func bytes(of topic: Topic, from start: Offset, _ log: SQLiteLog) async throws -> Double
     {
         var bytes = 0
-        for offset in start.value..<(try await end(of: topic, log).value) {
-            guard
-                let record = try await log.readOne(
-                    Position(TopicPartition(topic, 0), Offset(offset)))
-            else { throw BenchmarkFailure("\(topic.name) has no record \(offset)") }
-            bytes += (record.key?.count ?? 0) + (record.value?.count ?? 0)
-            bytes += record.headers.reduce(0) { $0 + $1.name.count + ($1.value?.count ?? 0) }
+        let range = start..<(try await end(of: topic, log))
+        try await log.eachBatch(of: TopicPartition(topic, 0), in: range) { batch in
+            for index in batch.indices where range.contains(batch[index].offset) {
+                bytes += (batch[index].key?.count ?? 0) + (batch[index].value?.count ?? 0)
+                batch.eachHeader(at: index) { bytes += $0.count + ($1?.count ?? 0) }
+            }
         }
         return Double(bytes)
     }
