@@ -11,15 +11,15 @@ struct ReadingPaceTests {
     }
 
     @Test(arguments: [(10, true), (100, false)])
-    func `only frequent heartbeats are collected, until another record comes`(
+    func `only frequent heartbeats are collected, and no backlog`(
         _ step: Int, _ collects: Bool
     ) {
         var pace = ReadingPace()
         for time in stride(from: 0, to: 2500, by: step) {
-            pace.note(heartbeats: 1, hasOthers: false, at: .milliseconds(time))
+            pace.note(heartbeats: 1, at: .milliseconds(time))
             #expect(pace.isCollecting == (collects && time >= 1000))
         }
-        pace.note(heartbeats: 500, hasOthers: true, at: .seconds(3))
+        pace.note(heartbeats: 30_000, at: .milliseconds(2500))
         #expect(!pace.isCollecting)
     }
 }

@@ -15,16 +15,14 @@ final class LeaseRows {
         let lease: Duration
     }
 
-    let watch: ChangeWatch
     private let table: LogTable
     private let member: Member
     private let boot = String(
         decoding: ProcessTable.read("/proc/sys/kernel/random/boot_id").prefix(36), as: UTF8.self)
     private var renewed: ContinuousClock.Instant?
 
-    init(_ database: Database, _ member: Member, bell: WakePipe) {
+    init(_ database: Database, _ member: Member) {
         table = LogTable(database)
-        watch = ChangeWatch(bell, walPath: database.walPath)
         self.member = member
     }
 
@@ -39,7 +37,6 @@ final class LeaseRows {
         let isThere = names.contains(member.name)
         if !isThere || renewed.map({ now - $0 >= member.lease / 3 }) ?? true {
             try renew()
-            if !isThere { ChangeWatch.announce(walPath: table.database.walPath) }
             renewed = now
             names = try self.names()
         }
@@ -78,7 +75,6 @@ final class LeaseRows {
             "DELETE FROM leases WHERE \"group\" = ?1 AND member = ?2")
         delete.bind(1, copying: member.group, member.name)
         try delete.run()
-        ChangeWatch.announce(walPath: table.database.walPath)
     }
 
     /// Prepares a statement and binds the group as ?1, the member as ?2, the boot as ?3, the time

@@ -1,4 +1,3 @@
-import Glibc
 import MusterLog
 import MusterModel
 import MusterRuntime
@@ -8,7 +7,7 @@ import MusterRuntime
 ///
 /// Each member renews its row three times per lease and deletes expired rows. All members compute
 /// the same shares from the remaining rows. A member that leaves deletes its row, and the others
-/// notice this within milliseconds. The shares are only advice, so these commits do not wait for
+/// notice this at their next check. The shares are only advice, so these commits do not wait for
 /// the disk.
 final class LeaseThread: Sendable {
     private let file: LogFile
@@ -18,10 +17,10 @@ final class LeaseThread: Sendable {
     private let leaving = Latch()
     private let ended = Latch()
 
-    /// The minimum time in microseconds between two checks, even if others commit often.
-    private static let pause: UInt32 = 20_000
-    /// The time in microseconds before the file is opened again after an error.
-    private static let errorPause: UInt32 = 500_000
+    /// The time between two checks. Watching the file instead would wake the thread for each heartbeat.
+    private static let pause = Duration.milliseconds(200)
+    /// The time before the file is opened again after an error.
+    private static let errorPause = Duration.milliseconds(500)
 
     /// - Parameter stream: gets the partitions of the member after each change.
     init(
@@ -59,8 +58,7 @@ final class LeaseThread: Sendable {
             let isLeaving = leaving.isOpen
             do throws(LogError) {
                 if rows == nil {
-                    rows = LeaseRows(
-                        try file.openForWriting(isDurable: false), member, bell: bell)
+                    rows = LeaseRows(try file.openForWriting(isDurable: false), member)
                 }
                 if isLeaving {
                     try rows?.delete()
@@ -73,8 +71,7 @@ final class LeaseThread: Sendable {
                 rows = nil
             }
             if isLeaving { break }
-            usleep(rows == nil ? LeaseThread.errorPause : LeaseThread.pause)
-            rows?.watch.wait(atMost: member.lease / 3)
+            bell.wait(atMost: rows == nil ? Self.errorPause : min(Self.pause, member.lease / 3))
         }
         // The file is closed before anyone learns that the thread has ended.
         rows = nil

@@ -22,8 +22,10 @@ final class ManagerSession: Sendable {
     /// The number of partitions of each input topic when the work on a partition began.
     private let inputCounts = Mutex<[Topic: Int32]>([:])
 
-    /// Whether `ReadingPace` suits all clusters.
+    /// Whether `ReadingPace` suits all clusters, and no decision has to be read back.
     private let mayCollect = Atomic(false)
+    /// Ends a pause of the reader.
+    private let hurry = Mailbox<Void>()
 
     /// How long work continues after the partitions were released, so that there is no gap before
     /// the successor takes over. Two managers may work at the same time.
@@ -85,16 +87,14 @@ final class ManagerSession: Sendable {
                 while mailbox.count > 64 && !Task.isCancelled {
                     try await Task.sleep(for: .milliseconds(1))
                 }
+                let isCollecting = pace.isCollecting && mayCollect.load(ordering: .relaxed)
                 let batches = try await reader.next(
-                    max: 2048, waitingUpTo: pace.isCollecting ? .zero : .seconds(1))
+                    max: 2048, waitingUpTo: isCollecting ? .zero : .seconds(1))
                 mailbox.send(contentsOf: batches.map { .input(.records($0)) })
-                pace.note(
-                    heartbeats: batches.reduce(0) { $0 + $1.count },
-                    hasOthers: !mayCollect.load(ordering: .relaxed)
-                        || batches.contains { $0.partition.topic != .heartbeats },
-                    at: .now - start)
-                if pace.isCollecting, batches.isEmpty {
-                    try await Task.sleep(for: ReadingPace.pause)
+                let heartbeats = batches.filter { $0.partition.topic == .heartbeats }
+                pace.note(heartbeats: heartbeats.reduce(0) { $0 + $1.count }, at: .now - start)
+                if isCollecting, batches.isEmpty {
+                    _ = await hurry.next(until: .now + ReadingPace.pause)
                 }
                 works("reading")
                 pause = .milliseconds(50)
@@ -250,7 +250,7 @@ final class ManagerSession: Sendable {
     private func drive(_ start: ManagerLoop) async throws -> Outcome {
         var loop = start
         var outcome: Outcome?
-        var paceDue = Self.now
+        var (paceDue, suitsPace) = (Self.now, false)
         try await withThrowingDiscardingTaskGroup { tasks in
             while outcome == nil {
                 let deadline = loop.wakeUp.map {
@@ -273,12 +273,15 @@ final class ManagerSession: Sendable {
                 try perform(loop.handle(inputs, now: Self.now), &tasks, &outcome)
                 options.onTurn(loop.counts, loop.partitionCount)
                 options.onProjection?(loop.reader)
-                if Self.now < paceDue { continue }
-                paceDue = Self.now + .milliseconds(500)
-                let suits = loop.reader.clusters.allSatisfy {
-                    $0.state.policy.map(ReadingPace.suits) ?? true
+                if Self.now >= paceDue {
+                    paceDue = Self.now + .milliseconds(500)
+                    suitsPace = loop.reader.clusters.allSatisfy {
+                        $0.state.policy.map(ReadingPace.suits) ?? true
+                    }
                 }
-                mayCollect.store(suits, ordering: .relaxed)
+                let isCalm = suitsPace && loop.appends.isEmpty
+                mayCollect.store(isCalm, ordering: .relaxed)
+                if !isCalm, hurry.count == 0 { hurry.send(()) }
             }
             tasks.cancelAll()
         }

@@ -2,12 +2,13 @@ package import MusterModel
 
 /// When a manager reads next.
 ///
-/// Waking up for a heartbeat costs more than considering it. So while many of them arrive and nothing
-/// else does, they are collected for a moment. The first other record ends that, and only it is delayed.
+/// Waking up for a heartbeat costs more than considering it. So while many of them arrive, records
+/// are collected for a moment and evaluated together. A manager's own decisions are read back at once.
 package struct ReadingPace {
     package static let pause = Duration.milliseconds(200)
-    /// From so many heartbeats in a second on, they are collected.
-    private static let rateMin = 50
+    /// At so many heartbeats in a second, records are collected. More are a backlog, or come in large
+    /// batches anyway.
+    private static let rates = 50.0...20_000
 
     private var second: (start: Duration, heartbeats: Int)?
     /// Whether the reader takes what is there, and then pauses instead of waiting for a record.
@@ -21,15 +22,13 @@ package struct ReadingPace {
     }
 
     /// Notes what one read has returned.
-    package mutating func note(heartbeats: Int, hasOthers: Bool, at now: Duration) {
-        guard !hasOthers, let (start, before) = second else {
-            (second, isCollecting) = ((now, 0), false)
-            return
-        }
+    package mutating func note(heartbeats: Int, at now: Duration) {
+        let (start, before) = second ?? (now, 0)
         second = (start, before + heartbeats)
         let seconds = (now - start) / .seconds(1)
+        if Double(before + heartbeats) > Self.rates.upperBound { isCollecting = false }
         guard seconds >= 1 else { return }
-        isCollecting = Double(before + heartbeats) / seconds >= Double(Self.rateMin)
+        isCollecting = Self.rates.contains(Double(before + heartbeats) / seconds)
         second = (now, 0)
     }
 }
