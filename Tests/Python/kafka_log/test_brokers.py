@@ -292,11 +292,13 @@ class BrokerTests(SharingCase):
             topic, sender = f"{world.log.prefix}.journal", world.sender()
             self.check(world, len(world.clusters))
             self.brokers.wait_until_whole(world.log.prefix)
-            gone = self.brokers.leader(topic, 0)
+            # Some partitions have no cluster. This one has the most decisions.
+            busy, _ = max(world.log.times("journal"), key=lambda place: place[1])
+            gone = self.brokers.leader(topic, busy)
             led = {number for number, partition in self.brokers.partitions(topic).items() if partition.leader == gone}
             with Ticker(0.05, lambda: self.restarts(world, world.clusters[:2], sender)):
                 self.brokers.kill(gone)
-                self.wait_for(lambda: self.brokers.leader(topic, 0) != gone, "another leader")
+                self.wait_for(lambda: self.brokers.leader(topic, busy) != gone, "another leader")
                 # These events are published and decided while the broker is unavailable.
                 world.publish_stubbornly([cluster.restart(1) for cluster in world.clusters[2:]])
             self.check(world)

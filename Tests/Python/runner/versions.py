@@ -54,7 +54,7 @@ def library(package: str, oldest: str, newest: str) -> list[Release]:
 
 ETCD_STORIES = "test_etcd_stories.py {muster} two_of_five_are_lost a_leader_is_removed a_node_comes_back_with_an_empty_disk"
 KAFKA_3_9 = Step("kafka-3.9-contract", launcher("on_kafka_3_9.py", "{swift_test} --filter ^MusterLogTests[.]Contract"),
-                 needs=("kafka",), judge=ran_tests)
+                 needs=("kafka",), judge=ran_tests, lanes=4)
 NEW_CLIENT = Step("kafka-new-client", launcher("on_new_librdkafka.py", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests"),
                   needs=("kafka",))
 
