@@ -60,8 +60,10 @@ class Store:
         own = raft_address(address)
         self.raft = pysyncobj.SyncObj(own, [raft_address(each) for each in others], pysyncobj.SyncObjConf(
             dynamicMembershipChange=True, journalFile=str(folder / "journal"), fullDumpFile=str(folder / "snapshot"),
-            bindAddress=own, connectionRetryTime=0.5, commandsWaitLeader=False, leaderFallbackTimeout=5,
+            bindAddress=own, maxBindRetries=1, connectionRetryTime=0.5, commandsWaitLeader=False, leaderFallbackTimeout=5,
             raftMinTimeout=1, raftMaxTimeout=2), consumers=[self.values, self.names, self.reads])
+        # Without its port for other members, the server ends. It would answer clients and never get any data.
+        self.raft.waitBinded()
         threading.Thread(target=self.introduce, args=(node,), daemon=True).start()
 
     def introduce(self, node: str) -> None:

@@ -10,6 +10,7 @@ import pathlib
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -153,6 +154,14 @@ def run_example(case, muster, *more, **variables):
 class ExampleTests(unittest.TestCase):
     def test_a_group_grows_and_replaces_a_lost_node_and_loses_no_write(self):
         run_example(self, MUSTER)
+
+    def test_a_server_ends_if_its_port_for_members_is_taken(self):
+        port, taken = free_ports(2, in_a_row=True)
+        with tempfile.TemporaryDirectory() as folder, socket.create_server(("127.0.0.1", taken)):
+            done = subprocess.run([sys.executable, EXAMPLE / "kv.py", "n1", f"127.0.0.1:{port}", folder], capture_output=True, text=True,
+                                  timeout=PATIENCE, check=False)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("BindError", done.stderr)
 
     def test_a_swift_program_takes_the_place_of_the_agent(self):
         run_example(self, MUSTER, MUSTER.parent / "EmbeddedAgent")
