@@ -86,6 +86,9 @@ package struct EtcdDisk: Sendable {
         }
         owner = log?.owner
         isUnused = !data.isBlank && Self.isUnused(path, found)
+        // A small database without a log may have its log in an unknown place.
+        data.isOfFailedStart =
+            isUnused && (owner != nil || Self.lacks(mark.member, inDatabaseOf: member))
         if log?.isInUse == true { data.doubts.append("a running etcd uses \(member)") }
         if let owner, let engine = mark.engine, engine != "\(owner.cluster)", !isUnused {
             data.doubts.append("\(member) has data of another cluster, \(owner.cluster)")
@@ -114,6 +117,14 @@ package struct EtcdDisk: Sendable {
             let start = try? LocalFile.read(snap + "/db", first: emptyDatabaseMax + 1)
         else { return false }
         return start.count <= emptyDatabaseMax
+    }
+
+    /// Whether a small database has no trace of that member. etcd stores members by their hexadecimal ids.
+    private static func lacks(_ id: String?, inDatabaseOf member: String) -> Bool {
+        // What cannot be read may be data.
+        guard let id, let bytes = try? LocalFile.read(member + "/snap/db", first: emptyDatabaseMax)
+        else { return false }
+        return bytes.firstRange(of: id.utf8) == nil
     }
 
     private static let emptyDatabaseMax = 32 * 1024

@@ -133,10 +133,23 @@ class DiskTests(unittest.TestCase):
             muster.agents[server.name].wait(PATIENCE)
             etcd.kill(server)
             shutil.rmtree(server.folder / "member/wal")
-            (server.folder / "member/snap/db").write_bytes(b"")
+            self.assertLessEqual((server.folder / "member/snap/db").stat().st_size, 32 << 10, "it looks unused")
             muster.beside(etcd, server)
             wait_for("it is announced", lambda: f"{server.name} is up (voter, start 2)" in muster.run("log", "--cluster", "kv").stdout)
             shutil.rmtree(server.folder / "member")
+            self.wait_for_new_member(etcd, muster, server, before)
+
+    def test_etcd_was_started_on_the_emptied_disk_before_its_agent(self):
+        etcd = Machines(3, names_folder_above=False)
+        with self.managed(etcd) as (muster, server):
+            before = self.member_id(etcd, server.name)
+            muster.kill_agent(server.name)
+            etcd.kill(server)
+            shutil.rmtree(server.folder / "member")
+            server.start(etcd.servers, "new")
+            self.assertNotEqual(server.process.wait(PATIENCE), 0)
+            self.assertTrue((server.folder / "member/snap/db").exists())
+            muster.beside(etcd, server)
             self.wait_for_new_member(etcd, muster, server, before)
 
     def test_a_node_whose_settings_name_the_data_directory_is_added_again(self):

@@ -199,9 +199,10 @@ extension Agent {
             let complete = await BlockingThread.run { [folder, mark, seen] in
                 var seen = seen
                 seen.store = mark.identity.store
+                // What cannot be read may be data.
                 seen.hasLostData =
                     seen.isOfDisk && mark.hasData
-                    && NodeFolder.holdsNoData(folder.path, of: mark, folder.disk)
+                    && (try? NodeFolder.serverData(folder.path, mark, folder.disk))?.isLost == true
                 folder.tidy(&seen, of: mark)
                 if let problem = DiskSpace(of: folder.path)?.problem(in: folder.path) {
                     seen.problems.append(problem)

@@ -12,7 +12,7 @@ extension NodeFolder {
             if let stores = disk?.stores {
                 try stores.isKept(path, mark)
             } else {
-                try mark.hasData ? !serverData(path, mark, disk).isBlank : true
+                try mark.hasData ? !serverData(path, mark, disk).isLost : true
             }
         guard isKept else {
             let identity = try fresh(mark.identity.node, after: mark.identity.store, path, disk)

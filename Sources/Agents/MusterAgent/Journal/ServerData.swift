@@ -8,11 +8,17 @@ package struct ServerData: Hashable, Sendable {
     /// and only a hook can clear it.
     package var doubts: [String] = []
 
+    /// Whether the files are proved to be only what a failed start on an empty disk leaves.
+    package var isOfFailedStart = false
+
     /// No data.
     package init() {}
 
     /// Whether the server has no replicated data.
     package var isBlank: Bool { proved.isEmpty && doubts.isEmpty }
+
+    /// Whether data that was here before is gone.
+    var isLost: Bool { isBlank || isOfFailedStart && doubts.isEmpty }
 
     /// Adds the server's replicated data at this path, if it exists. Behind a link it is only a
     /// doubt, because the link may lead to the files of anybody.
