@@ -75,6 +75,8 @@ class ControlPlane:
         for process in self.processes:
             process.kill()
             process.wait()
+        for volume in self.folder.glob("disks/*"):
+            self.run(f"umount --lazy {volume}")
 
     def start(self, line: str) -> None:
         with open(self.folder / f"{line.split()[0]}.out", "w") as log:

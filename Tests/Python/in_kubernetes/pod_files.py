@@ -34,7 +34,11 @@ def volume(api: ControlPlane, pod: dict, source: dict, own: pathlib.Path) -> pat
     match source:
         case {"persistentVolumeClaim": {"claimName": claim}}:
             folder = api.folder / "disks" / api.get(f"persistentvolumeclaims/{claim}")["metadata"]["uid"]
-            (folder / "lost+found").mkdir(0o700, parents=True, exist_ok=True)
+            if not folder.exists():
+                # A file system of its own, so that it can be full.
+                folder.mkdir(parents=True)
+                api.run(f"mount -t tmpfs -o size=1g volume {folder}")
+                (folder / "lost+found").mkdir(0o700)
         case {"emptyDir": _}:
             folder.mkdir(parents=True)
         case {"secret": {"secretName": name, "defaultMode": mode}}:

@@ -95,6 +95,7 @@ class EtcdTests(chart_case.ChartCase):
         self.evict_three_at_once("kv-etcd")
         self.settle("the evicted pod is back")
         self.roll_out_beside_a_broken_member()
+        self.fill_a_volume()
         self.resize()
         self.lose_the_manager()
         self.assertEqual(watch.end(), [], "planned work has left no majority running")
@@ -141,6 +142,17 @@ class EtcdTests(chart_case.ChartCase):
         self.delete("kv-etcd-0")
         self.settle("the rollout has gone on after the repair")
         self.assertFalse({self.uid(f"kv-etcd-{number}") for number in range(3)} & set(pods))
+
+    def fill_a_volume(self):
+        before, ballast = self.members(), self.kubelet.pods["kv-etcd-1"].volumes["data"] / "ballast"
+        self.assertIn("No space left", self.api.attempt(f"cat /dev/zero >{ballast}").stderr)
+        self.until("status names the disk", lambda: "MB are free" in self.muster("status", "-o", "json"))
+        self.delete("kv-etcd-1")
+        self.until("the others are needed", lambda: "quorum" in self.evict("kv-etcd-2", "?dryRun=All")[1])
+        self.keeps_writing()
+        ballast.unlink()
+        self.settle("a pod with a full volume has room again")
+        self.assertEqual(self.members(), before)
 
     def resize(self):
         first = self.uid("kv-etcd-0")
