@@ -147,12 +147,12 @@ package struct JournalReader {
         _ value: UnsafeRawBufferPointer?, at offset: Offset, of partition: Int32,
         judge: ((ClusterState, Decision) -> Void)? = nil
     ) throws(Failure) -> Reading {
-        try read(value, nil, at: offset, of: partition, judge: judge)
+        try read(value, parsed: nil, at: offset, of: partition, judge: judge)
     }
 
     /// The same for a record that may have been parsed already.
     mutating func read(
-        _ value: UnsafeRawBufferPointer?, _ parsed: ParsedBatch.Record?, at offset: Offset,
+        _ value: UnsafeRawBufferPointer?, parsed: ParsedBatch.Record?, at offset: Offset,
         of partition: Int32, judge: ((ClusterState, Decision) -> Void)?
     ) throws(Failure) -> Reading {
         positions[partition] = offset.next
@@ -229,7 +229,9 @@ package struct JournalReader {
     package mutating func read(
         _ value: [UInt8]?, at offset: Offset, of partition: Int32
     ) throws(Failure) -> Reading {
-        guard let value else { return try read(nil, nil, at: offset, of: partition, judge: nil) }
+        guard let value else {
+            return try read(nil, parsed: nil, at: offset, of: partition, judge: nil)
+        }
         return try value.withUnsafeBufferPointer { bytes throws(Failure) -> Reading in
             try read(UnsafeRawBufferPointer(bytes), at: offset, of: partition)
         }

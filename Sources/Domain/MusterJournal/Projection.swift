@@ -47,7 +47,7 @@ package struct Projection {
             for index in batch.indices {
                 let view = batch[index]
                 let reading = try reader.read(
-                    view.value, parsed?[index], at: view.offset,
+                    view.value, parsed: parsed?[index], at: view.offset,
                     of: batch.partition.partition, judge: judge)
                 recordCount += 1
                 newest = max(newest ?? view.appended, view.appended)

@@ -65,8 +65,7 @@ extension ClusterState {
     /// One node, without what moves bring and take; nil if it is no member.
     func host(_ node: NodeID, _ policy: Policy, at moment: Timestamp) -> Placement.Host? {
         if let known = nodes[node] {
-            return known.isAdmitted || isInAnyGroup(node)
-                ? host(node, known, policy, at: moment) : nil
+            return isMember(node) ? host(node, known, policy, at: moment) : nil
         }
         // A member that was never heard keeps its replicas, until somebody removes it.
         guard let change = changes[node], change.kind.isRemoval else { return nil }
