@@ -6,7 +6,7 @@ struct ScriptHardware {
     enum Defect: String, CaseIterable {
         /// It is not accepted as a new member.
         case rejects
-        /// Its learners get no entries.
+        /// Its new members get no entries.
         case stalls
         /// Its learners get half of the entries.
         case slow
@@ -69,9 +69,9 @@ extension ScriptWorld {
 
     /// The last entry that a member can have now.
     func reach(of node: NodeID, in name: GroupID) -> UInt64 {
-        guard let group = groups[name], let seat = group.members[node], seat.role == .learner else {
-            return .max
-        }
+        guard let group = groups[name], let seat = group.members[node],
+            seat.role == .learner || seat.match == 0
+        else { return .max }
         if hardware.defects[node] == .stalls || snapshot(of: name, on: node) != nil { return 0 }
         return hardware.defects[node] == .slow ? group.commit / 2 : .max
     }

@@ -44,6 +44,14 @@ extension GroupContext {
         return match >= commit
     }
 
+    /// Rule 6.6: whether a successor votes without the data, beside the voter that it was to replace.
+    func isUselessVoter(_ seat: Seat) -> Bool {
+        guard seat.instead != seat.node, cluster.isVoter(seat.node, in: group),
+            let old = seat.instead, cluster.isVoter(old, in: group)
+        else { return false }
+        return view(of: seat.node).flatMap(keepsUp) != true
+    }
+
     /// Whether anything current speaks against the member, whatever its leader says: a leader notices
     /// a failure only after a while, and some never.
     private func isRefuted(_ member: Member) -> Bool {

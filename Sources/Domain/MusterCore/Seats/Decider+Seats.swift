@@ -71,6 +71,12 @@ extension Decider {
             seat.step.name = SeatPlan(seat, GroupContext(self, group, mover: who.node)).next
             // A learner that is promoted by request runs already.
             if change.kind == .promote && !seat.isDone { seat.step.name = .promote }
+            // A new voter that has not caught up in time is waited for again.
+            if seat.isDone, want == .voter, step.added, cluster.isVoter(who.node, in: group),
+                seats[who.node, group]?.step.name == .catchUp
+            {
+                seat.step.name = .catchUp
+            }
             if let busy = seats[who.node, group]?.step, busy.hasCommand { seat.step = busy }
             return seat
         }
@@ -103,7 +109,7 @@ extension Decider {
         return Seat(who, in: nil, want, owner: change.map { .change($0.node) }, step: step)
     }
 
-    /// Rule 6.6: the seats that take back the learners which were added for these seats.
+    /// Rule 6.6: the seats that take back the members without data which were added for these seats.
     func givenUp(_ own: [Seat]) -> [Seat] {
         let hasLeft = own.contains { $0.want == .out && $0.hasLeft }
         return own.compactMap { seat in
@@ -112,7 +118,10 @@ extension Decider {
             let isLearner = member?.role == .learner && member?.isOn(seat.store) == true
             // A successor that is needed comes in again with its new disk, whoever has added it.
             let isLost = hasLeft && nodes[seat.node]?.identity.store != seat.store
-            guard isLearner || seat.step.hasCommand, seat.step.added || isLost else {
+            let isUseless =
+                seat.step.name == .catchUp
+                && GroupContext(self, group, mover: seat.node).isUselessVoter(seat)
+            guard isLearner || isUseless || seat.step.hasCommand, seat.step.added || isLost else {
                 return nil
             }
             var given = seat

@@ -24,7 +24,9 @@ struct SeatPlan {
         case .stopped: return isPast(.stop) ? .done : .stop
         case .blank: return isPast(.clear) ? .done : .clear
         case .leader: return isPast(.transfer) ? .done : .transfer
-        case .givenUp: return role == .learner ? .takeBack : .done
+        case .givenUp:
+            let isUseless = seat.step.name == .takeBack && context.isUselessVoter(seat)
+            return role == .learner || isUseless ? .takeBack : .done
         case .demoted: return member?.role != .voter ? .done : exit == .transfer ? exit : .demote
         // A leader with a successor leads until its turn has come.
         case .out: return role == nil ? .done : seat.isDone && seat.instead != nil ? .remove : exit
@@ -60,8 +62,9 @@ struct SeatPlan {
         if seat.isDone && seat.instead == nil && hasRole { return .done }
         // The server of a member that was added by hand may not run yet.
         if !runs { return .start }
-        if role == .voter || hasRole && isPast(.catchUp) { return .done }
-        return isPast(.catchUp) ? .promote : .catchUp
+        if isPast(.catchUp) { return hasRole ? .done : .promote }
+        // Rule 6.3: the vote of a member that this seat has added does not show that it has the data.
+        return role == .voter && !seat.step.added ? .done : .catchUp
     }
 
     /// Whether a step is over. If the current step does not tell, the observed state of the node does.

@@ -12,9 +12,7 @@ extension StepMachine {
         case .seed: return outstanding.map { $0.succeeded != nil } ?? needsNoCopy
         case .start: return isRunning(since: outstanding)
         case .stop: return outstanding?.succeeded != nil
-        case .catchUp:
-            return outstanding == nil && context.view(of: node) != nil
-                && context.notCaughtUp(node) == nil
+        case .catchUp: return outstanding == nil && hasCaughtUp
         case .done: return false
         case .learner, .promote, .demote, .transfer, .remove, .takeBack: break
         }
@@ -28,9 +26,18 @@ extension StepMachine {
         case .demote: return role == .learner
         case .remove:
             return role == nil
-        case .takeBack: return role != .learner
+        case .takeBack:
+            let isOfVoter = step.voter && seat.instead != node || context.isUselessVoter(seat)
+            return role == nil || role == .voter && !isOfVoter
         default: return hasTransferred(seen, outstanding)
         }
+    }
+
+    /// A voter needs no stabilization, because no promotion depends on it.
+    private var hasCaughtUp: Bool {
+        guard let view = context.view(of: node) else { return false }
+        if view.member.role != .voter { return context.notCaughtUp(node) == nil }
+        return context.takesPart(view) && context.keepsUp(view) == true
     }
 
     private func hasTransferred(

@@ -103,7 +103,7 @@ package struct Step: Hashable, Sendable {
         case clear, seed, start, learner, catchUp, promote
         case transfer, remove, stop
         case demote
-        /// Removes a learner that nobody wants.
+        /// Removes a new member that nobody wants.
         case takeBack
         case done
     }

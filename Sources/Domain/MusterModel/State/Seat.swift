@@ -25,7 +25,7 @@ package struct Seat: Hashable, Sendable {
         case leader
         /// It is no member.
         case out
-        /// Nobody wants it as a learner. If it votes already, it stays.
+        /// Nobody wants it as a learner. If it votes already, it stays, except by rule 6.6.
         case givenUp
         /// Its servers are stopped.
         case stopped

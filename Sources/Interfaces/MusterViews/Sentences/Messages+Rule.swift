@@ -181,7 +181,7 @@ extension Messages {
     private static func rule(_ event: SeatEvent) -> String? {
         event.seats.contains { $0.want == .givenUp }
             ? "a change that is given up takes back only members that it has added and that are "
-                + "still learners" : nil
+                + "still learners, or lack the data" : nil
     }
 
     private static func rule(_ event: StepEvent, _ values: Values) -> String? {

@@ -15,7 +15,7 @@ extension Messages {
         case .remove: "removing the member"
         case .stop: "stopping the server"
         case .demote: "demoting to learner"
-        case .takeBack: "removing the new learner"
+        case .takeBack: "removing the new member"
         case .done: "done"
         }
     }
@@ -34,7 +34,7 @@ extension Messages {
         case .transfer: "another node leads"
         case .remove: "the member is removed"
         case .stop: "the server is stopped"
-        case .takeBack: "the new learner is removed"
+        case .takeBack: "the new member is removed"
         case .done: "done"
         }
     }

@@ -124,16 +124,20 @@ struct RemovalReasons {
     }
 
     /// Why the member of a seat that was given up must stay; nil if it may leave. It is a learner that
-    /// Muster has added, or one on a lost disk.
+    /// Muster has added, one on a lost disk, or an unhealthy successor whose predecessor votes.
     private func missingReturn(_ seat: Seat, _ proofs: [Proof]) -> String? {
-        if proofs.contains(where: { $0.change != .removeLearner }) {
-            return "it takes back a voter"
+        for proof in proofs where proof.change != .removeLearner {
+            let isBeside = proof.voters.contains { $0 == seat.instead && $0 != seat.node }
+            if !isBeside || proof.healthy.contains(seat.node) { return "it takes back a voter" }
         }
+        let startAdds = seat.group.flatMap { before.nodes[seat.node]?.listed($0) }?.capabilities
+            .votesOnStart
         let isAdded = journal.commands.values.contains {
-            if case .addMember = $0.action {
-                $0.node == seat.node && $0.group == seat.group
-            } else {
-                false
+            guard $0.node == seat.node, $0.group == seat.group else { return false }
+            switch $0.action {
+            case .addMember: return true
+            case .startMember: return startAdds == true
+            default: return false
             }
         }
         let isLost = before.nodes[seat.node].map { $0.identity.store != seat.store }
