@@ -176,6 +176,18 @@ import Testing
         #expect(try scene.empties("n2", within: 150))
     }
 
+    @Test
+    func `a learner that somebody has put on a full node leaves, and the repair goes elsewhere`()
+        throws
+    {
+        var scene = try PlacedScene(nodes: 3, groups: 1)
+        try scene.run("space n4 100 87", "up n4", "up n5", "wait 20s", "request pause")
+        try scene.run("hand remove n3", "hand learn n4", "wait 5s", "request resume", "wait 1m")
+        #expect(scene.world.state.groups.values.map(\.voters.count) == [3])
+        #expect(scene.commands("removeMember", for: "n4").count == 1)
+        #expect(scene.commands("promoteMember", for: "n4").isEmpty)
+    }
+
     // MARK: Leaders
 
     @Test func `a node that loses its leaderships gets one at a time, until it keeps one`() throws {

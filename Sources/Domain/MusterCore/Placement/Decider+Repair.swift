@@ -57,12 +57,14 @@ extension Decider {
     }
 
     /// The most useful repair of a group; nil if there is none. Learners that somebody else has added
-    /// leave, but one of them can become the replica that the group lacks.
+    /// leave, but one of them can become the replica that the group lacks, if its disk has room.
     private func repair(of state: GroupState, _ placement: Placement, retries: Bool) -> Placement
         .Choice?
     {
         let learners = state.strangers(placement)
-        let next = learners.first(where: placement.canVote)
+        let next = learners.first {
+            placement.canVote($0) && placement.hosts[$0.node]?.hasRoom(for: state.bytes) == true
+        }
         let repair = repairVoters(of: state, placement, with: next?.node, retries: retries)
         // A learner on a lost disk also leaves if its node gets the replica.
         if let other = learners.first(where: { $0 != next || $0.node != repair?.new }) {
