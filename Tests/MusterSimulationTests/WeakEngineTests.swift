@@ -19,4 +19,12 @@ struct WeakEngineTests {
             changed.contains { $0.capabilities.votesOnStart }
                 && changed.contains { $0.judgesMembers })
     }
+
+    @Test(arguments: [421_000_114, 421_000_640] as [UInt64])
+    func `a server that adds itself does not wait for its predecessor`(seed: UInt64) async {
+        var simulation = Simulation()
+        simulation.isWeak = true
+        simulation.isPlaced = true
+        #expect(await simulation.run(seed).failure == nil)
+    }
 }

@@ -79,6 +79,8 @@ extension StepMachine {
     private func successorGoesFirst(_ new: Seat, insteadOf old: Seat) -> Bool {
         // The only voter cannot leave before, however unhealthy it is.
         if context.voters == [old.node] { return true }
+        // Rule 6.15: no other change begins meanwhile, so the two would wait for each other.
+        if context.isAddingItself(new) { return true }
         let capabilities = decider.capabilities(of: context.group, for: new.node)
         var isOldHealthy: Bool { context.healthyVoters.contains(old.node) }
         if context.view(of: new.node) == nil {
