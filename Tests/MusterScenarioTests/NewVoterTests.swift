@@ -53,6 +53,14 @@ import Testing
         #expect(outcome == .failed(Self.timeout) && voters == ["n1", "n2", "n3"])
     }
 
+    @Test mutating func `a node that should not vote stays outside`() throws {
+        try run("engine learners0\ncluster n1 n2 n3 groups g1\npolicy join=open\nwait 20s")
+        try run("up n4 role=replica\nwait 20s\nrequest add n4 role=replica\nwait 20s")
+        let code: Refusal.Code? =
+            if case .rejected(let refusal)? = outcome { refusal.code } else { nil }
+        #expect(code == .unsupported && voters == ["n1", "n2", "n3"])
+    }
+
     @Test mutating func `a join that is tried again waits again`() throws {
         try begin("request add n4")
         try run("wait 2m\nrequest retry n4\nwait 20s")

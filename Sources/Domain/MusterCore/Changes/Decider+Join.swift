@@ -87,14 +87,17 @@ extension Decider {
     }
 
     /// Rule 4.5: a readonly node may not take the last learner slot of a group. If the group has
-    /// only one, the node can never join.
+    /// only one, the node can never join. Without learners, a replica would get a vote.
     func noPlace(for node: NodeID, _ role: Role, in selection: GroupSelection) -> Refusal? {
-        guard role == .readonly else { return nil }
+        guard role != .voter else { return nil }
         for (group, state) in groups {
             if case .list(let names) = selection, !names.contains(group) { continue }
             guard state.member(node) == nil else { continue }
             let slots = learnerSlots(of: group, for: node)
-            guard slots <= 1 else { continue }
+            if role == .replica, capabilities(of: group, for: node).learnersMax == 0 {
+                return .unsupported(in: group, node, "an engine without learners has only voters")
+            }
+            guard role == .readonly, slots <= 1 else { continue }
             let holders = state.configuration?.members.filter { $0.role == .learner } ?? []
             return .lastLearnerSlot(in: group, holders.map(\.node), slots)
         }
