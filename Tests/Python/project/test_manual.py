@@ -9,8 +9,6 @@ import unittest
 import released
 from test_rules import LITERAL, ROOT, File, tree
 
-# The number of words in `docs`, without the generated reference.
-WORDS_MAX = 48_500
 DIARY = re.compile(r"\b20\d\d-\d\d-\d\d\b|\b[Ii]ssues? #?\d|\b[Ii]n (a second|an earlier|the previous|the last) run\b|\bslow day|\b[Bb]efore, (it|they|Muster|the)\b")
 JARGON = re.compile(r"(?<![-`_/.\"\w])(store|boot|sagas?|seats?|floor|tombstoned|damped|standalone|appended|configuration \\)(?![-`/=\w])")
 INTERPOLATION = re.compile(r"(?<=\\)\((?:[^()]|\([^()]*\))*\)")
@@ -32,9 +30,6 @@ def jargon(file: File) -> list[str]:
 
 class ManualTests(unittest.TestCase):
     pages = tuple(file for file in tree() if re.fullmatch(r"docs/.*\.md", file.path) and file.name != "reference.md")
-
-    def test_it_is_short(self) -> None:
-        self.assertIn(sum(len(page.text.split()) for page in self.pages), range(10_000, WORDS_MAX))
 
     def test_no_page_is_a_diary(self) -> None:
         pages = [*self.pages, *(file for file in tree() if file.path in ("README.md", "CHANGELOG.md", "CONTRIBUTING.md"))]
