@@ -92,6 +92,7 @@ def of_every_run() -> list[Step]:
         early("start-check", PYTHON + "agent/test_start_check.py {muster}"),
         early("https", PYTHON + "serving/test_served_log.py {muster}"),
         early("access", PYTHON + "serving/test_access.py {muster}"),
+        early("released-files", PYTHON + "manager/test_released_files.py {muster}"),
         early("schemas", "sh -c '{muster} dev --folder {work}/dev && exec " + PYTHON + "project/validate.py --log {work}/dev/muster.db {specs}'"),
         early("placed-story", "{muster} dev --replicas 3 --folder {work}/placed", judge=told_placement),
         early("guides", PYTHON + "project/test_guides.py {muster}"),
