@@ -29,6 +29,12 @@ package protocol Executor: Sendable {
     /// - Parameter seen: the newest observation.
     func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem]
 
+    /// Asks the engine's own check whether a server may go away now. It changes nothing.
+    ///
+    /// The agent asks before a permit, and immediately before `stopMember` and `prepareNode`, always
+    /// about its own node. It also asks the leader's executor before `removeMember`, about that member.
+    func check(_ outage: PlannedOutage) async -> EngineCheck
+
     /// The same executor for a node whose server has this address; may be empty.
     func serving(at address: String) -> any Executor
 
@@ -43,15 +49,21 @@ extension Executor {
     /// An executor that reads the members view itself, or needs none.
     package func learn(_ surroundings: () -> Surroundings) {}
 
+    /// An executor whose engine has no check of its own.
+    package func check(_ outage: PlannedOutage) async -> EngineCheck { .notOffered }
+
     /// An executor whose servers can always start.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
 
     /// Carries out a command. A group is changed only if its leader's live view matches the command
-    /// (membership rule 4.9).
+    /// (membership rule 4.9), and a server goes only if the engine agrees (rule 4.11).
     package func carryOut(
         _ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void
     ) async -> CommandOutcome {
         let command = work.command
+        if let veto = await veto(against: work) {
+            return .failed(.preconditionFailed, "the engine's own check refuses: \(veto)")
+        }
         if command.action.isOnOwnNode { return await carryOutHere(work, progress: progress) }
         guard let require = command.require else {
             return .failed(.rejected, retryable: false, "the command has no preconditions")
@@ -67,6 +79,18 @@ extension Executor {
             } else {
                 await change()
             }
+        }
+    }
+
+    /// Why the engine forbids a command that stops, resets or takes out a server; nil if it does not.
+    private func veto(against work: Work) async -> String? {
+        switch work.command.action {
+        case .stopMember, .prepareNode, .removeMember:
+            await check(PlannedOutage(of: work.command.node, by: work))
+                .veto(accepting: work.command.risks)
+        case .syncGroup, .startMember, .addMember, .promoteMember, .demoteMember,
+            .transferLeadership, .observeGroup:
+            nil
         }
     }
 }

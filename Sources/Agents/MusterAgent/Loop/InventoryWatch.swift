@@ -89,6 +89,7 @@ struct InventoryWatch: Sendable {
         guard let weakest = rest.first else { return all }
         var last = joined(rest)
         last.copies = Set(rest.flatMap { $0.copies + $0.behind }).sorted()
+        (last.kind, last.storage, last.belongsToEngine) = ("", nil, false)
         (last.behind, last.needed) = ([], UInt32(clamping: last.copies.count - weakest.spare))
         return fitting + [last]
     }
@@ -111,7 +112,8 @@ extension ProtectedGroups {
 
     /// Whether it forbids everything that the other one does.
     fileprivate func covers(_ other: ProtectedGroups) -> Bool {
-        needed >= other.needed && copies.allSatisfy(other.copies.contains)
+        (kind, storage, outlivesRemoval) == (other.kind, other.storage, other.outlivesRemoval)
+            && needed >= other.needed && copies.allSatisfy(other.copies.contains)
             && (other.copies + other.behind).allSatisfy(isOn)
     }
 

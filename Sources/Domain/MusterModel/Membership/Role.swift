@@ -56,6 +56,8 @@ public struct Capabilities: Hashable, Sendable {
     public var sharesServer: Bool
     /// Whether a new server makes itself a voter as soon as it runs (NATS).
     public var votesOnStart = false
+    /// Whether the engine adds and removes members by itself, so that Muster must not (RabbitMQ).
+    public var reconciles = false
 
     /// Who brings the data of a member that starts empty.
     public enum Seed: String, CaseIterable, Hashable, Sendable {

@@ -56,6 +56,8 @@ package struct Command: Hashable, Sendable {
     package var wipes = false
     /// The incarnation of the group for which it was decided; nil if unknown.
     package var incarnation: GroupIncarnation?
+    /// The objections of the engine's own check that the request behind the command has accepted.
+    package var risks = AcceptedRisks()
 
     /// The kind of command.
     package enum Action: Hashable, Sendable {

@@ -32,6 +32,19 @@ package struct ProtectedGroups: Hashable, Sendable {
     package var needed: UInt32
     /// Whether a node still serves its copies after its removal, so that only a hold can harm them.
     package var outlivesRemoval = false
+    /// What the engine calls such a group, in the singular, such as `stream`; may be empty.
+    package var kind = ""
+    /// Where the copies are kept; nil if the engine does not say.
+    package var storage: Storage?
+    /// Whether the engine itself needs the group, as it needs the one with its metadata.
+    package var belongsToEngine = false
+
+    /// Where a server keeps its copy.
+    package enum Storage: String, CaseIterable, Hashable, Sendable {
+        /// The copy is there again after a restart.
+        case disk
+        case memory
+    }
 
     /// - Parameter needed: nil: a majority.
     package init(_ name: String, copies: [NodeID], behind: [NodeID] = [], needed: UInt32? = nil) {
@@ -43,6 +56,26 @@ package struct ProtectedGroups: Hashable, Sendable {
 
     /// Whether the node has a copy.
     package func isOn(_ node: NodeID) -> Bool { copies.contains(node) || behind.contains(node) }
+
+    /// Whether the groups work without one of their nodes when all others are well.
+    package var canSpareMember: Bool { copies.count + behind.count > needed }
+
+    /// What the groups suffer if they have too few working copies without the node.
+    ///
+    /// - Parameter isRestart: whether the node returns with its disk.
+    package func harm(without node: NodeID, isRestart: Bool) -> Harm {
+        let effect: Harm.Effect
+        if canSpareMember {
+            // A copy that is behind now may have caught up by the time of a restart.
+            effect = isRestart || copies.contains(node) ? .majority : .shortage
+        } else {
+            let keepsData = storage == .disk || storage == .memory && copies.contains { $0 != node }
+            effect = isRestart && keepsData ? .pause : .loss
+        }
+        var harm = Harm(effect, kind: kind, names: names)
+        harm.count = max(count, harm.count)
+        return harm
+    }
 }
 
 extension [ProtectedGroups] {

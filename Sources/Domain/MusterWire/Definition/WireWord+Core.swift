@@ -49,6 +49,7 @@ extension RemovalEvent.CancelReason: WireWord { package static let words = JSONW
 extension ClusterEvent.GapReason: WireWord { package static let words = JSONWords<Self>() }
 extension Event.ReleaseReason: WireWord { package static let words = JSONWords<Self>() }
 extension RemovalEvent.RescheduleReason: WireWord { package static let words = JSONWords<Self>() }
+extension ProtectedGroups.Storage: WireWord { package static let words = JSONWords<Self>() }
 extension Membership: WireWord { package static let words = JSONWords<Self>() }
 extension Move.Why: WireWord { package static let words = JSONWords<Self>() }
 extension NodeState.Liveness: WireWord { package static let words = JSONWords<Self>() }

@@ -33,5 +33,12 @@ extension ProtectedGroups: WireObject {
         try field(
             "outlivesRemoval", &outlivesRemoval, default: false,
             "Whether a node still serves its copies after its removal.")
+        try field("kind", &kind, since: 6, default: "", "What the engine calls such a group.")
+        try field(
+            "storage", &storage, since: 6,
+            "Where the copies are kept. If it is absent, a restart counts as the loss of a copy.")
+        try field(
+            "belongsToEngine", &belongsToEngine, since: 6, default: false,
+            "Whether the engine itself needs the group, as it needs the one with its metadata.")
     }
 }

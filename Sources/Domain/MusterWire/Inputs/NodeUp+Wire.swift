@@ -133,5 +133,8 @@ extension Capabilities: WireObject {
         try field(
             "votesOnStart", &votesOnStart, since: 5, default: false,
             "Whether a new server makes itself a voter as soon as it runs (NATS).")
+        try field(
+            "reconciles", &reconciles, since: 6, default: false,
+            "Whether the engine adds and removes members by itself, so that Muster must not.")
     }
 }

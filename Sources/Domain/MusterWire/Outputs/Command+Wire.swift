@@ -27,6 +27,9 @@ extension Command: WireObject {
             "incarnation", &incarnation, since: 5,
             "The incarnation of the group. The command must not affect another one; absent if unknown."
         )
+        try field(
+            "risks", &risks, since: 6, default: .zero,
+            "The objections of the engine's own check that the request has accepted.")
     }
 }
 

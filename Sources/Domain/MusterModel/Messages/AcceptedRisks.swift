@@ -1,0 +1,28 @@
+/// The harms that a request accepts (rule 4.10).
+///
+/// Scripts pass `--risk-protected` out of habit, so it never covers the majority of a replicated
+/// group. A request has to name such a group, or its kind.
+package struct AcceptedRisks: Hashable, Sendable {
+    /// Whether it has the override `protected`.
+    package var overridesProtection: Bool
+    /// The names of groups, or of kinds of groups, that may lose anything.
+    package var groups: [String]
+
+    package init(overridesProtection: Bool = false, groups: [String] = []) {
+        self.overridesProtection = overridesProtection
+        self.groups = groups
+    }
+
+    /// Whether the harm does not stand in the way.
+    package func covers(_ harm: Harm) -> Bool {
+        let isNamed =
+            groups.contains(harm.kind) && !harm.kind.isEmpty
+            || groups.contains("*")
+            || harm.count == harm.names.count && harm.names.allSatisfy(groups.contains)
+        return switch harm.effect {
+        case .pause: true
+        case .loss, .shortage: overridesProtection || isNamed
+        case .majority: isNamed
+        }
+    }
+}
