@@ -122,6 +122,10 @@ channels:
         "$ref": "#/components/messages/cancelMoveRequested"
       holdUntilBackRequested:
         "$ref": "#/components/messages/holdUntilBackRequested"
+      holdUntilFinishedRequested:
+        "$ref": "#/components/messages/holdUntilFinishedRequested"
+      finishRequested:
+        "$ref": "#/components/messages/finishRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -781,6 +785,28 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.holdUntilBackRequested.v1.json"
+    holdUntilFinishedRequested:
+      name: muster.holdUntilFinishedRequested.v1
+      title: holdUntilFinishedRequested
+      summary: "Allow a node to stop, and hold it until the same principal says that the work is finished."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.holdUntilFinishedRequested.v1.json"
+    finishRequested:
+      name: muster.finishRequested.v1
+      title: finishRequested
+      summary: "End one's own permit as soon as the node has been healthy for the settling time."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.finishRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal

@@ -35,6 +35,8 @@ struct AgentWorld {
     /// The outcome of each command; nil if the executor does not finish.
     var outcome: CommandOutcome? = .succeeded(detail: "done")
     var observation = NodeObservation(blank: true)
+    /// What the engine's own check says.
+    var check = EngineCheck.answered()
     /// The error when a note is written; nil if the disk works.
     var diskError: String?
     /// Why the disk is not blank after `prepareNode`; nil if it is blank.
@@ -125,6 +127,8 @@ struct AgentWorld {
             executed.append(work)
             return outcome.map { [.finished(work.id, $0)] } ?? []
         case .observe: return [.observed(observation)]
+        case .answer(let question):
+            return [.answered(StopAnswer.Machine(start: 1), question.needsCheck ? check : nil)]
         case .renewStore(let id):
             if let remainingData { return [.storeKept(id, reason: remainingData)] }
             renewals += 1

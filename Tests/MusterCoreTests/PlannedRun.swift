@@ -110,7 +110,7 @@ struct PlannedRun {
             for subject in state.subjects(heardOf: nil) {
                 switch subject {
                 case .liveness, .removal, .blindness: continue
-                case .change, .seats, .placement, .old:
+                case .change, .seats, .placement, .request, .old:
                     if decide(.wake(subject), .timer(subject)) { isQuiet = false }
                 }
             }

@@ -101,6 +101,17 @@ enum GoldenMessages {
                         CopyProgress(group: Sample.g2, bytes: 0, bytesTotal: nil),
                     ]))),
         input("heartbeat.started", .heartbeat(Sample.startedHeartbeat)),
+        input("heartbeat.answer", .heartbeat(Sample.answeringHeartbeat)),
+        input(
+            "holdUntilFinishedRequested",
+            .request(
+                Sample.request(
+                    .holdUntilFinished(node: Sample.n3, lasting: .seconds(900)), full: true))),
+        input(
+            "finishRequested",
+            .request(
+                Sample.permitRequest(
+                    .finish(node: Sample.n3, settling: .seconds(10), needsBoot: true)))),
         input(
             "heartbeat.least",
             .heartbeat(
@@ -199,6 +210,7 @@ enum GoldenMessages {
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
             ("decision.log", Sample.decision(cause, Sample.logEvents, full: false)),
             ("decision.inventory", Sample.decision(cause, Sample.inventoryEvents, full: false)),
+            ("decision.permits", Sample.permitDecision()),
             ("decision.gate", Sample.gateDecision(cause)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
         ]
@@ -248,6 +260,12 @@ enum GoldenMessages {
             "snapshot.space",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.spaceState)
+        ),
+        (
+            "snapshot.permits",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.permitState
+            )
         ),
         (
             "snapshot.gate",
@@ -302,6 +320,7 @@ enum GoldenMessages {
         [
             ("member.later", Sample.laterState), ("member.histories", Sample.historyState),
             ("member.inventory", Sample.inventoryState), ("member.gate", Sample.gateState),
+            ("member.permits", Sample.permitState),
         ]
         .compactMap { name, state in
             MemberRecord(state, Sample.n1).map {

@@ -1,6 +1,6 @@
 import MusterModel
 
-// A hold until back.
+// The old form of a permit.
 extension Sample {
     static let startedHeartbeat: Heartbeat = {
         var heartbeat = Heartbeat(identity: identity, boot: store(99), copies: [])
@@ -9,7 +9,7 @@ extension Sample {
     }()
 
     static let gateEvents: [Event] = [
-        .node(.stopAllowed(n3, serverStart: 7)), .node(.wentAway(n3)),
+        .node(.stopAllowed(n3, serverStart: 7, grant: nil)), .node(.wentAway(n3)),
         .node(.released(n3, why: .back)), .node(.released(n3, why: .diskLost)),
     ]
 
@@ -22,7 +22,7 @@ extension Sample {
     static let gateState: ClusterState = {
         var state = ClusterState(id: cluster, genesis: hash(1))
         var node = NodeState(upLeast, at: time(1))
-        (node.identity.node, node.hold, node.blank) = (n1, interval, true)
+        (node.identity.node, node.ordinaryHold, node.blank) = (n1, interval, true)
         node.plannedStop = PlannedStop(identity: node.identity, serverStart: 7)
         node.plannedStop?.awaySince = time(2)
         state.nodes[n1] = node

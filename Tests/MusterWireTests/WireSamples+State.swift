@@ -92,7 +92,7 @@ extension Sample {
     /// At least one event of each type.
     static let events =
         firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents + logEvents
-        + inventoryEvents + gateEvents
+        + inventoryEvents + gateEvents + permitEvents
     static let logEvents: [Event] = [.node(.logAccepted(n3))]
 
     /// The events of the first release. Their golden file never changes.
@@ -351,7 +351,7 @@ extension Sample {
         node.stopAnnounced = true
         node.leaving = true
         node.roleIsSet = true
-        node.hold = interval
+        node.ordinaryHold = interval
         node.flaps = FlapScore(points: 3100, since: time(2), isDamped: true)
         node.conflict = refusal
         node.conflictStart = Incarnation(7)

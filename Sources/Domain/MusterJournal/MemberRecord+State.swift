@@ -33,6 +33,7 @@ extension MemberRecord {
         refusal = known.conflict ?? refused
         problems = known.problems
         inventory = state.inventory(of: known)
+        question = state.question(for: node)
     }
 
     private static func entries(of node: NodeID, _ known: NodeState, in state: ClusterState)

@@ -45,6 +45,9 @@ final class LeaseExecutor: Executor {
 
     func prepare(_ work: Work) async -> Preparation { .over(Self.unsupported) }
 
+    /// The service is its own server, so that restarts with this process.
+    private static let processStart = UInt64.random(in: 0..<1 << 48)
+
     private static let unsupported = CommandOutcome.failed(
         .unsupported, retryable: false,
         "the service holds its lease itself, and carries no commands out")
@@ -58,10 +61,12 @@ final class LeaseExecutor: Executor {
         for (left, right) in zip(reports, reports.dropFirst()) where left.group == right.group {
             throw .invalid("the group \(left.group) is named twice")
         }
-        return NodeObservation(
+        var seen = NodeObservation(
             blank: groups.isEmpty,
             list: reports.map {
                 NodeGroup(group: $0.group, capabilities: Capabilities(), applied: $0.applied)
             }, groups: reports)
+        seen.serverStart = processStart
+        return seen
     }
 }

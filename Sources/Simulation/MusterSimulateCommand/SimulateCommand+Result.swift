@@ -24,6 +24,7 @@ extension SimulateCommand {
         .init(
             "snapshots", .number,
             "number of snapshots that members received after their log was truncated"),
+        .init("stops", .number, "number of stops of nodes by operators with a permit"),
         .init("stories", .array(.text), "the failed schedules as text"),
         .init("commands", .array(count), "the executed commands, by action"),
         .init(
@@ -74,7 +75,7 @@ extension SimulateCommand {
         .facts(
             columns([
                 "schedules", "steps", "decisions", "voids", "simulated", "elapsed", "pairs",
-                "snapshots", "failed",
+                "snapshots", "stops", "failed",
             ])),
         .table(title: "faults", rows: "faults", columns: counts("fault"), empty: "no faults"),
         .table(title: "events", rows: "events", columns: reach("event"), empty: "no events"),

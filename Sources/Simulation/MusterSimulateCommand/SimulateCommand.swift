@@ -72,6 +72,9 @@ package enum SimulateCommand {
             flag: "weak",
             summary: "engines that lack some of the evidence, or whose servers vote at once"),
         CommandOption(
+            flag: "stops",
+            summary: "operators ask for permits all the time, and stop nodes whenever they may"),
+        CommandOption(
             flag: "bad-nodes",
             summary:
                 "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"

@@ -33,6 +33,7 @@ final class SimulationRun: Sendable {
         simulation.isPlaced = call.flag("placed")
         simulation.hasBadNodes = call.flag("bad-nodes")
         simulation.isWeak = call.flag("weak")
+        simulation.hasStops = call.flag("stops")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

@@ -30,6 +30,7 @@ struct SimulationView {
                 summary.coverage.refusals, of: WorldReach.refusals, WorldReach.refusalsOutside),
             "branches": Self.counts(summary.coverage.branches),
             "snapshots": .number(Int64(summary.coverage.snapshots)),
+            "stops": .number(Int64(summary.coverage.stops)),
             "commands": Self.counts(summary.coverage.commands),
             "persons": Self.counts(summary.coverage.persons),
             "met": .array(met),

@@ -118,6 +118,7 @@ extension Agent {
                     case .observe:
                         executor.learn { loop.surroundings }
                         tasks.addTask { await self.observe() }
+                    case .answer(let question): tasks.addTask { await self.answer(question) }
                     case .renewStore(let id): tasks.addTask { await self.renew(id) }
                     case .say(let level, let text): logger.log(level, text)
                     case .bindAnew(let engine): tasks.addTask { await self.bindAnew(to: engine) }
@@ -219,6 +220,12 @@ extension Agent {
             case .foreign(let reason): mailbox.send(.failed(.halted(reason)))
             }
         }
+    }
+
+    private func answer(_ question: StopQuestion) async {
+        let restart = PlannedOutage(of: folder.mark.identity.node)
+        let check = question.needsCheck ? await executor.check(restart) : nil
+        mailbox.send(.answered(await BlockingThread.run { MachineFiles().read() }, check))
     }
 
     private func look() async throws(ExecutorProblem) -> NodeObservation {

@@ -19,6 +19,8 @@ package enum AgentInput: Sendable {
     case noteFailed(token: UInt64, reason: String)
     case observed(NodeObservation)
     case notObserved(NodeProblem)
+    /// The result of `answer`.
+    case answered(StopAnswer.Machine, EngineCheck?)
     /// The disk has another store than the one that was announced.
     case diskReplaced(reason: String)
     case progress(CommandID, CopyProgress)
@@ -59,6 +61,8 @@ package enum AgentEffect: Sendable {
     case carryOut(Work)
     /// Observe the node's servers, and report the result.
     case observe
+    /// Look at the machine, ask the engine's own check if the question needs it, and report both.
+    case answer(StopQuestion)
     /// Durably give the disk a new store if it contains no data, and report the result.
     case renewStore(CommandID)
     /// Write a line to the agent's own log.

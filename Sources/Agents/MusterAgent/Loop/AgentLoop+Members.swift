@@ -30,8 +30,10 @@ extension AgentLoop {
     mutating func hear(_ record: MemberRecord) {
         guard record.cluster == settings.cluster else { return }
         if let known = roster[record.node], known.sequence > record.sequence { return }
+        let asked = roster[record.node]?.question
         roster[record.node] = record
         guard record.node == identity.node else { return }
+        if record.question != nil, record.question != asked { observationDue = now }
         if record.store == identity.store, record.start > identity.start {
             return halt(
                 .halted(

@@ -140,6 +140,11 @@ extension AgentLoop {
         guard soft.count < 2 * Self.reportsUnderWayMax else { return }
         var heartbeat = Heartbeat(identity: identity, boot: boot, copies: copies)
         heartbeat.serverStart = seen?.serverStart
+        heartbeat.answersQuestions = true
+        // The manager has to know what the same observation has shown about protected groups.
+        if !outbox.contains(where: { $0.meaning == .inventory }) {
+            heartbeat.answer = answers.answer(now: now)
+        }
         sendSoftly([.heartbeat(heartbeat)])
     }
 

@@ -70,6 +70,7 @@ package struct AgentLoop: Sendable {
     var retryAt: Duration = .zero
     var problems = ProblemWatch()
     var inventory = InventoryWatch()
+    var answers = StopAnswers()
     var numbers = ViewNumbers()
     /// The last message about each kind of problem, so that each is logged once.
     var said = SortedMap<String, String>()
@@ -205,6 +206,9 @@ package struct AgentLoop: Sendable {
             } else {
                 numbers.number(&observation.groups, by: identity)
                 observed(observation)
+                if let question = answers.observed(observation) {
+                    effects.append(.answer(question))
+                }
             }
         case .notObserved(let problem):
             isObserving = false
@@ -215,6 +219,9 @@ package struct AgentLoop: Sendable {
             let reason = phase == .looking ? problems.steady(problem, now: now) : problem
             // What a removal would cause matters most when the servers have failed.
             publish([reason] + (seen?.problems.filter(\.followsRemoval) ?? []))
+            if let question = answers.observed(nil) { effects.append(.answer(question)) }
+        case .answered(let machine, let check):
+            if answers.complete(machine, check) { heartbeatDue = now }
         case .diskReplaced(let reason):
             isObserving = false
             // A command that clears the disk has not ended yet.
@@ -235,6 +242,7 @@ package struct AgentLoop: Sendable {
             isObserving = true
             observationDue = now + settings.observationInterval
             numbers.begin(roster)
+            answers.beginObservation(for: ownRecord?.question, now: now)
             effects.append(.observe)
         }
         if phase != .looking, phase != .announcing {

@@ -59,7 +59,8 @@ extension Advice {
         switch action {
         case .configure, .adopt, .release, .resume: true
         case .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend, .hold,
-            .pause, .retry, .approve, .forget, .drain, .move, .cancelMove, .place, .holdUntilBack:
+            .pause, .retry, .approve, .forget, .drain, .move, .cancelMove, .place, .holdUntilBack,
+            .holdUntilFinished, .finish:
             false
         }
     }

@@ -46,7 +46,9 @@ extension Decider {
                 [Advice(.remove(node: node), to: "remove \(node.text)")]
             case .move(let group): waysOut(of: .move(group), refusal)
             case .replicas(let group): waysOn(in: group, concern)
-            case .change, .liveness, .hold, .removal, .proposals, .dispute, .placement, .drain: []
+            case .change, .liveness, .hold, .request, .removal, .proposals, .dispute, .placement,
+                .drain:
+                []
             }
         let accepted = candidates.filter(accepts)
         // The only voter of a group leaves when it has a successor there.

@@ -6,7 +6,9 @@ internal import MusterModel
 extension Decider {
     /// Judges the hold of a node, its proposals, its change, and what is wanted of its servers and its disk.
     func judgeChange(of node: NodeID, _ listen: Listener) {
-        guard listen(.hold(node), verdict(onHoldOf: node)), isManaged,
+        let permitted = nodes.look(node) { $0.hasPermit } == true ? nodes[node] : nil
+        guard listen(.hold(node), permitted.map { PermitWatch(self, $0).verdict } ?? .settled),
+            isManaged,
             listen(.proposals(node), .settled(unless: endedProposals(of: node)))
         else {
             return

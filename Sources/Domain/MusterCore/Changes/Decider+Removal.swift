@@ -17,7 +17,9 @@ extension Decider {
             nodes[node]?.role ?? .voter, reason, request)
         if let earlier { change.correlation = earlier.correlation }
         // A retry keeps the overrides of the request.
-        if let earlier, earlier.kind.isRemoval { change.overrides = earlier.overrides }
+        if let earlier, earlier.kind.isRemoval {
+            (change.overrides, change.riskedGroups) = (earlier.overrides, earlier.riskedGroups)
+        }
         // Where replicas are placed, they move to other nodes first.
         if cluster.isPlaced, let request {
             try refuse(noRoom(without: node, request.overrides))
@@ -92,10 +94,12 @@ extension Decider {
         _ reason: Change.Reason,
         _ request: Request? = nil, groups: GroupSelection = .all
     ) -> Change {
-        Change(
+        var change = Change(
             kind: kind, node: node, store: store, reason: reason, principal: request?.principal,
             requests: request.map { [$0.id] } ?? [], role: role, groups: groups,
             overrides: request?.overrides ?? [], began: now, correlation: correlation)
+        change.riskedGroups = request?.riskedGroups ?? []
+        return change
     }
 
     /// Whether a group is below its minimum size until a successor is promoted.

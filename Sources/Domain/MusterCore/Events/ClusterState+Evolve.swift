@@ -155,6 +155,8 @@ extension ClusterState {
         case .completed(let id, let refusal):
             remember(id, refusal.map { .failed($0) } ?? .completed)
             if !drains.isEmpty { drains.removeAll { $0.request == id } }
+        case .waits(let request): waiting.append(request)
+        case .waitEnded(let id, _): waiting.removeAll { $0.request.id == id }
         }
     }
 

@@ -29,7 +29,7 @@ extension ClusterState {
             .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
             .syncChanged,
             .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
-            .inventoryChanged, .stopAllowed, .wentAway:
+            .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged:
             // These change only the state of the node.
             break
         }
@@ -65,7 +65,8 @@ extension ClusterState {
         new.trail = old.trail
         new.returned = at
         new.roleIsSet = old.roleIsSet
-        (new.hold, new.plannedStop) = (old.hold, old.plannedStop)
+        (new.ordinaryHold, new.permits) = (old.ordinaryHold, old.permits)
+        (new.hasComeBack, new.plannedStop) = (old.hasComeBack, old.plannedStop)
         new.isAdmitted = old.isAdmitted
         new.drained = old.drained
         new.flaps = old.flaps

@@ -31,14 +31,9 @@ extension NodeState {
         case .conflictEnded: (conflict, conflictStart) = (nil, nil)
         case .logAccepted: (regressed, refused, notes) = (nil, nil, [])
         case .matchNoted(_, _, let matches): note(matches, at: now)
-        case .held(_, let interval): (hold, plannedStop) = (interval, nil)
-        case .stopAllowed(_, let start):
-            plannedStop = PlannedStop(identity: identity, serverStart: start)
-        case .wentAway: plannedStop?.awaySince = now
-        case .released(_, let why):
-            hold = nil
-            if why != .back { plannedStop = nil }
-            if why == .request { drained = nil }
+        case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released:
+            applyToOldPermit(event, at: now)
+            applyToHolds(event, at: now)
         case .drained: drained = drained ?? now
         case .syncChanged(_, let group, let status): sync[group] = status
         case .strayObserved(_, let stray):
@@ -48,6 +43,28 @@ extension NodeState {
         case .started, .groupsAdded, .joined, .removed, .forgotten, .strayAccepted:
             // The cluster applies these.
             break
+        }
+    }
+
+    private mutating func applyToHolds(_ event: NodeEvent, at now: Timestamp) {
+        switch event {
+        case .held(_, let interval): (ordinaryHold, hasComeBack) = (interval, false)
+        case .stopAllowed(_, _, let grant?):
+            permits = permits ?? Permits()
+            permits?.grant(grant)
+        case .wentAway:
+            let isHeld = ordinaryHold != nil
+            permits?.noteStop(at: now, isHeld: isHeld)
+        case .serverSeen(_, let run): permits?.run = run
+        case .permitChanged(_, let permit, _): permits?.replace(permit.id, with: permit)
+        case .released(_, let why, let id?):
+            hasComeBack = why == .back
+            permits?.replace(id, with: nil)
+            if permits?.all.isEmpty == true { permits = nil }
+        case .released(_, let why, nil):
+            ordinaryHold = nil
+            if why == .request { drained = nil }
+        default: break
         }
     }
 

@@ -30,7 +30,7 @@ extension Evidence {
             copies: heartbeat.copies.map {
                 NodeEvidence.Copy(progress: $0, moved: heard.appended)
             })
-        nodes.update(node) { $0.serverStart = heartbeat.serverStart }
+        nodes.update(node) { $0.noteServer(heartbeat, heard) }
         return true
     }
 
@@ -158,12 +158,11 @@ extension NodeEvidence {
             return true
         }
         if heartbeat.identity != identity {
-            copies = []
+            (copies, answer) = ([], nil)
             identity = heartbeat.identity
         }
         boot = heartbeat.boot
-        heard = new
-        if let stated = heartbeat.serverStart { serverStart = stated }
+        noteServer(heartbeat, new)
         if heartbeat.copies.isEmpty {
             if !copies.isEmpty { copies = [] }
             return true
@@ -175,6 +174,19 @@ extension NodeEvidence {
                 progress: progress, moved: isStuck ? before?.moved ?? new.appended : new.appended)
         }
         return true
+    }
+
+    /// Takes the time of a sign of life, and what it says about the node's server.
+    fileprivate mutating func noteServer(_ heartbeat: Heartbeat, _ new: Evidence.Heard) {
+        if let stated = heartbeat.serverStart { serverStart = stated }
+        if new.position.partition.topic == .heartbeats {
+            (answersQuestions, answer) = (heartbeat.answersQuestions, heartbeat.answer)
+        } else if answer != nil {
+            // An announcement answers nothing, so the last answer gets older.
+            let pause = new.appended - heard.appended
+            answer?.age += pause
+        }
+        heard = new
     }
 
     private mutating func notice(_ heartbeat: Heartbeat, _ new: Evidence.Heard) {

@@ -8,7 +8,7 @@ final class EvidenceReader {
     private var isSearching = false
     private var hasReadGap = false
     private var hasReadBehind = false
-    private var hasReadServerStart = false
+    private var hasReadServers = false
     /// Which nodes were read, by position in the evidence; empty before the first one.
     private var nodes: [Bool] = []
     /// Keys are positions in the evidence.
@@ -30,7 +30,7 @@ final class EvidenceReader {
     /// Begins another decision, for which nothing was read yet.
     func forget() {
         if !isUsed { return }
-        (isUsed, hasReadGap, hasReadBehind, hasReadServerStart) = (false, false, false, false)
+        (isUsed, hasReadGap, hasReadBehind, hasReadServers) = (false, false, false, false)
         for place in nodes.indices { nodes[place] = false }
         if !groups.isEmpty { groups = SortedMap() }
     }
@@ -61,10 +61,10 @@ final class EvidenceReader {
     /// The evidence about a node; nil if there is none.
     func node(_ node: NodeID) -> NodeEvidence? { look(node) { copy $0 } }
 
-    /// The last stated start of a node's server; nil if there is none.
-    func serverStart(of node: NodeID) -> UInt64? {
-        hasReadServerStart = true
-        return look(node) { $0.serverStart } ?? nil
+    /// The same with what it says about its server. Only decisions about permits contain that.
+    func aboutServer(of node: NodeID) -> NodeEvidence? {
+        hasReadServers = true
+        return self.node(node)
     }
 
     /// Reads the evidence about a node in place; nil if there is none.
@@ -96,7 +96,9 @@ final class EvidenceReader {
         if hasReadBehind { read.behind = evidence.behind }
         for place in nodes.indices where nodes[place] {
             var known = evidence.nodes.values[place]
-            if !hasReadServerStart { known.serverStart = nil }
+            if !hasReadServers {
+                (known.serverStart, known.answersQuestions, known.answer) = (nil, false, nil)
+            }
             _ = read.nodes.append(evidence.nodes.keys[place], known)
         }
         for (place, reading) in groups {

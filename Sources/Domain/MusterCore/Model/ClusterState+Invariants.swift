@@ -87,8 +87,7 @@ extension ClusterState {
             }
             found.expect(!isTwice, "two proposals of \(entry.rule) for \(entry.node)")
         }
-        for interval in [pause] + nodes.values.map(\.hold) {
-            guard let interval else { continue }
+        for interval in (pause.map { [$0] } ?? []) + nodes.values.flatMap(\.holds) {
             let length = interval.until - interval.since
             found.expect(
                 length > .zero && length <= Interval.lengthMax && interval.since <= at,

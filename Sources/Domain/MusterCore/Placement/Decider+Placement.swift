@@ -112,6 +112,7 @@ extension Decider {
                 .replace, old, seat ?? store(of: old), .voter, reason, request)
             replacement.newcomer = Change.Newcomer(node: new, store: store(of: new))
             replacement.overrides += changes[old]?.overrides ?? []
+            replacement.riskedGroups += changes[old]?.riskedGroups ?? []
             change = replacement
         case (nil, let new?):
             change = newChange(
@@ -120,6 +121,7 @@ extension Decider {
             var removal = newChange(.remove, old, seat ?? store(of: old), .voter, reason, request)
             // The request to remove the node may allow fewer voters than the policy.
             removal.overrides += changes[old]?.overrides ?? []
+            removal.riskedGroups += changes[old]?.riskedGroups ?? []
             change = removal
         case (nil, nil): return nil
         }

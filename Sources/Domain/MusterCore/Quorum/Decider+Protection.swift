@@ -5,16 +5,28 @@ package import MusterModel
 extension Decider {
     /// Why a change may not take its node out, stop it or clear it; nil if it may.
     func protection(against change: Change) -> Refusal? {
+        let node = change.node
         // A lost disk has no copy any more.
-        guard !change.overrides.contains(.protected),
-            nodes.look(change.node, { $0.identity.store == change.store }) ?? true
-        else { return nil }
-        let affected = cluster.protectedGroups(on: change.node).filter { !$0.outlivesRemoval }
+        guard nodes.look(node, { $0.identity.store == change.store }) ?? true else { return nil }
+        let affected = cluster.protectedGroups(on: node).filter { !$0.outlivesRemoval }
         // The engine has replaced the copies of a removed disk, unless they were the only ones.
         let isOut = tombstones[change.store] != nil
-        return refusal(
-            for: affected.filter { !isOut || $0.copies + $0.behind == [change.node] },
-            without: change.node, since: change.began) ?? unknownCopies(on: change.node)
+        let harms = affected.filter { !isOut || $0.copies + $0.behind == [node] }
+            .filter { isShort($0, without: node, since: change.began) }
+            .compactMap { harm(to: $0, byRemovalOf: node) }
+        return Refusal.of(harms, without: node, accepting: change.risks)
+            ?? (change.overrides.contains(.protected) ? nil : unknownCopies(on: node))
+    }
+
+    /// What the removal does to groups that are short of copies without the node; nil if nothing.
+    private func harm(to groups: ProtectedGroups, byRemovalOf node: NodeID) -> Harm? {
+        var harm = groups.harm(without: node, isRestart: false)
+        // Its last report still counts its own copy.
+        let isDead = isDead(node)
+        if isDead && groups.storage == .memory { return nil }
+        if isDead && harm.effect == .majority { harm.effect = .shortage }
+        // The engine's own groups are repaired by the removal of a member that does not work.
+        return groups.belongsToEngine && (isDead || !groups.copies.contains(node)) ? nil : harm
     }
 
     /// The refusal if the engine may have placed copies on a server that no agent observes.
@@ -30,23 +42,24 @@ extension Decider {
         return .protectedQuorum(node, "")
     }
 
-    /// Why the node may not be held; nil if it may.
-    func protection(againstHoldOf node: NodeID) -> Refusal? {
-        refusal(for: cluster.protectedGroups(on: node), without: node, since: nil)
+    /// What a restart of the node would do to protected groups.
+    func harms(ofRestarting node: NodeID) -> [Harm] {
+        cluster.protectedGroups(on: node).filter { isShort($0, without: node, since: nil) }
+            .filter { $0.storage != .memory || $0.canSpareMember || !isDead(node) }
+            .map { $0.harm(without: node, isRestart: true) }
+    }
+
+    /// Whether its server does not run, so that it has nothing in memory and serves no copy.
+    private func isDead(_ node: NodeID) -> Bool {
+        guard let known = nodes[node] else { return false }
+        return known.isServerDown || known.liveness == .down && contact(with: node, limits) == nil
     }
 
     /// - Parameter since: when the node began to leave; nil: all others that leave come first.
-    private func refusal(for affected: [ProtectedGroups], without node: NodeID, since: Timestamp?)
-        -> Refusal?
+    private func isShort(_ groups: ProtectedGroups, without node: NodeID, since: Timestamp?) -> Bool
     {
-        let harmed = affected.filter { each in
-            each.copies.count { $0 != node && keepsItsCopies($0, beside: node, since) }
-                < each.needed
-        }
-        if harmed.isEmpty { return nil }
-        let tooSmall = harmed.filter { $0.copies.count + $0.behind.count <= $0.needed }
-        return tooSmall.isEmpty
-            ? .protectedQuorum(node, harmed.named) : .protectedCopy(node, tooSmall.named)
+        groups.copies.count { $0 != node && keepsItsCopies($0, beside: node, since) }
+            < groups.needed
     }
 
     /// Whether nothing speaks against the copies that the engine reports on another node.
@@ -69,24 +82,41 @@ extension Decider {
 extension ClusterState {
     /// The protected groups with a copy on the node, as it and the nodes of the cluster report them.
     package func protectedGroups(on node: NodeID) -> [ProtectedGroups] {
-        var (found, stale): ([ProtectedGroups], [ProtectedGroups]) = ([], [])
+        var reports: [(by: NodeID, isDown: Bool, groups: ProtectedGroups)] = []
         nodes.eachValue { known in
             guard let reported = known.inventory?.protected else { return }
             if known.identity.node != node, tombstones[known.identity.store] != nil { return }
             for each in reported where each.isOn(node) {
-                if known.liveness == .down, each.copies.count > 1 {
-                    stale.append(each)
-                } else {
-                    found.append(each)
-                }
+                reports.append(
+                    (known.identity.node, known.liveness == .down || known.isServerDown, each))
             }
         }
-        // The others know better which of them have caught up, unless the dead node alone had the data.
-        return found
-            + stale.filter { old in
-                !found.contains {
-                    ($0.copies + $0.behind).sorted() == (old.copies + old.behind).sorted()
+        let recent = reports.filter { !$0.isDown }.map(\.groups)
+        return reports.filter { reporter, isDown, groups in
+            // The others know better which of them have caught up, unless the dead node alone had the data.
+            if isDown && groups.copies.count > 1 { return !recent.contains(where: groups.isLike) }
+            // A node that is cut off sees all others as behind. The side with the majority is right.
+            return groups.hasEnoughCopies
+                || !recent.contains {
+                    $0.isLike(groups) && $0.hasEnoughCopies && $0.behind.contains(reporter)
                 }
-            }
+        }.map(\.groups)
+    }
+}
+
+extension ProtectedGroups {
+    fileprivate var hasEnoughCopies: Bool { copies.count >= needed }
+
+    /// Whether both reports can be about the same groups.
+    fileprivate func isLike(_ other: ProtectedGroups) -> Bool {
+        if belongsToEngine || other.belongsToEngine { return names == other.names }
+        return (copies + behind).sorted() == (other.copies + other.behind).sorted()
+    }
+}
+
+extension NodeState {
+    /// Whether its agent says that its server does not run. The agent's last inventory stays then.
+    fileprivate var isServerDown: Bool {
+        problems.contains { $0.code == .serverDown && ($0.group == nil || groups.count <= 1) }
     }
 }

@@ -74,10 +74,13 @@ extension GroupContext {
     }
 
     /// What the node's agent has recently said of its server; nil if it is silent.
-    func ownState(_ node: NodeID) -> ServerState? {
+    func ownState(_ node: NodeID) -> ServerState? { recentOwnReport(of: node)?.state }
+
+    /// The report in which it has said that.
+    func recentOwnReport(of node: NodeID) -> MemberEvidence.OwnReport? {
         guard let own = seen.own(node), now - own.heard.appended <= reportAgeMax,
             nodes.look(node, { $0.identity.store }) == own.identity.store
         else { return nil }
-        return own.state
+        return own
     }
 }

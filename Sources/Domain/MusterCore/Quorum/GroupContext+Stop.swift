@@ -12,14 +12,55 @@ extension GroupContext {
 
     /// Why the server of the node may not stop now; nil if it may. A change in flight may take
     /// another voter away, so its outcome comes first.
-    func refuseStop(of node: NodeID) -> Refusal? {
+    ///
+    /// - Parameter evenIfNeeded: whether a voter that is out already may stop in any case.
+    func refuseStop(of node: NodeID, evenIfNeeded: Bool) -> Refusal? {
         // Its own command may give it a vote.
         let isComing = seats.contains {
             $0.node == node && $0.want == .voter && ($0.step.hasCommand || isAddingItself($0))
         }
         if isComing, let busy = GroupContext(decider, group, mover: nil).busy { return busy }
-        let votes = voters.contains(node) || register.voters.contains(node)
-        return !votes || hasNoVote(from: node) ? nil : unusable ?? shortage(without: node)
+        guard hasVote(node), !neverSparesVoter, let refusal = unprovable ?? shortage(without: node)
+        else { return nil }
+        guard hasNoVote(from: node) else { return refusal }
+        if evenIfNeeded { return nil }
+        // It may come back, give the group a majority, and be stopped only then.
+        return PendingEvidence(decider).isAboutToCome(after: refusal)
+            ? refusal : .neededWhenBack(in: group, node)
+    }
+
+    /// Why the view cannot show who is healthy. A stop changes no members, so the engine may do that.
+    private var unprovable: Refusal? { unusable.flatMap { $0.isOfReconciliation ? tooEarly : $0 } }
+
+    private func hasVote(_ node: NodeID) -> Bool {
+        voters.contains(node) || register.voters.contains(node)
+    }
+
+    /// Whether the engine's own settings ask for so few replicas that each of them is needed.
+    var neverSparesVoter: Bool { register.ownReplicas.map { $0 <= 2 } == true && voters.count <= 2 }
+
+    /// The pause of such a group; nil if it can do without the node.
+    func pause(without node: NodeID) -> Harm? {
+        neverSparesVoter && hasVote(node) ? Harm(.pause, kind: "group", names: [group.text]) : nil
+    }
+
+    /// Whether the group was created after the request, and nothing can be proved for it yet.
+    func isTooYoung(for request: WaitingRequest?) -> Bool {
+        request?.isOlder(than: group, in: cluster) == true
+            && (unprovable?.code.isOfView == true || observation?.commitBefore == nil)
+    }
+
+    /// The voters that have to report before a majority beside the node is known to have been healthy
+    /// after that moment; empty if that is known, or if no such majority is healthy at all.
+    func votersWithoutNews(after moment: Timestamp, beside node: NodeID) -> [NodeID] {
+        guard hasVote(node), let observation, shortage(without: node) == nil else { return [] }
+        if observation.heard.appended <= moment { return [observation.leader.node] }
+        let rest = healthyVoters.filter { $0 != node }
+        let silent = rest.filter { voter in
+            let own = recentOwnReport(of: voter)?.heard ?? evidence.node(voter)?.heard
+            return own?.appended ?? .zero <= moment || lastContact(with: voter) ?? .zero <= moment
+        }
+        return rest.count - silent.count >= Proof.quorum(of: voters.count) ? [] : silent
     }
 
     /// Whether the voter is proved to be out already. That is more than unhealthy: one that lags,

@@ -86,7 +86,7 @@ final class GroupContext {
 
     /// The refusal for the first view of a term: it shows which voters the leader reaches, but not
     /// which of them keep up. Nil if the result does not depend on that.
-    private var tooEarly: Refusal? {
+    var tooEarly: Refusal? {
         guard let observation, observation.commitBefore == nil else { return nil }
         let needed = Proof.quorum(of: voters.count)
         let reached = members.count { $0.member.role == .voter && isReliable($0) }
@@ -125,7 +125,8 @@ final class GroupContext {
             return .changeInFlight(in: group, nil, nil, "a configuration not committed yet")
         }
         if !observation.view.changePermitted {
-            return .changeNotPermitted(in: group, term)
+            return decider.capabilities(of: group).reconciles
+                ? .reconciled(in: group) : .changeNotPermitted(in: group, term)
         }
         return tooEarly
     }

@@ -54,6 +54,8 @@ extension Input {
         case .fact: return (nil, correlation)
         case .request(let request): return (request.principal, correlation)
         case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement): owner = nil
+        case .wake(.request(let id)):
+            return state.waiting(id).map { ($0.request.principal, $0.correlation) } ?? (nil, "")
         case .wake(.old(let old)): owner = old.owner
         case .wake(.change(let node)): owner = .change(node)
         case .wake(.seats(let group)):

@@ -12,9 +12,10 @@ extension ClusterState {
         var result: [Subject] = heard == nil ? [.liveness] : []
         let disputed = unusualGroups { $0.disputed != nil }
         result += disputed.filter { heard?.contains($0) ?? true }.map(Subject.seats)
+        let requests = waiting.map { Subject.request($0.request.id) }
         guard case .some = policy else {
-            nodes.eachValue { if $0.isHeldUntilBack { result.append(.change($0.identity.node)) } }
-            return result
+            nodes.eachValue { if $0.hasPermit { result.append(.change($0.identity.node)) } }
+            return result + requests
         }
 
         var ofNodes: [Subject] = []
@@ -22,7 +23,7 @@ extension ClusterState {
             if known.removal != nil && (heard == nil || isMember(node)) {
                 result.append(.removal(node))
             }
-            if changes.place(holding: node) != nil || known.isHeldUntilBack
+            if changes.place(holding: node) != nil || known.hasPermit
                 || isCandidate(known, heard)
             {
                 ofNodes.append(.change(node))
@@ -32,7 +33,7 @@ extension ClusterState {
         let others =
             changes.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
         for node in others where !ofNodes.contains(.change(node)) { ofNodes.append(.change(node)) }
-        result += busyGroups(heard) + ofNodes
+        result += busyGroups(heard) + ofNodes + requests
         if heard == nil && (isPlaced || !drains.isEmpty) { result.append(.placement) }
         return result
     }
@@ -99,7 +100,7 @@ extension ClusterState {
     /// If a cluster has only one change, and it has just started or issued a command, only the
     /// seats and the change itself can have other verdicts. Otherwise everything is evaluated.
     package func subjects(after events: [Event]) -> [Subject] {
-        guard !isPlaced, changes.count == 1 else { return subjects(heardOf: nil) }
+        guard !isPlaced, changes.count == 1, waiting.isEmpty else { return subjects(heardOf: nil) }
         for event in events {
             switch event {
             case .command(.issued), .change(.started), .seats(.wanted), .step(.started): continue

@@ -16,7 +16,12 @@ extension Decider {
             }
             return new == policy
                 ? [] : [.cluster(.policyConfigured(new))] + switchedOn(from: policy, to: new)
-        case .cancel(let node): return try cancel(request, node).all
+        case .cancel(let node):
+            let dropped = dropWaiting(for: request) { $0.node == node }
+            let isAll = changes[node] == nil && nodes[node]?.removal == nil
+            return isAll && !dropped.isEmpty ? dropped : try dropped + cancel(request, node).all
+        case .extend(let node, let delay) where request.permit != nil:
+            return try PermitRequest(self, request, about: node).extend(by: delay)
         case .extend(let node, let delay):
             guard let removal = nodes[node]?.removal else {
                 throw Obstacle(absent(node) ?? nothingPending(of: node))
@@ -27,14 +32,11 @@ extension Decider {
             ]
         case .hold(let node, let length): return try hold(request, node, for: length)
         case .holdUntilBack(let node, let length):
-            return try allowStop(request, of: node, for: length)
-        case .release(let node):
-            try refuse(absent(node))
-            if nodes[node]?.hold == nil && nodes[node]?.drained == nil {
-                if nodes[node]?.cameBack == true { return [] }
-                throw Obstacle(.notHeld(node))
-            }
-            return [.node(.released(node, why: .request))] + restartedDeadline(of: node)
+            return try PermitRequest(self, request, about: node).grant(until: .back, for: length)
+        case .holdUntilFinished(let node, let length):
+            return try PermitRequest(self, request, about: node).grant(
+                until: .finished, for: length)
+        case .release(let node): return try release(request, node)
         case .cancelMove(let group): return try cancelMove(request, of: group).all
         case .place: return try place(request)
 
@@ -60,20 +62,56 @@ extension Decider {
         try refuse(standalone)
         if nodes[node] == nil { throw Obstacle(.unknownNode(node)) }
         let interval = try interval(length, request)
-        if !request.overrides.contains(.protected) { try refuse(protection(againstHoldOf: node)) }
-        try refuse(indispensable(node))
-        return [.node(.held(node, interval))]
+        let harms = harms(ofRestarting: node)
+        if var refusal = indispensable(node, for: cluster.waiting(request.id)) {
+            if !harms.isEmpty { refusal.besides = harms.sentence }
+            throw Obstacle(refusal)
+        }
+        try refuse(.of(harms, without: node, accepting: request.risks))
+        // The hold would take the place of a permit in the old form.
+        return (nodes[node]?.grantOfOldPermit.map { [.node($0)] } ?? [])
+            + [.node(.held(node, interval))]
     }
 
-    /// Holds and pauses that have expired. The events make this visible in the journal.
+    /// Ends one permit, or else the hold, the drain and all permits of the node.
+    private func release(_ request: Request, _ node: NodeID) throws(Obstacle) -> [Event] {
+        try refuse(absent(node))
+        if let id = request.permit {
+            return try PermitRequest(self, request, about: node).release(id)
+        }
+        let known = nodes[node]
+        var events =
+            dropWaiting(for: request) { $0.holdsNode && $0.node == node }
+            + (known?.permits?.all ?? []).flatMap { $0.end(on: node, .request) }
+        if known?.ordinaryHold != nil || known?.drained != nil {
+            events.append(.node(.released(node, why: .request)))
+        }
+        if !events.isEmpty { return events + restartedDeadline(of: node) }
+        // A script that releases its node at the end may come after its permit has ended by itself.
+        if known?.hasComeBack == true || known?.plannedStop != nil { return [] }
+        throw Obstacle(.notHeld(node))
+    }
+
+    /// Refuses the waiting requests that a later one takes back.
+    private func dropWaiting(for later: Request, where isMeant: (Request.Action) -> Bool) -> [Event]
+    {
+        cluster.waiting.filter { isMeant($0.request.action) }.flatMap {
+            $0.refused(.supersededBy($0.request.action.node, later.id.text)).all
+        }
+    }
+
+    /// Holds, permits and pauses that have expired. The events make this visible in the journal.
     func expirations() -> [Event] {
         var events: [Event] = []
         if let pause = cluster.pause, hasCome(pause.until) {
             events.append(.cluster(.resumed(why: .expired)))
         }
         nodes.eachValue { known in
-            if let hold = known.hold, hasCome(hold.until) {
+            if let hold = known.ordinaryHold, hasCome(hold.until) {
                 events.append(.node(.released(known.identity.node, why: .expired)))
+            }
+            for permit in known.permits?.all ?? [] where hasCome(permit.interval.until) {
+                events += permit.end(on: known.identity.node, .expired)
             }
             // The end of damping needs no event, but the node counts again from then on.
             if let calm = known.flaps.calm(after: now) { wake(at: calm) }
@@ -92,9 +130,10 @@ extension Decider {
     }
 
     /// The refusal if a group would have no majority of healthy voters that are not held.
-    private func indispensable(_ node: NodeID) -> Refusal? {
+    private func indispensable(_ node: NodeID, for request: WaitingRequest?) -> Refusal? {
         for group in groups.keys where cluster.isVoter(node, in: group) {
             let context = GroupContext(self, group, mover: node)
+            if context.neverSparesVoter || context.isTooYoung(for: request) { continue }
             if let unusable = context.unusable, !unusable.code.isPassing { return unusable }
             if let refusal = context.shortage(without: node) { return refusal }
         }
@@ -106,13 +145,13 @@ extension Decider {
     /// Continues a change at once that is stalled, or that pauses because it keeps failing.
     func retry(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
         try refuse(absent(node))
-        let (plan, stalled) = try nextAttempt(of: node, request.overrides)
+        let (plan, stalled) = try nextAttempt(of: node, request)
         let answered = plan.all.flatMap { event -> [Event] in
             switch event {
             case .change(.started(var again, let proofs)):
                 again.principal = request.principal
                 again.requests.append(request.id)
-                again.overrides += request.overrides.filter { !again.overrides.contains($0) }
+                again.accept(request.overrides, risking: request.riskedGroups)
                 return accepted(request).all + [.change(.started(again, proofs: proofs))]
             case .change(.ended(_, let refusal)):
                 return [event, .request(.completed(request.id, refusal))]
@@ -128,11 +167,11 @@ extension Decider {
 
     /// The events of the next attempt, and the refusal if they do not continue the change.
     private func nextAttempt(
-        of node: NodeID, _ overrides: [Request.Override]
+        of node: NodeID, _ request: Request
     ) throws(Obstacle) -> (Events, Refusal) {
         if var change = changes[node], case .stalled(let stalled, _) = change.phase {
             // The overrides of the request count for the proofs of this attempt.
-            change.overrides += overrides.filter { !change.overrides.contains($0) }
+            change.accept(request.overrides, risking: request.riskedGroups)
             return (try atOnce(retry(change), otherwise: stalled), stalled)
         }
         let idle = Refusal.notStalled(node)
@@ -188,10 +227,17 @@ extension Decider {
         if let group = unseenGroup(of: node, known) {
             throw Obstacle(.maybeMember(in: group, node))
         }
-        guard let change = changes[node] else { return [.node(.forgotten(node))] }
+        guard let change = changes[node] else { return forgetting(known) }
         if !change.isStalled { throw Obstacle(.busy(node, with: change, at: now)) }
         let reason = Refusal.supersededBy(node, request.text)
-        return [.change(.ended(node, reason)), .node(.forgotten(node))]
+        return [.change(.ended(node, reason))] + forgetting(known)
+    }
+
+    /// The owners of its permits may wait for an answer.
+    private func forgetting(_ known: NodeState) -> [Event] {
+        let node = known.identity.node
+        return (known.permits?.all ?? []).flatMap { $0.end(on: node, .request) }
+            + [.node(.forgotten(node))]
     }
 
     /// Removes a cluster that was created by mistake. No node may be up. It must have no policy or
@@ -206,7 +252,7 @@ extension Decider {
         let reason = Refusal.supersededBy(nil, request.text)
         let drains = cluster.drains.map { Event.request(.completed($0.request, reason)) }
         return changes.values.flatMap { end($0, reason).all } + drains
-            + nodes.keys.map { .node(.forgotten($0)) }
+            + cluster.waiting.flatMap { $0.refused(reason).all } + nodes.values.flatMap(forgetting)
             + groups.keys.flatMap { end(of: $0, by: .deleted($0)) } + [.cluster(.forgotten)]
     }
 

@@ -5,12 +5,38 @@ internal import MusterModel
 extension Decider {
     /// - Parameter said: when the request was appended; nil for a dry run.
     func decideRequest(_ request: Request, said: Timestamp?) -> [Event] {
-        if cluster.requests.contains(where: { $0.id == request.id }) { return [] }
+        let isKnown = cluster.requests.contains { $0.id == request.id }
+        if isKnown || cluster.waiting(request.id) != nil { return [] }
         do {
-            try refuse(outOfDate(request, said) ?? untouchable(request))
-            return try act(request).all
+            return try asking(isDry: said == nil) { () throws(Obstacle) in
+                try refuse(outOfDate(request, said) ?? untouchable(request))
+                return try act(request).all
+            }
         } catch {
-            return [.request(.rejected(request.id, error.refusal, proofs: error.proofs))]
+            let waits = said.flatMap { said in
+                let rest = request.validFor - max(.zero, clock(for: said) - said)
+                return PendingEvidence(self).wait(request, for: error.refusal, until: now + rest)
+            }
+            return [waits ?? .request(.rejected(request.id, error.refusal, proofs: error.proofs))]
+        }
+    }
+
+    /// Rule 7.12: decides a request that waits for evidence again.
+    func verdict(on waiting: WaitingRequest) -> Verdict {
+        let (request, hasExpired) = (waiting.request, hasCome(waiting.until))
+        do {
+            let events = try asking(as: waiting.correlation) { () throws(Obstacle) in
+                try refuse(outOfDate(request, nil) ?? untouchable(request))
+                return try act(request)
+            }
+            guard hasExpired else { return .act(events.after([waiting.ended])) }
+            let age = now - waiting.until + request.validFor
+            return .act(waiting.refused(.expired(age, request.validFor)))
+        } catch {
+            guard !hasExpired, PendingEvidence(self).isAboutToCome(after: error.refusal) else {
+                return .act(waiting.refused(error.refusal, proofs: error.proofs))
+            }
+            return .wait(Wait(.refusal(error.refusal), until: .time(waiting.until)))
         }
     }
 
@@ -29,8 +55,11 @@ extension Decider {
         case .move(let group, let old, let new):
             return try moveReplica(request, of: group, from: old, to: new)
         case .drain(let node): return try drain(request, node)
+        case .finish(let node, let settling, let needsBoot):
+            return try PermitRequest(self, request, about: node)
+                .finish(settling: settling, needsBoot: needsBoot)
         case .configure, .cancel, .cancelMove, .extend, .hold, .release, .place, .pause, .resume,
-            .adopt, .holdUntilBack,
+            .adopt, .holdUntilBack, .holdUntilFinished,
             .forget:
             return completed(request).after(try settle(request))
         }
@@ -79,7 +108,8 @@ extension Decider {
     /// because the override would not help.
     func untouchable(_ request: Request) -> Refusal? {
         switch request.action {
-        case .hold, .holdUntilBack, .release: return nil
+        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release: return nil
+        case .extend where request.permit != nil: return nil
         default: break
         }
         guard let node = request.action.node, !request.overrides.contains(.held),
@@ -174,13 +204,12 @@ extension Decider {
     /// A request for a removal that is already running waits for its end. Its overrides count from
     /// now on.
     private func join(_ request: Request, _ change: Change) -> Events {
-        let more = request.overrides.filter { !change.overrides.contains($0) }
+        var again = change
+        again.accept(request.overrides, risking: request.riskedGroups)
         // A removal for silence ends when the node is heard. A person wants it removed in any case.
-        if more.isEmpty && change.reason != .silence {
+        if again == change && change.reason != .silence {
             return accepted(request, joining: change.node)
         }
-        var again = change
-        again.overrides += more
         again.requests.append(request.id)
         if again.reason == .silence {
             again.reason = .request

@@ -18,6 +18,8 @@ final class Decider {
     let now: Timestamp
     /// The correlation of the request, for the change that it starts; empty for other inputs.
     private(set) var correlation = ""
+    /// Whether the request that is being decided was not sent, so that no agent can be asked about it.
+    private(set) var isDryRun = false
     /// The earliest time that the rules have waited for so far; nil if there is none.
     private(set) var due: Timestamp?
     /// Where replicas are and may be.
@@ -64,6 +66,18 @@ final class Decider {
     /// Has the cluster evaluated at that moment, unless it has come.
     func wake(at moment: Timestamp) {
         if moment > now { due = min(due ?? moment, moment) }
+    }
+
+    /// Decides a request. The same decider may judge other matters before and after it.
+    ///
+    /// - Parameter correlation: nil: that of the input.
+    func asking<Result>(
+        as correlation: String? = nil, isDry: Bool = false, _ body: () throws(Obstacle) -> Result
+    ) throws(Obstacle) -> Result {
+        let before = (self.correlation, isDryRun)
+        (self.correlation, isDryRun) = (correlation ?? self.correlation, isDry)
+        defer { (self.correlation, isDryRun) = before }
+        return try body()
     }
 
     func decide(_ input: Input) -> [Event] {

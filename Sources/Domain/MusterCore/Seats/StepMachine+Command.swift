@@ -49,6 +49,9 @@ extension StepMachine {
             action: action, group: group, node: node, store: store, executor: executor,
             require: require, notAfter: now + limit, attempt: step.attempt)
         command.wipes = action == .prepareNode && change.wipes
+        if [.stopMember, .prepareNode, .removeMember].contains(action) {
+            command.risks = change.risks
+        }
         command.incarnation = group.flatMap { cluster.groups[$0]?.incarnation }
         return command
     }

@@ -45,7 +45,7 @@ extension Concern {
         case .dispute: return Cause(matter: .dispute(anyGroup), giver: nil, code: nil)
         // A move that fails again and again is in progress at one moment, and pauses at the next.
         case .move, .replicas: return Cause(matter: .replicas(anyGroup), giver: giver, code: nil)
-        case .liveness, .removal, .proposals, .change, .placement, .drain, .hold:
+        case .liveness, .removal, .proposals, .change, .placement, .drain, .hold, .request:
             return Cause(matter: matter, giver: nil, code: nil)
         }
     }

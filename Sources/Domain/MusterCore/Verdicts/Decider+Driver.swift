@@ -19,6 +19,8 @@ extension Decider {
         case .change(let node): judgeChange(of: node) { listen($0, checked($1)) }
         case .seats(let group): judgeSeats(of: group, listen)
         case .placement: judgePlacement(listen)
+        case .request(let id):
+            _ = listen(.request(id), cluster.waiting(id).map(verdict(on:)) ?? .settled)
         case .old(let old): judge(old: old, listen)
         }
     }

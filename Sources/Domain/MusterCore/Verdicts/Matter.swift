@@ -22,8 +22,10 @@ package enum Matter: Hashable, Sendable {
     case placement
     /// The requests that wait until a node has no replica.
     case drain(NodeID)
-    /// A hold that ends when its node is back.
+    /// The permits of a node.
     case hold(NodeID)
+    /// A request that waits for evidence.
+    case request(RequestID)
 
     init(_ seat: Seat) { self = .seat(seat.node, seat.group) }
 
@@ -32,7 +34,7 @@ package enum Matter: Hashable, Sendable {
         switch self {
         case .seat(_, let group): group
         case .dispute(let group), .move(let group), .replicas(let group): group
-        case .liveness, .removal, .proposals, .change, .placement, .drain, .hold: nil
+        case .liveness, .removal, .proposals, .change, .placement, .drain, .hold, .request: nil
         }
     }
 }
@@ -54,6 +56,7 @@ extension Matter: Comparable {
             case .placement: (8, nil)
             case .drain(let node): (9, node)
             case .hold(let node): (10, node)
+            case .request(let id): (11, NodeID(unchecked: id.text))
             }
         return (kind, group ?? GroupID(unchecked: ""), node ?? NodeID(unchecked: ""))
     }

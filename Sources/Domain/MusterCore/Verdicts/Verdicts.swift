@@ -151,7 +151,8 @@ package struct Verdicts: Sendable {
             series = state.groups[group]?.repetition
             aim = series.flatMap { $0.isRecent(at: now, state.policy ?? Policy()) ? $0.aim : nil }
             if aim == .balance { return nil }
-        case .liveness, .removal, .proposals, .seat, .dispute, .placement, .drain, .hold: return nil
+        case .liveness, .removal, .proposals, .seat, .dispute, .placement, .drain, .hold, .request:
+            return nil
         }
         return series.flatMap { $0.aim == aim && $0.isLong ? $0 : nil }
     }

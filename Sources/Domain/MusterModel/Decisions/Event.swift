@@ -17,7 +17,7 @@ package enum Event: Hashable, Sendable {
     case move(MoveEvent)
     indirect case old(OldEvent)
 
-    /// Why a hold or a pause ended.
+    /// Why a hold, a permit or a pause ended.
     package enum ReleaseReason: String, CaseIterable, Hashable, Sendable {
         case request
         case expired
@@ -25,6 +25,8 @@ package enum Event: Hashable, Sendable {
         case back
         /// The node has returned without its data, and needs a replacement.
         case diskLost
+        /// The owner of the permit has got a new one in its place.
+        case renewed
     }
 }
 
@@ -35,7 +37,8 @@ extension Event {
         case .cluster: (nil, nil)
         case .node(let event): event.subject
         case .group(let event): (nil, event.group)
-        case .request(.accepted(_, let node)): (node, nil)
+        case .request(.accepted(_, let node)), .request(.waitEnded(_, let node)): (node, nil)
+        case .request(.waits(let waiting)): (waiting.request.action.node, nil)
         case .request: (nil, nil)
         case .proposal(let event): (event.node, nil)
         case .removal(let event): (event.node, nil)

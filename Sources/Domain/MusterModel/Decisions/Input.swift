@@ -55,5 +55,7 @@ package enum Subject: Hashable, Sendable {
     case placement
     /// The wanted seats of a group.
     case seats(GroupID)
+    /// A request that waits for evidence.
+    case request(RequestID)
     indirect case old(OldSubject)
 }

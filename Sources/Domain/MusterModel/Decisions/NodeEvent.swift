@@ -42,11 +42,15 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case drained(NodeID, by: Principal, request: RequestID? = nil)
     /// Automation ignores the node until the end of the interval.
     indirect case held(NodeID, Interval)
-    /// The hold that has just begun ends when the node is back.
-    indirect case stopAllowed(NodeID, serverStart: UInt64?)
-    /// The server of such a node has stopped or restarted.
+    /// The node gets a permit. Only the old form of this event has `serverStart`, and no grant.
+    indirect case stopAllowed(NodeID, serverStart: UInt64? = nil, grant: PermitGrant?)
+    /// The server of a node with a permit has stopped or restarted.
     case wentAway(NodeID)
-    case released(NodeID, why: Event.ReleaseReason)
+    /// The server of such a node runs. The end of this run is its next stop.
+    indirect case serverSeen(NodeID, ServerRun)
+    indirect case permitChanged(NodeID, Permit, why: Permit.Amendment)
+    /// A permit has ended; nil: the ordinary hold has.
+    indirect case released(NodeID, why: Event.ReleaseReason, permit: RequestID? = nil)
     indirect case joinRefused(NodeID, store: StoreID, Refusal)
     /// The join is complete.
     case joined(NodeID)
@@ -66,9 +70,10 @@ package enum NodeEvent: Hashable, Sendable {
             .stopAnnounced(let node), .leaveAnnounced(let node, _), .suspected(let node, _, _),
             .down(let node, _), .returned(let node), .seenUp(let node, _),
             .refused(let node, _, _), .identityConflict(let node, _), .conflictEnded(let node),
-            .logAccepted(let node), .stopAllowed(let node, _), .wentAway(let node),
+            .logAccepted(let node), .stopAllowed(let node, _, _), .wentAway(let node),
+            .serverSeen(let node, _), .permitChanged(let node, _, _),
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
-            .released(let node, _), .joinRefused(let node, _, _), .joined(let node),
+            .released(let node, _, _), .joinRefused(let node, _, _), .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),
             .inventoryChanged(let node, _):
             (node, nil)

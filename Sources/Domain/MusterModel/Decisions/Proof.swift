@@ -111,6 +111,7 @@ package struct Proof: Hashable, Sendable {
                 : "although \(node.text) lost contact too often"
         case .held: "although \(node.text) is held"
         case .protected: "although protected groups need \(node.text)"
+        case .alreadyDown: "although \(group.text) needs \(node.text) as soon as it is back"
         case .paused: "although automation is paused"
         }
     }

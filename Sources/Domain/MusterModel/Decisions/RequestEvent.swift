@@ -4,6 +4,10 @@ package enum RequestEvent: Hashable, Sendable {
     case accepted(RequestID, NodeID?)
     indirect case rejected(RequestID, Refusal, proofs: [Proof])
     indirect case completed(RequestID, Refusal?)
+    /// It is neither accepted nor refused yet (rule 7.12).
+    indirect case waits(WaitingRequest)
+    /// It waits no longer. Its answer follows in the same decision.
+    case waitEnded(RequestID, NodeID?)
 }
 
 /// An event about a change that automation does not make by itself.

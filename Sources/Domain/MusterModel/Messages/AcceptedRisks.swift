@@ -26,3 +26,23 @@ package struct AcceptedRisks: Hashable, Sendable {
         }
     }
 }
+
+extension Request {
+    /// The harms that it accepts.
+    package var risks: AcceptedRisks {
+        AcceptedRisks(overridesProtection: overrides.contains(.protected), groups: riskedGroups)
+    }
+}
+
+extension Change {
+    /// The harms that its requests have accepted.
+    package var risks: AcceptedRisks {
+        AcceptedRisks(overridesProtection: overrides.contains(.protected), groups: riskedGroups)
+    }
+
+    /// Lets the overrides and the risks of another request count from now on.
+    package mutating func accept(_ more: [Request.Override], risking groups: [String]) {
+        overrides += more.filter { !overrides.contains($0) }
+        riskedGroups += groups.filter { !riskedGroups.contains($0) }
+    }
+}

@@ -48,6 +48,18 @@ extension [Harm] {
         return found
     }
 
+    /// The harms that two sources have found, which mostly mean the same groups.
+    package func combined(with others: [Harm]) -> [Harm] {
+        let both = merged + others.merged
+        return both.merged.map { harm in
+            var harm = harm
+            let counts = both.filter { $0.effect == harm.effect && $0.kind == harm.kind }.map(
+                \.count)
+            harm.count = counts.reduce(UInt32(harm.names.count), Swift.max)
+            return harm
+        }
+    }
+
     private func joined(as effect: Harm.Effect, kind: String) -> Harm {
         // For each name, how many groups without a name follow it.
         var unnamed = SortedMap<String, UInt32>()

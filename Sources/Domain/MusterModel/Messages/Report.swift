@@ -126,6 +126,10 @@ package struct Heartbeat: Hashable, Sendable {
     package var copies: [CopyProgress]
     /// Differs after each start of the node's server; nil if it is not known now.
     package var serverStart: UInt64?
+    /// Whether its sender answers a `StopQuestion`. A permit then waits for the answer.
+    package var answersQuestions = false
+    /// Nil while no question is asked, or its answer is not ready.
+    @Boxed package var answer: StopAnswer?
 
     package init(identity: NodeIdentity, boot: BootID, copies: [CopyProgress]) {
         self.identity = identity

@@ -13,6 +13,10 @@ package struct Request: Hashable, Sendable {
     package var action: Action
     /// Nil if its program does not say.
     package var sender: Sender?
+    /// The protected groups, or kinds of them, that may lose their majority (rule 4.10).
+    package var riskedGroups: [String] = []
+    /// The one permit that `finish`, `extend` or `release` is about; nil if it names none.
+    package var permit: RequestID?
 
     /// The process that writes a request to the log, as it describes itself.
     package struct Sender: Hashable, Sendable {
@@ -44,12 +48,17 @@ package struct Request: Hashable, Sendable {
         case transfer(group: GroupID, to: NodeID)
         /// Replace a member with another node; nil: any suitable node.
         case replace(node: NodeID, with: NodeID?)
-        /// Extend the deadline of the node's pending removal.
+        /// Extend the deadline of the node's pending removal, or the permit that the request names.
         case extend(node: NodeID, by: Duration)
         /// Hold the node for maintenance.
         case hold(node: NodeID, lasting: Duration)
         /// Allow the node to stop, and hold it until it is back.
         case holdUntilBack(node: NodeID, lasting: Duration)
+        /// Allow the node to stop, and hold it until the work on it is finished.
+        case holdUntilFinished(node: NodeID, lasting: Duration)
+        /// End one's own permit, when the node has been healthy for the settling time.
+        case finish(node: NodeID, settling: Duration, needsBoot: Bool)
+        /// End the hold and all permits of the node, or only the permit that the request names.
         case release(node: NodeID)
         /// Move the replicas of a node to other nodes. It stays in the cluster.
         case drain(node: NodeID)
@@ -82,6 +91,7 @@ package struct Request: Hashable, Sendable {
         case paused
         case votersMax
         case protected
+        case alreadyDown
     }
 
     package init(
@@ -109,9 +119,24 @@ extension Request.Action {
         case .add(let node, _, _, _), .remove(let node), .cancel(let node), .extend(let node, _),
             .promote(let node), .demote(let node), .transfer(_, let node), .replace(let node, _),
             .hold(let node, _), .release(let node), .retry(let node), .drain(let node),
-            .move(_, let node, _), .holdUntilBack(let node, _):
+            .move(_, let node, _), .holdUntilBack(let node, _), .holdUntilFinished(let node, _),
+            .finish(let node, _, _):
             node
         case .adopt(let node), .forget(let node): node
+        }
+    }
+
+    /// Whether it asks for a hold or a permit.
+    package var holdsNode: Bool { if case .hold = self { true } else { asksForPermit } }
+
+    /// Whether it asks for a permit to stop its node.
+    package var asksForPermit: Bool {
+        switch self {
+        case .holdUntilBack, .holdUntilFinished: true
+        case .configure, .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend,
+            .hold, .finish, .release, .drain, .move, .cancelMove, .place, .pause, .resume, .retry,
+            .approve, .adopt, .forget:
+            false
         }
     }
 }

@@ -79,6 +79,10 @@ extension Refusal.Code {
         case .evidenceMissing: Refusal.evidenceMissing
         case .protectedQuorum: Refusal.protectedQuorum
         case .protectedCopy: Refusal.protectedCopy
+        case .vetoed: Refusal.vetoed
+        case .notReported: Refusal.notReported
+        case .permitEnded: Refusal.permitEnded
+        case .wrongPermit: Refusal.noPermit
         }
     }
 }

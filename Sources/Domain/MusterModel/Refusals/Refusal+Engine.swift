@@ -32,4 +32,45 @@ extension Refusal {
         "these protected groups cannot do without their copy on \(node): \(names); move or replicate them "
             + "with the tools of the engine"
     }
+
+    /// The number is that of the harms which take a majority. It tells this reason from the next two.
+    package static let losesMajority = RefusalReason(.protectedQuorum, .protection) {
+        (_, node: NodeID, _: Int, harms: String) in
+        "without \(node), \(harms). Wait until the other copies work. To accept this, name each group "
+            + "that would lose its majority, or its kind, with --risk-group"
+    }
+
+    package static let shortOfCopies = RefusalReason(
+        .protectedQuorum, .protection, override: .protected
+    ) { (_, node: NodeID, _: Int, harms: String) in "without \(node), \(harms)" }
+
+    package static let losesCopy = RefusalReason(
+        .protectedCopy, .protection, override: .protected
+    ) { (_, node: NodeID, _: Int, harms: String) in "without \(node), \(harms)" }
+
+    package static let vetoed = RefusalReason(
+        .vetoed, .init("4.11", "a server stops only if the engine's own check agrees")
+    ) { (_, node: NodeID, why: String) in
+        "the engine's own check does not let \(node) stop: \(why)"
+    }
+
+    package static let reconciled = RefusalReason(.changeNotPermitted, text: "reconciles") {
+        place in
+        "the engine changes the members of \(place) by itself, so Muster does not; switch the engine's "
+            + "reconciliation off"
+    }
+
+    /// Whether its reason is `reconciled`.
+    package var isOfReconciliation: Bool { code == .changeNotPermitted && text == "reconciles" }
+
+    /// The refusal that names all harms; nil if the request accepts each of them.
+    package static func of(_ harms: [Harm], without node: NodeID, accepting risks: AcceptedRisks)
+        -> Refusal?
+    {
+        let effects = harms.filter { !risks.covers($0) }.map(\.effect)
+        let majorities = effects.count { $0 == .majority }
+        if majorities > 0 { return losesMajority(node, majorities, harms.sentence) }
+        if effects.contains(.loss) { return losesCopy(node, 0, harms.sentence) }
+        return effects.isEmpty ? nil : shortOfCopies(node, 0, harms.sentence)
+    }
 }

@@ -4,6 +4,7 @@ extension Refusal {
     /// The refusal as a sentence without a full stop.
     package var sentence: String {
         reason.sentence(of: self) + (said.map { "; the agent said: \($0)" } ?? "")
+            + (besides.map { "; besides, \($0)" } ?? "")
     }
 
     /// The same after its code, by which the manual and `muster help` know it.
@@ -37,6 +38,14 @@ extension Refusal {
         case .notGone where text == "unseen": Self.maybeMember
         case .nothingToCancel where nodes.isEmpty && group != nil: Self.noMove
         case .unsupported where numbers.count == 3: Self.noRoom
+        case .quorumAfter where text == "down": Self.neededWhenBack
+        case .changeNotPermitted where isOfReconciliation: Self.reconciled
+        case .protectedQuorum where numbers == [0]: Self.shortOfCopies
+        case .protectedQuorum where !numbers.isEmpty: Self.losesMajority
+        case .protectedCopy where !numbers.isEmpty: Self.losesCopy
+        case .wrongPermit where text == "boot": Self.bootUnknown
+        case .wrongPermit where numbers == [1]: Self.anothersPermit
+        case .wrongPermit where !numbers.isEmpty: Self.severalPermits
         default: code.reason
         }
     }

@@ -14,6 +14,8 @@ package struct Refusal: Hashable, Sendable {
     package var text: String
     /// What an agent said about the failed command of a move; nil if there is none.
     @Boxed package var said: String?
+    /// What else a refused stop would do, as `Harm` words it; nil if nothing.
+    @Boxed package var besides: String?
 
     package init(
         _ code: Code, group: GroupID? = nil, nodes: [NodeID] = [], numbers: [Int64] = [],
@@ -61,7 +63,9 @@ package struct Refusal: Hashable, Sendable {
         case attemptsUsedUp, logCompactedDuringSync, catchUpTimeout, copyStalled, commandRejected
         case superseded, nodeReplaced, noReplacement, othersUnhealthy, lapsed, otherLeader
         // The engine
-        case evidenceMissing, protectedQuorum, protectedCopy
+        case evidenceMissing, protectedQuorum, protectedCopy, vetoed
+        // Permits
+        case notReported, wrongPermit, permitEnded
     }
 }
 

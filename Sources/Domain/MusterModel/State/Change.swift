@@ -14,6 +14,8 @@ package struct Change: Hashable, Sendable {
     /// The groups of a join or a transfer.
     package var groups: GroupSelection
     package var overrides: [Request.Override]
+    /// As `Request` has them.
+    package var riskedGroups: [String] = []
     package var began: Timestamp
     /// The correlation of the input that started it. All its decisions and commands have it, too.
     package var correlation: String

@@ -82,6 +82,11 @@ extension ClusterState {
         _modify { yield &fields.own.value.requests }
     }
 
+    package var waiting: [WaitingRequest] {
+        get { fields.shared.value.waiting }
+        _modify { yield &fields.own.value.waiting }
+    }
+
     package var drains: [Drain] {
         get { fields.shared.value.drains }
         _modify { yield &fields.own.value.drains }

@@ -37,6 +37,8 @@ package struct ClusterState: Equatable, Sendable {
         @usableFromInline var tombstones = SortedMap<StoreID, Tombstone>()
         /// The last requests with their outcome, oldest first; at most `requestsMax`.
         var requests: [RequestRecord] = []
+        /// The requests that wait for evidence, oldest first. They have no outcome yet.
+        var waiting: [WaitingRequest] = []
         /// The requests that wait until a node has no replica, oldest first.
         var drains: [Drain] = []
         /// Set while the blindness guard suspends removals.

@@ -59,6 +59,10 @@ package struct NodeEvidence: Hashable, Sendable {
     package var rival: Rival?
     /// The last stated start of its server; nil if none was stated.
     package var serverStart: UInt64?
+    /// Whether its last heartbeat said that it answers a `StopQuestion`.
+    package var answersQuestions = false
+    /// The answer in that heartbeat. Its age is that at the time `heard`.
+    @Boxed package var answer: StopAnswer?
 
     /// Another process with the same name: an older start, the same start again, or one with
     /// another disk.

@@ -97,9 +97,19 @@ extension NodeState {
         _modify { yield &fields.own.value.plannedStop }
     }
 
-    package var hold: Interval? {
-        get { fields.shared.value.hold }
-        _modify { yield &fields.own.value.hold }
+    package var ordinaryHold: Interval? {
+        get { fields.shared.value.ordinaryHold }
+        _modify { yield &fields.own.value.ordinaryHold }
+    }
+
+    package var hasComeBack: Bool {
+        get { fields.shared.value.hasComeBack }
+        _modify { yield &fields.own.value.hasComeBack }
+    }
+
+    package var permits: Permits? {
+        get { fields.shared.value.permits }
+        _modify { yield &fields.own.value.permits }
     }
 
     @inlinable package var flaps: FlapScore {

@@ -33,8 +33,13 @@ package struct NodeState: Hashable, Sendable {
         @usableFromInline var stopAnnounced = false
         /// Whether its current start has asked to leave.
         @usableFromInline var leaving = false
-        /// The hold of the node. It has no effect after its end.
-        @Boxed var hold: Interval?
+        /// The hold that allows no stop. It has no effect after its end.
+        @Boxed var ordinaryHold: Interval?
+        /// Nil if it has none.
+        @Boxed var permits: Permits?
+        /// Whether its last permit has ended because the node was back, and it was not held since.
+        var hasComeBack = false
+        /// Only old data has it.
         @Boxed var plannedStop: PlannedStop?
         /// The flap score (rule 3.8).
         @usableFromInline var flaps = FlapScore()

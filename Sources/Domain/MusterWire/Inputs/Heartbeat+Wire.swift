@@ -13,6 +13,11 @@ extension Heartbeat: WireObject {
         try field(
             "serverStart", &serverStart, since: 5,
             "A number that differs after each start of the node's server; absent if unknown.")
+        try field(
+            "answersQuestions", &answersQuestions, since: 6, default: false,
+            "Whether the sender answers the question in its record of the topic members. A permit then waits for the answer."
+        )
+        try field("answer", &answer, since: 6, "The answer to that question.")
     }
 }
 

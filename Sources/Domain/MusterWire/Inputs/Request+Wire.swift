@@ -20,6 +20,12 @@ extension Request {
         try field("overrides", &overrides.distinct, default: .zero, "The policies to override.")
         try action.visitCase(&field)
         try field("sender", &sender, since: 5, "The process that writes the request to the log.")
+        try field(
+            "riskedGroups", &riskedGroups, since: 6, default: [],
+            "The protected groups, or kinds of them, that may lose their majority.")
+        try field(
+            "permit", &permit, since: 6,
+            "The one permit that a request to finish, extend or release is about.")
     }
 }
 
@@ -55,6 +61,8 @@ extension Request.Action: WireUnion {
         .retry(node: .zero), .approve(.zero), .adopt(node: nil), .forget(node: nil),
         .drain(node: .zero), .move(group: .zero, from: .zero, to: .zero), .place,
         .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Interval.lengthDefault),
+        .holdUntilFinished(node: .zero, lasting: Interval.lengthDefault),
+        .finish(node: .zero, settling: Permit.Finish.settlingDefault, needsBoot: false),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -68,6 +76,26 @@ extension Request.Action: WireUnion {
         case .add, .remove, .replace, .adopt, .forget: try visitMembers(&field)
         case .promote, .demote, .transfer, .cancel, .extend, .retry: try visitChange(&field)
         case .drain, .move, .cancelMove, .place: try visitPlacement(&field)
+        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release: try visitHold(&field)
+        case .pause(var duration):
+            field.kind(
+                "muster.pauseRequested.v1",
+                "Pause the cluster's automation: it only observes until the time is over.")
+            try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
+            field.set(&self, to: .pause(lasting: duration))
+        case .resume:
+            field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
+        case .approve(var proposal):
+            field.kind(
+                "muster.approveRequested.v1",
+                "Carry out the request of a proposal. It is refused if it no longer applies.")
+            try field("proposal", &proposal, "The seq of the decision that contains the proposal.")
+            field.set(&self, to: .approve(proposal))
+        }
+    }
+
+    private mutating func visitHold<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
         case .hold(var node, var duration):
             try field.kind(
                 "muster.holdRequested.v1", &node,
@@ -85,20 +113,24 @@ extension Request.Action: WireUnion {
                 "muster.releaseRequested.v1", &node,
                 "End the hold of a node, and use it for replicas again.")
             field.set(&self, to: .release(node: node))
-        case .pause(var duration):
-            field.kind(
-                "muster.pauseRequested.v1",
-                "Pause the cluster's automation: it only observes until the time is over.")
-            try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
-            field.set(&self, to: .pause(lasting: duration))
-        case .resume:
-            field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
-        case .approve(var proposal):
-            field.kind(
-                "muster.approveRequested.v1",
-                "Carry out the request of a proposal. It is refused if it no longer applies.")
-            try field("proposal", &proposal, "The seq of the decision that contains the proposal.")
-            field.set(&self, to: .approve(proposal))
+        case .holdUntilFinished(var node, var duration):
+            try field.kind(
+                "muster.holdUntilFinishedRequested.v1", &node,
+                "Allow a node to stop, and hold it until the same principal says that the work is finished."
+            )
+            try field("lasting", keeping: &duration, "The longest duration, at most 86,400,000.")
+            field.set(&self, to: .holdUntilFinished(node: node, lasting: duration))
+        case .finish(var node, var settling, var needsBoot):
+            try field.kind(
+                "muster.finishRequested.v1", &node,
+                "End one's own permit as soon as the node has been healthy for the settling time.")
+            try field(
+                "settling", keeping: &settling, "How long its server must run without a stop.")
+            try field(
+                "needsBoot", &needsBoot, default: false,
+                "Whether its machine must have booted since the grant.")
+            field.set(&self, to: .finish(node: node, settling: settling, needsBoot: needsBoot))
+        default: preconditionFailure("not about a hold: \(self)")
         }
     }
 

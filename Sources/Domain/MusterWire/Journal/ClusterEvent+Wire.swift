@@ -53,6 +53,7 @@ extension ClusterEvent: EventPart {
 extension RequestEvent: EventPart {
     static let all: [Self] = [
         .accepted(.zero, nil), .rejected(.zero, .zero, proofs: []), .completed(.zero, nil),
+        .waits(.zero), .waitEnded(.zero, nil),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -73,6 +74,15 @@ extension RequestEvent: EventPart {
             try field("request", &id, "Its id.")
             try field("refusal", &refusal, "Why it failed; absent if it succeeded.")
             field.set(&self, to: .completed(id, refusal))
+        case .waits(var waiting):
+            try field.kind(
+                "requestWaits", &waiting, "A request waits for evidence that is about to come.")
+            field.set(&self, to: .waits(waiting))
+        case .waitEnded(var id, var node):
+            field.kind("requestWaitEnded", "It waits no longer. Its answer follows.")
+            try field("request", &id, "Its id.")
+            try field("node", &node, "Its node; absent if it is about the cluster.")
+            field.set(&self, to: .waitEnded(id, node))
         }
     }
 }

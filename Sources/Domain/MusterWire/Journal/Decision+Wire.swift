@@ -132,7 +132,7 @@ extension Subject: WireUnion {
     package static let tag: StaticString? = "subject"
     package static let cases = JSONWords<Self>(cases: [
         .liveness, .removal(.zero), .change(.zero), .old(.step(.zero, .zero)), .blindness(nil),
-        .placement, .old(.move(.zero)), .seats(.zero),
+        .placement, .old(.move(.zero)), .seats(.zero), .request(.zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -152,6 +152,10 @@ extension Subject: WireUnion {
         case .seats(var group):
             try field.kind("seats", &group, "The wanted seats of a group.")
             field.set(&self, to: .seats(group))
+        case .request(var id):
+            field.kind("request", "A request that waits for evidence.")
+            try field("request", &id, "Its id.")
+            field.set(&self, to: .request(id))
         case .old(var old):
             try old.visitCase(&field)
             field.set(&self, to: .old(old))

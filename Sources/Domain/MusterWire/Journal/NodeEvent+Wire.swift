@@ -16,7 +16,8 @@ extension NodeEvent: EventPart {
         .removed(.zero, store: .zero, reason: .request), .strayObserved(.zero, .zero),
         .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero), .spaceObserved(.zero, nil),
         .logAccepted(.zero), .inventoryChanged(.zero, .zero),
-        .stopAllowed(.zero, serverStart: nil), .wentAway(.zero),
+        .stopAllowed(.zero, grant: nil), .wentAway(.zero), .serverSeen(.zero, .zero),
+        .permitChanged(.zero, .zero, why: .finished),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -29,13 +30,7 @@ extension NodeEvent: EventPart {
         case .syncChanged, .drained, .held, .released, .forgotten, .joinRefused, .joined, .removed:
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
-        case .stopAllowed(var node, var start):
-            try field.kind("stopAllowed", &node, "It may stop. Its hold ends when it is back.")
-            try field("serverStart", &start, "The start of its server; absent if unknown.")
-            field.set(&self, to: .stopAllowed(node, serverStart: start))
-        case .wentAway(var node):
-            try field.kind("nodeWentAway", &node, "Its server has stopped, as its hold allows.")
-            field.set(&self, to: .wentAway(node))
+        case .stopAllowed, .wentAway, .serverSeen, .permitChanged: try visitPermit(&field)
         case .inventoryChanged(var node, var inventory):
             try field.kind("inventoryChanged", &node, "Its agent reports another inventory.")
             try field("inventory", &inventory, "The ids of its members, and its protected groups.")
@@ -47,6 +42,31 @@ extension NodeEvent: EventPart {
             try field.kind("spaceObserved", &node, "Its agent reports another space of its disk.")
             try field("space", &space, "The space; absent if the reported values are impossible.")
             field.set(&self, to: .spaceObserved(node, space))
+        }
+    }
+
+    private mutating func visitPermit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
+        case .stopAllowed(var node, var start, var grant):
+            try field.kind("stopAllowed", &node, "It may stop, and is held until its permit ends.")
+            try field("serverStart", &start, "The start of its server; absent if unknown.")
+            try field(
+                "grant", &grant, since: 6, "The permit; absent if the hold before it is the permit."
+            )
+            field.set(&self, to: .stopAllowed(node, serverStart: start, grant: grant))
+        case .wentAway(var node):
+            try field.kind("nodeWentAway", &node, "Its server has stopped, as its hold allows.")
+            field.set(&self, to: .wentAway(node))
+        case .serverSeen(var node, var run):
+            try field.kind("serverSeen", &node, "The server of a node with a permit runs.")
+            try field("run", &run, "The run whose end is its next stop.")
+            field.set(&self, to: .serverSeen(node, run))
+        case .permitChanged(var node, var permit, var why):
+            try field.kind("permitChanged", &node, "One of its permits has changed.")
+            try field("permit", &permit, "The permit as it is now.")
+            try field("why", &why, "What has changed.")
+            field.set(&self, to: .permitChanged(node, permit, why: why))
+        default: preconditionFailure("another event: \(self)")
         }
     }
 
@@ -162,10 +182,11 @@ extension NodeEvent: EventPart {
             try field.kind("nodeHeld", &node, "Automation ignores the node for a while.")
             try interval.visit(&field)
             field.set(&self, to: .held(node, interval))
-        case .released(var node, var why):
-            try field.kind("nodeReleased", &node, "The hold has ended.")
+        case .released(var node, var why, var permit):
+            try field.kind("nodeReleased", &node, "The hold or a permit has ended.")
             try field("why", &why, "What has ended it.")
-            field.set(&self, to: .released(node, why: why))
+            try field("permit", &permit, since: 6, "The permit; absent for the ordinary hold.")
+            field.set(&self, to: .released(node, why: why, permit: permit))
         case .forgotten(var node):
             try field.kind("nodeForgotten", &node, "It is not shown any more. Tombstones stay.")
             field.set(&self, to: .forgotten(node))

@@ -32,6 +32,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var inventory: Inventory?
     /// Whether its disk is blank, and the cluster has had no data up to this decision.
     package var isFresh = false
+    /// Set while the node has a permit, or somebody waits for one.
+    package var question: StopQuestion?
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -148,6 +150,10 @@ extension MemberRecord: WireObject {
         try field(
             "fresh", &isFresh, since: 5, default: false,
             "Whether its disk is blank, and the cluster has had no data up to this decision.")
+        try field(
+            "question", &question, since: 6,
+            "Present while the node has a permit, or somebody waits for one. Its agent answers in its heartbeats."
+        )
     }
 }
 

@@ -29,6 +29,9 @@ extension Change: WireKeyed, WireMapValue {
         try field(
             "wipes", &wipes, since: 3, default: false,
             "Whether a request allows to delete the data on the disk.")
+        try field(
+            "riskedGroups", &riskedGroups, since: 6, default: [],
+            "The protected groups, or kinds of them, that may lose their majority.")
     }
 }
 

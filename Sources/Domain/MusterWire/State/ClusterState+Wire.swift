@@ -43,6 +43,8 @@ extension ClusterState: WireObject {
             "drains", &drains, since: 5, default: [],
             "The requests that wait until a node has no replica.")
         try field("restoredAt", &restoredAt, since: 5, "When the journal was last restored.")
+        try field(
+            "waiting", &waiting, since: 6, default: [], "The requests that wait for evidence.")
     }
 }
 

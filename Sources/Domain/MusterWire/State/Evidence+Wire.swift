@@ -46,6 +46,10 @@ extension NodeEvidence: WireKeyed, WireMapValue {
             "The newest record of another process with the node's name: an older start, the same start again, or another store; absent if there is none."
         )
         try field("serverStart", &serverStart, since: 5, "The last stated start of its server.")
+        try field(
+            "answersQuestions", &answersQuestions, since: 6, default: false,
+            "Whether it answers questions about a stop.")
+        try field("answer", &answer, since: 6, "Its last answer, with the age at the time heard.")
     }
 }
 

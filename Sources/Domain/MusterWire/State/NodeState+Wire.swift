@@ -16,7 +16,7 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "roleIsSet", &roleIsSet,
             "Whether a request has set the role. Then the node's own settings do not change it.")
-        try field("hold", &hold, "Its hold for maintenance; absent if there is none.")
+        try field("hold", &ordinaryHold, "Its hold for maintenance; absent if there is none.")
         try field("flaps", &flaps, default: .zero, "Its flap score; absent if it is 0.")
         try field("conflict", &conflict, "Its identity conflict; absent if there is none.")
         try field("conflictStart", &conflictStart, "Its start when the conflict was last seen.")
@@ -53,6 +53,10 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
         try field("plannedStop", &plannedStop, since: 5, "The stop that its last hold allows.")
+        try field("permits", &permits, since: 6, "Its permits to stop; absent if it has none.")
+        try field(
+            "cameBack", &hasComeBack, since: 6, default: false,
+            "Whether its last permit has ended because it was back.")
     }
 
     /// What the node has reported itself.

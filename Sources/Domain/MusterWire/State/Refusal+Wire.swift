@@ -12,6 +12,7 @@ extension Refusal: WireObject {
         try field("numbers", &numbers, default: [], "Its numbers, in order. Durations are in ms.")
         try field("text", &text, default: "", "Free text, for instance the name of a command.")
         try field("said", &said, since: 5, "What an agent said about the failed command of a move.")
+        try field("besides", &besides, since: 6, "What else the refused stop would do, in words.")
     }
 }
 

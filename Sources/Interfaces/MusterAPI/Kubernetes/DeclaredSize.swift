@@ -143,7 +143,7 @@ actor DeclaredSize {
         let reason = "\(set) declares \(size) pods"
         // The gate holds a surplus pod like any other, but it does not come back.
         let isSurplus = ordinal(of: step.node.text) ?? 0 >= size
-        let isHeld = isSurplus && state.nodes[step.node]?.isHeldUntilBack == true
+        let isHeld = isSurplus && state.nodes[step.node]?.hasPermit == true
         let words = [step.command] + (isHeld ? ["--held"] : [])
         let dry = try await cluster.run(words + ["--dry-run"], step.node.text, because: reason)
         if let refusal = dry.refusal { return refusal }

@@ -64,10 +64,28 @@ struct PodGate: Sendable {
         }
         if try await size?.isShutDown(pod.name) == true { return nil }
         if let reason = try await size?.whyItStays(pod.name) { return reason }
-        var words = ["hold", "--until-back", "--for=\(holdLimit.milliseconds)ms"]
+        // Kubernetes stops the pod at once, so a server that is down cannot come back in between.
+        var words = ["hold", "--until-back", "--already-down", "--for=\(holdLimit.milliseconds)ms"]
         if review.isDry { words.append("--dry-run") }
         if pod.risksProtected { words.append("--risk-protected") }
         let reason = "\(stop.rawValue) of the pod \(pod.name) by \(review.user.cut(toBytes: 200))"
-        return try await cluster.run(words, pod.node, because: reason).refusal
+        if let refusal = try await cluster.run(words, pod.node, because: reason).refusal {
+            return refusal
+        }
+        if !review.isDry { try await finishIfDown(pod.node, because: reason) }
+        return nil
+    }
+
+    /// A server that is down has no stop that could end its permit. So the permit is to end when the
+    /// next pod is healthy.
+    private func finishIfDown(_ node: String, because reason: String) async throws {
+        let permits = try await cluster.state()?.nodes[NodeID(unchecked: node)]?.permits
+        guard let permits, permits.run == nil,
+            let own = permits.all.last(where: { $0.interval.reason == reason && $0.lastStop == nil }
+            )
+        else { return }
+        _ = try await cluster.run(
+            ["finish", "--permit=\(own.id.text)", "--settle=5s", "--no-wait"], node, because: reason
+        )
     }
 }

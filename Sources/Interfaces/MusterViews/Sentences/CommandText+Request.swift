@@ -36,6 +36,13 @@ extension CommandText {
         case .extend(let node, let by): ("extend", [node.text], ["--by", time(by)])
         case .holdUntilBack(let node, let lasting):
             ("hold", [node.text], ["--until-back", "--for", time(lasting)])
+        case .holdUntilFinished(let node, let lasting):
+            ("hold", [node.text], ["--until-finished", "--for", time(lasting)])
+        case .finish(let node, let settling, let needsBoot):
+            (
+                "finish", [node.text],
+                ["--settle", time(settling)] + (needsBoot ? ["--reboots"] : [])
+            )
         case .hold(let node, let lasting): ("hold", [node.text], ["--for", time(lasting)])
         case .release(let node): ("release", [node.text], [])
         case .cancelMove(let group): ("cancel", [], ["--group", group.text])
@@ -83,6 +90,7 @@ extension Request.Override {
         case .damped: "damped"
         case .held: "held"
         case .protected: "risk-protected"
+        case .alreadyDown: "already-down"
         case .paused: nil
         }
     }

@@ -15,6 +15,7 @@ extension Messages {
         _ refusal: Refusal, _ state: ClusterState, _ evidence: Evidence? = nil
     ) -> String? {
         targetSize(refusal, state) ?? fullDisk(refusal, state, evidence)
+            ?? holds(behind: refusal, state)
     }
 
     /// What to do with a member that has another disk with data. Muster replaces a lost disk only by
@@ -56,10 +57,8 @@ extension Messages {
         var leaving: NodeID?
         if case .remove(let node) = action { leaving = node }
         if case .replace(let node, let other) = action, other != node { leaving = node }
-        var held: NodeID?
-        if case .hold(let node, _) = action { held = node }
-        if case .holdUntilBack(let node, _) = action { held = node }
-        if let node = held, case let own = state.protectedGroups(on: node),
+        // The answer to a request for a permit names the groups that it affects.
+        if case .hold(let node, _) = action, case let own = state.protectedGroups(on: node),
             !own.isEmpty
         {
             return "\(node.text): these protected groups have a copy there: \(own.named)"
@@ -72,7 +71,9 @@ extension Messages {
 
     /// The protected groups that lose a copy with the node; nil if there are none.
     static func copiesLeaving(with node: NodeID, _ state: ClusterState) -> String? {
-        let own = state.protectedGroups(on: node).filter { !$0.outlivesRemoval }
+        let own = state.protectedGroups(on: node).filter {
+            !$0.outlivesRemoval && !$0.belongsToEngine
+        }
         return own.isEmpty
             ? nil
             : "these protected groups lose a copy when it is removed: \(own.named); Muster does not move them"
@@ -132,8 +133,6 @@ extension Messages {
         case (.demote, .floor): "first make another node a voter"
         case (.remove, .floor) where !advice.contains(where: \.isReplacement):
             "first start another node, which can replace this one"
-        case (_, .newTerm), (_, .closed), (_, .changeInFlight):
-            "this usually ends within seconds; then send the request again"
         default: nil
         }
     }

@@ -85,14 +85,27 @@ extension Messages {
         case .syncChanged(let node, let group, let status):
             "the copy of \(group.text) on \(node.text): \(sync(status))"
         case .held(let node, let interval): "\(node.text) is held \(words(interval))"
-        case .stopAllowed(let node, _): "\(node.text) may stop; its hold ends when it is back"
+        case .stopAllowed(let node, _, let grant):
+            grant.map(PermitWords(of: node).sentence)
+                ?? "\(node.text) may stop; its hold ends when it is back"
         case .wentAway(let node): "the server of \(node.text) has stopped, as its hold allows"
-        case .released(let node, .request): "\(node.text) is released from its hold or its drain"
-        case .released(let node, let why): "the hold of \(node.text) has ended (\(why.rawValue))"
+        case .serverSeen(let node, _): "the server of \(node.text) runs"
+        case .permitChanged(let node, let permit, let why):
+            PermitWords(of: node).sentence(permit, why)
+        case .released(let node, let why, let permit): words(why, of: node, permit)
         case .forgotten(let node): "\(node.text) is forgotten"
         case .drained(let node, let principal, _):
             "\(principal.text) drains \(node.text): its replicas move to other nodes"
         }
+    }
+
+    private static func words(_ why: Event.ReleaseReason, of node: NodeID, _ permit: RequestID?)
+        -> String
+    {
+        if let permit { return PermitWords(of: node).sentence(ofEnded: permit, why) }
+        return why == .request
+            ? "\(node.text) is released from its hold or its drain"
+            : "the hold of \(node.text) has ended (\(why.rawValue))"
     }
 
     private static func words(_ matches: [LogMatch], of node: NodeID) -> String {
@@ -149,6 +162,9 @@ extension Messages {
             "request \(id.text) is accepted; the change of \(node.text) will answer it"
         case .rejected(let id, let refusal, _):
             "request \(id.text) was refused: \(sentence(refusal))"
+        case .waits(let waiting):
+            "request \(waiting.request.id.text) waits for new reports: \(sentence(waiting.refusal))"
+        case .waitEnded(let id, _): "request \(id.text) waits no longer"
         case .completed(let id, nil): "request \(id.text) is done"
         case .completed(let id, let refusal?):
             "request \(id.text) failed: \(sentence(refusal))"

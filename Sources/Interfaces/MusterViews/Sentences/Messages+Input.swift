@@ -56,6 +56,8 @@ extension Messages {
         case .cancel(let node): "cancel the change of \(node.text)"
         case .extend(let node, let by): "postpone the removal of \(node.text) by \(length(by))"
         case .holdUntilBack(let node, _): "hold \(node.text) until it is back"
+        case .holdUntilFinished(let node, _): "hold \(node.text) until the work on it is finished"
+        case .finish(let node, _, _): "finish the work on \(node.text)"
         case .hold(let node, let lasting): "hold \(node.text) for \(length(lasting))"
         case .release(let node): "release \(node.text)"
         case .cancelMove(let group): "cancel the move of \(group.text)"

@@ -100,9 +100,12 @@ extension Messages {
         case .strayAccepted:
             "a group goes on without most of its voters only if they confirm no leader of their own"
         case .stopAllowed: "a node may stop if every group can do without it, given all holds"
-        case .released(_, .back): "a hold until back ends when the node has caught up again"
-        case .released(_, .diskLost): "a hold until back does not delay the repair of a lost disk"
-        case .released(_, .expired): expiryRule
+        case .released(_, .back, _?):
+            "a permit ends when no further stop can be its owner's, and the node is healthy; rule 7.13"
+        case .released(_, .back, _): "a hold until back ends when the node has caught up again"
+        case .released(_, .diskLost, _):
+            "a hold until back does not delay the repair of a lost disk"
+        case .released(_, .expired, _): expiryRule
         case .matchNoted:
             "Muster records the last known log entry of a silent node; if the node comes back with "
                 + "fewer entries, it must not vote"
@@ -113,7 +116,7 @@ extension Messages {
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
             .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted,
-            .inventoryChanged, .wentAway:
+            .inventoryChanged, .wentAway, .serverSeen, .permitChanged:
             nil
         }
     }

@@ -55,6 +55,8 @@ package struct CauseView {
         case .old(let old): (old.words, old.node)
         case .blindness(let blindness?):
             ("the manager may be cut off: " + Messages.words(blindness), nil)
+        case .request(let id):
+            ("the request \(id.text), which waits for new reports, is decided again", nil)
         case .blindness(nil): ("the manager is not cut off", nil)
         }
     }

@@ -108,7 +108,7 @@ extension Request.Action {
         switch self {
         case .configure, .remove, .drain, .release, .move, .place, .approve, .resume: true
         case .add, .promote, .demote, .transfer, .replace, .cancel, .cancelMove, .extend, .hold,
-            .holdUntilBack,
+            .holdUntilBack, .holdUntilFinished, .finish,
             .pause, .retry,
             .adopt, .forget:
             false

@@ -58,7 +58,8 @@ extension ProblemSearch {
             return state.changes[node]?.isStalled == true || state.nodes[node]?.conflict != nil
                 || verdicts.obstacle(toRemovalOf: node) != nil
                 || state.changes[node] == nil && state.wrongData(of: node) != nil
-        case .liveness, .proposals, .seat, .dispute, .move, .replicas, .placement, .drain, .hold:
+        case .liveness, .proposals, .seat, .dispute, .move, .replicas, .placement, .drain, .hold,
+            .request:
             return false
         }
     }
@@ -78,6 +79,7 @@ extension ProblemSearch {
         case .liveness, .placement: return "the cluster"
         case .removal(let node): return "the removal of \(node.text)"
         case .hold(let node): return "the hold of \(node.text)"
+        case .request(let id): return "the request \(id.text)"
         case .drain(let node): return "the drain of \(node.text)"
         case .change(let node), .proposals(let node):
             var kind = state.changes[node]?.kind

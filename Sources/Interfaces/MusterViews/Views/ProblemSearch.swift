@@ -69,7 +69,7 @@ struct ProblemSearch {
         // Held nodes do not count in proofs, but their groups are not in a worse condition.
         var health = snapshot
         for (id, node) in state.nodes where node.hold != nil {
-            health.state.nodes.update(id) { $0.hold = nil }
+            health.state.nodes.update(id) { ($0.ordinaryHold, $0.permits) = (nil, nil) }
         }
         for (id, group) in state.groups { check(id, group, health) }
         for change in state.nodeChanges + state.leftovers { check(change.node, change) }
@@ -318,8 +318,12 @@ struct ProblemSearch {
             add("automation is paused \(until(pause))", .notice)
         }
         for (id, node) in state.nodes {
-            guard let hold = node.hold, snapshot.now < hold.until else { continue }
-            add("node \(id.text) is held \(until(hold))", .notice)
+            if let hold = node.ordinaryHold, snapshot.now < hold.until {
+                add("node \(id.text) is held \(until(hold))", .notice)
+            }
+            for permit in node.permits?.all ?? [] where snapshot.now < permit.interval.until {
+                add("node \(id.text) is held: " + PermitWords(of: id).standing(permit), .notice)
+            }
         }
     }
 
@@ -370,6 +374,7 @@ struct ProblemSearch {
         let what: String
         switch subject {
         case .liveness, .blindness: what = "the liveness of the nodes"
+        case .request(let id): what = "the request \(id.text)"
         case .removal(let node): what = "the removal of \(node.text)"
         case .change(let node): what = "the change of \(node.text)"
         // It concerns a single group, so it is always small.

@@ -15,6 +15,9 @@ extension RequestOutcome {
         _ = outcome.take(events, from: state, to: state, at: moment)
         if outcome.word != .rejected { outcome.word = .possible }
         outcome.namesCluster = namesCluster
+        outcome.awaited = outcome.refusal.flatMap {
+            state.waits(after: $0, evidence: evidence, at: moment) ? $0 : nil
+        }
         if outcome.word == .possible {
             outcome.add(
                 MoveForecast(

@@ -24,6 +24,8 @@ extension RequestOutcome {
         return switch word {
         case .possible: "\(what): possible\(already); nothing was changed"
         case .appended: "\(what): sent; `muster log -f` shows what becomes of it"
+        case .unanswered where awaited != nil:
+            "\(what): waits for new reports, because \(awaited?.sentence ?? ""); `\(wait)` waits for its end"
         case .unanswered:
             "\(what): sent, and no manager has answered yet; start one with `muster manager`, "
                 + "or look at `muster status`"
@@ -86,6 +88,9 @@ extension RequestOutcome {
             outcome.prospects.map { Messages.sentence($0) }
         },
         .init("instead", "an alternative to the request", .lines) { $0.instead },
+        .init("permit", "the id of the permit that was granted", .hidden) {
+            $0.isDry ? nil : $0.grant?.permit.id
+        },
         .init("request", "the id of the request") { $0.request.id },
         .init("seq", "the newest decision about the request", title: "decision") { $0.sequence },
         .init("at", "the time of that decision", .hidden) { $0.at },
@@ -115,7 +120,10 @@ extension RequestOutcome {
     /// What to do instead, or before the request is sent again.
     private var instead: String? {
         let help = Messages.help(advice, in: namesCluster ? cluster : nil)
-        let first = Messages.firstStep(request.action, refusal, advice)
+        let first =
+            isDry && awaited != nil
+            ? "this usually ends within seconds, and a request would wait for that"
+            : Messages.firstStep(request.action, refusal, advice)
         return ((first ?? "") + help).trimmingPrefix("; ").description.unlessEmpty
     }
 

@@ -27,6 +27,8 @@ package struct RequestOutcome: ResultObject {
     let isDry: Bool
     package var word: Word
     package var refusal: Refusal?
+    /// What the request lacked, if it has had to wait for evidence; in a dry run, if it would.
+    package var awaited: Refusal?
     var proofs: [Proof] = []
     var events: [Event] = []
     /// The evidence about the node of the request.
@@ -91,6 +93,8 @@ package struct RequestOutcome: ResultObject {
                     change = change ?? again
                 }
                 joined = change.map { Messages.joined($0, by: request.id, at: moment) }
+            case .request(.waits(let waiting)) where waiting.request.id == request.id:
+                awaited = waiting.refusal
             case .request(.rejected(request.id, let refusal, _)):
                 word = .rejected
                 self.refusal = refusal
@@ -98,7 +102,7 @@ package struct RequestOutcome: ResultObject {
             case .request(.completed(request.id, let refusal)):
                 word = refusal == nil ? .completed : .failed
                 self.refusal = refusal
-                isIdle = refusal == nil && events.count == 1 && self.events.isEmpty
+                isIdle = refusal == nil && events.allSatisfy(isNoise) && self.events.isEmpty
                 isOver = true
             default: break
             }
@@ -135,6 +139,18 @@ package struct RequestOutcome: ResultObject {
         }
     }
 
+    /// Whether it is refused for a reason that the next reports will not end.
+    package var isRefusedForGood: Bool { word == .rejected && !(isDry && awaited != nil) }
+
+    /// The permit that it has got; nil if it has none.
+    package var grant: PermitGrant? {
+        for case .node(.stopAllowed(_, _, let grant?)) in events where grant.permit.id == request.id
+        {
+            return grant
+        }
+        return nil
+    }
+
     /// Without the steps of a finished change.
     package var brief: RequestOutcome {
         var brief = self
@@ -166,7 +182,8 @@ package struct RequestOutcome: ResultObject {
     private func isNoise(_ event: Event) -> Bool {
         switch event {
         case .request(.accepted(request.id, _)), .request(.rejected(request.id, _, _)),
-            .request(.completed(request.id, _)), .command(.observationAsked):
+            .request(.completed(request.id, _)), .request(.waits), .request(.waitEnded),
+            .command(.observationAsked):
             true
         default: false
         }

@@ -15,32 +15,80 @@ extension RequestCommands {
             majority of other healthy voters. A hold ends automatically. Requests to change a held \
             node need --held.
 
-            With --until-back, exit code 0 means that the node may stop now. Muster moves its \
-            leaderships away, and ends the hold when the node has been away and has caught up, at \
-            the latest after --for. This needs no policy.
+            With --until-back or --until-finished, you ask for a permit to stop the node. Exit code \
+            0 means that the node may stop, now or at any time until the permit ends. The proof uses \
+            only reports that are newer than the request, and the engine's own check must agree. \
+            Muster moves the node's leaderships away. This needs no policy.
+
+            A permit --until-back is for one stop, and ends when the node has caught up after it. \
+            If your work may restart the node more than once, use --until-finished, and run `muster \
+            finish` at the end. Both expire after --for.
             """,
         examples: [
             .init("hold n3 --for 30m --reason \"new disk\"", "protect n3 for half an hour"),
             .init("hold n3 --until-back --wait", "wait until n3 may restart"),
+            .init("hold n3 --until-finished --wait", "the same for work with several restarts"),
             .init("hold n3 --dry-run", "check whether the groups work without n3"),
         ],
-        options: [lasting, StopGate.untilBack, StopGate.wait, RequestOptions.protected]
+        options: [
+            lasting, StopGate.untilBack, StopGate.untilFinished, StopGate.wait,
+            RequestOptions.protected, RequestOptions.riskGroup, RequestOptions.alreadyDown,
+        ]
     ) { call in
-        guard call.flag(StopGate.untilBack.name) else {
-            if call.flag(StopGate.wait.name) {
-                throw CommandError.usage("--wait needs --until-back")
+        let endings = [StopGate.untilBack.name, StopGate.untilFinished.name].filter(call.flag)
+        guard let ending = endings.first else {
+            for option in [StopGate.wait, RequestOptions.alreadyDown] where call.flag(option.name) {
+                throw CommandError.usage("--\(option.name) needs --until-back or --until-finished")
             }
             return try nodes(call).map { .hold(node: $0, lasting: length(call)) }
         }
-        if call.flag("no-wait") {
-            throw CommandError.usage("--until-back needs the answer", advice: "omit --no-wait")
+        if endings.count > 1 {
+            throw CommandError.usage("--until-back and --until-finished exclude each other")
         }
-        return try nodes(call).map { .holdUntilBack(node: $0, lasting: length(call)) }
+        if call.flag("no-wait") {
+            throw CommandError.usage("--\(ending) needs the answer", advice: "omit --no-wait")
+        }
+        return try nodes(call).map {
+            ending == StopGate.untilBack.name
+                ? .holdUntilBack(node: $0, lasting: length(call))
+                : .holdUntilFinished(node: $0, lasting: length(call))
+        }
+    }
+
+    static let finish = command(
+        "finish", "say that your work on a node is finished, and wait until it is healthy",
+        discussion: """
+            This ends your permit from `muster hold`, but not at once. The node must first be seen \
+            healthy, and stay so for --settle without a restart. A shutdown that systemd has \
+            scheduled is waited for, too. Exit code 0 means that the permit has ended in this way. \
+            The command waits for an hour, or for --timeout.
+
+            Only the owner of a permit can finish it. If you have several permits of the node, name \
+            one with --permit. Its id is the id of the request that got it.
+            """,
+        examples: [
+            .init("finish n3", "wait until n3 has been healthy for 30 seconds"),
+            .init("finish n3 --reboots", "also wait until its machine has booted again"),
+        ],
+        options: [RequestOptions.permit, RequestOptions.settle, RequestOptions.reboots]
+    ) { call in
+        let settling = try RequestOptions.settling(call)
+        return try nodes(call).map {
+            .finish(node: $0, settling: settling, needsBoot: call.flag(RequestOptions.reboots.name))
+        }
     }
 
     static let release = command(
-        "release", "end the hold of a node, or use it for replicas again",
-        examples: [.init("release n3 --reason done", "end the hold of n3")]
+        "release", "end the hold and the permits of a node, or use it for replicas again",
+        discussion: """
+            Without --permit, this also ends the permits that other people have for the node. Muster \
+            then lets other nodes stop, so make sure that nobody is still going to stop this one.
+            """,
+        examples: [
+            .init("release n3 --reason done", "end the hold and all permits of n3"),
+            .init("release n3 --permit r-5f0c2d1e9a7b4c36", "end only this permit"),
+        ],
+        options: [RequestOptions.permit]
     ) { call in try nodes(call).map { .release(node: $0) } }
 
     static let pause = command(

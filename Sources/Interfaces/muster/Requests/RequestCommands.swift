@@ -7,7 +7,8 @@ import MusterViews
 /// The commands that send a request to the managers.
 enum RequestCommands {
     static let all = [
-        configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, release,
+        configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, finish,
+        release,
         drain, move, place, pause, resume, retry, approve, adopt, forget,
     ]
 
@@ -176,12 +177,12 @@ enum RequestCommands {
     }
 
     private static let extend = command(
-        "extend", "postpone the pending removal of a node",
+        "extend", "postpone the pending removal of a node, or the end of your permit",
         examples: [.init("extend n3 --by 30m", "postpone the removal of n3 by half an hour")],
         options: [
             CommandOption(
                 "by", value: "TIME", .duration, "the time by which the deadline is postponed",
-                default: "5m"), RequestOptions.held,
+                default: "5m"), RequestOptions.held, RequestOptions.permit,
         ]
     ) { call in
         let length = call.duration("by") ?? .seconds(300)

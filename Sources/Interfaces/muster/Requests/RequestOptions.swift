@@ -37,13 +37,42 @@ enum RequestOptions {
 
     static let protected = CommandOption(
         flag: "risk-protected",
-        summary: "accept that protected groups lose their majority or their last copy")
+        summary: "accept that protected groups which can never do without the node lose its copy")
+    static let riskGroup = CommandOption(
+        "risk-group", value: "NAME", .text,
+        "accept that this protected group, or all of this kind, lose their majority; * names all",
+        repeats: true)
+    static let alreadyDown = CommandOption(
+        flag: "already-down",
+        summary:
+            "allow the stop of a server that is down although its groups need it; stop it at once")
+
+    static let permit = CommandOption(
+        "permit", value: "ID", .text, "only this permit of the node; `muster status` lists them")
+    static let settle = CommandOption(
+        "settle", value: "TIME", .duration,
+        "how long the node must stay healthy after the work", default: "30s")
+    static let reboots = CommandOption(
+        flag: "reboots", summary: "the work reboots the machine: also wait for its new boot")
+
+    static func settling(_ call: Invocation) throws -> Duration {
+        let settling = call.duration(settle.name) ?? Permit.Finish.settlingDefault
+        guard settling <= .seconds(3600) else { throw CommandError.usage("--settle is at most 1h") }
+        return settling
+    }
+
+    /// The time limit of a command that waits for other people's work: an hour, unless it is given.
+    static func longTimeout(_ call: Invocation) -> Duration {
+        let option = CommonOptions.timeout.name
+        if case .builtIn = call.configuration[option].origin { return .seconds(3600) }
+        return call.duration(option) ?? .zero
+    }
 
     /// The overrides of requests that take a node out.
-    static let ofLeaving = [belowFloor, frozen, damped, held, protected]
+    static let ofLeaving = [belowFloor, frozen, damped, held, protected, riskGroup]
     /// The overrides of requests that bring a node in.
     static let ofJoining = [votersMax, damped, held]
-    static let ofAnyChange = [held, damped, belowFloor, frozen, votersMax, protected]
+    static let ofAnyChange = [held, damped, belowFloor, frozen, votersMax, protected, riskGroup]
 
     private static let overrides = Request.Override.allCases.compactMap { override in
         override.flag.map { (option: $0, override: override) }
@@ -58,22 +87,27 @@ enum RequestOptions {
         let given = Set(call.command.options.map(\.name))
         let overrides = overrides.filter { given.contains($0.option) && call.flag($0.option) }
         let reason = call.text("reason") ?? ""
-        if let first = overrides.first, reason.isEmpty, !call.flag("dry-run") {
+        let risked = given.contains(riskGroup.name) ? call.texts(riskGroup.name) : []
+        let first = overrides.first?.option ?? (risked.isEmpty ? nil : riskGroup.name)
+        if let first, reason.isEmpty, !call.flag("dry-run") {
             throw CommandError.usage(
-                "--\(first.option) overrides a policy and needs a reason",
+                "--\(first) overrides a policy and needs a reason",
                 advice: "give the reason for the journal: --reason TEXT")
         }
         var id: RequestID = try call.name(option: "id") ?? randomID()
         if !isAlone, let given = call.text("id"), let node = action.node {
             id = try call.name("\(given)-\(node.text)", "--id")
         }
-        return Request(
+        var request = Request(
             id: id,
             principal: try principal(call), reason: reason,
             validFor: call.duration("valid-for") ?? Request.validityDefault,
             onlyAt: call.count(option: "if-version"),
             overrides: overrides.map(\.override),
             action: action)
+        request.riskedGroups = risked
+        if given.contains(permit.name) { request.permit = try call.name(option: permit.name) }
+        return request
     }
 
     /// The value of `--as`, or else the user.

@@ -10,7 +10,8 @@ extension RequestRun {
     /// - Returns: the exit code of the first failure.
     static func run(_ call: Invocation, _ actions: [Request.Action]) async throws -> ExitCode {
         let sent = SentRequests()
-        let timeout = call.duration(CommonOptions.timeout.name) ?? .seconds(30)
+        var timeout = call.duration(CommonOptions.timeout.name) ?? .seconds(30)
+        if case .finish? = actions.first { timeout = RequestOptions.longTimeout(call) }
         let limit = call.flag("no-wait") ? nil : timeout
         let isAlone = actions.count == 1
         let runs = try actions.map { action in
@@ -29,7 +30,7 @@ extension RequestRun {
             outcomes = try await together(runs)
         } else {
             for run in runs where outcomes.allSatisfy({ $0.exitCode == .ok }) {
-                if case .holdUntilBack = run.request.action, isWaiting {
+                if run.request.action.asksForPermit, isWaiting {
                     let gate = StopGate(run: run, patience: StopGate.patience(of: call))
                     outcomes.append(try await gate.outcome())
                 } else {

@@ -35,6 +35,8 @@ struct RequestRun {
             let begun =
                 if let known {
                     try await repeated(known, state, query)
+                } else if let waiting = state.waiting(request.id) {
+                    repeated(waiting, state)
                 } else {
                     try await send(query, state)
                 }
@@ -95,6 +97,17 @@ struct RequestRun {
             }
         outcome.version = state.membershipVersion
         outcome.policy = state.policy
+        return outcome
+    }
+
+    /// The same if that request still waits for evidence.
+    private func repeated(_ waiting: WaitingRequest, _ state: ClusterState) -> RequestOutcome {
+        var outcome = RequestOutcome(cluster: state.id, request: request, .unanswered)
+        if waiting.request.action == request.action {
+            outcome.awaited = waiting.refusal
+        } else {
+            (outcome.word, outcome.refusal) = (.rejected, Refusal.duplicate())
+        }
         return outcome
     }
 
@@ -249,7 +262,8 @@ struct RequestRun {
             live.show(state.drainLines(of: node, now: now))
         } else if elapsed > .milliseconds(500) {
             let what = EscapedText(Messages.asked(request.action))
-            live.show([.init("\(what): waiting for a manager, \(Messages.length(elapsed))")])
+            let awaited: EscapedText = outcome.awaited == nil ? "a manager" : "new reports"
+            live.show([.init("\(what): waiting for \(awaited), \(Messages.length(elapsed))")])
         }
     }
 

@@ -77,7 +77,7 @@ extension Request.Action {
         case .add, .remove, .replace, .promote, .demote, .transfer, .retry, .approve: true
         case .configure, .cancel, .cancelMove, .extend, .hold, .release, .drain, .move, .place,
             .pause, .resume,
-            .adopt, .holdUntilBack,
+            .adopt, .holdUntilBack, .holdUntilFinished, .finish,
             .forget:
             false
         }

@@ -5,8 +5,10 @@ import MusterModel
 import MusterRuntime
 import MusterViews
 
-/// Asks whether a node may stop now. Programs ask again and again, so a request is sent only if a dry
-/// run allows it, and neither refusals nor repetitions fill the journal.
+/// Asks for a permit to stop a node.
+///
+/// Programs ask again and again while it is not their turn. So a request is sent only if a dry run does
+/// not refuse it for good, and such refusals do not fill the journal.
 struct StopGate {
     let run: RequestRun
     /// How long it asks again after a refusal.
@@ -14,36 +16,43 @@ struct StopGate {
 
     static let untilBack = CommandOption(
         flag: "until-back",
-        summary: "ask whether the node may stop now; the hold ends when it has caught up again")
+        summary: "ask for a permit to stop the node once; it ends when the node has caught up again"
+    )
+    static let untilFinished = CommandOption(
+        flag: "until-finished",
+        summary: "ask for a permit to stop the node any number of times; `muster finish` ends it")
     static let wait = CommandOption(
         flag: "wait",
-        summary: "with --until-back: ask until the node may stop, for an hour or for --timeout")
+        summary: "with a permit: ask until the node may stop, for an hour or for --timeout")
 
     /// How long the transfers of leaderships delay the answer at most.
     private static let transferLimit = Duration.seconds(10)
+    /// How long the refusal of a request may take to be read, after its validity has ended.
+    private static let answerDelay = Duration.seconds(3)
+    /// The longest pause after a refusal that the journal records, such as a veto of the engine.
+    private static let pauseMax = Duration.seconds(15)
 
     /// How long the command waits for its turn.
     static func patience(of call: Invocation) -> Duration {
-        guard call.flag(wait.name) else { return .zero }
-        let option = CommonOptions.timeout.name
-        if case .builtIn = call.configuration[option].origin { return .seconds(3600) }
-        return call.duration(option) ?? .zero
+        call.flag(wait.name) ? RequestOptions.longTimeout(call) : .zero
     }
 
-    /// Only the outcome `completed` allows the stop.
+    /// Only the outcome `completed` allows the stop. The id of its request is that of the permit.
     ///
     /// - Throws: an error if no manager answers. An HTTP client could take "accepted" for a yes.
     func outcome() async throws -> RequestOutcome {
         let end = ContinuousClock.now + patience
         var said: String?
+        var pause = Duration.seconds(1)
         while true {
             let reason: String
             do {
                 let outcome = try await attempt()
                 guard outcome.exitCode == .conflict, let refusal = outcome.refusal,
-                    ![.outOfRange, .changed].contains(refusal.code), .now < end
+                    ![.outOfRange, .changed, .superseded].contains(refusal.code), .now < end
                 else { return outcome }
-                reason = refusal.sentence
+                reason = refusal.sentence + (outcome.background.map { "; " + $0 } ?? "")
+                pause = outcome.sequence == nil ? .seconds(1) : min(pause * 2, Self.pauseMax)
             } catch let error as CommandError where error.exitCode == .unreachable && .now < end {
                 reason = error.message.text
             }
@@ -51,29 +60,23 @@ struct StopGate {
             let essence = reason.filter { !$0.isNumber }
             if essence != said { run.call.output.note("waiting: \(reason)") }
             said = essence
-            try await Task.sleep(for: .seconds(1))
+            try await Task.sleep(for: min(pause, max(.seconds(1), end - .now)))
         }
     }
 
     private func attempt() async throws -> RequestOutcome {
-        let (request, foreseen) = try await run.call.withLog(for: .read) { log in
+        let foreseen = try await run.call.withLog(for: .read) { log in
             let query = try await Query(run.call, log)
             let look = try await query.snapshot(of: try query.cluster())
-            let request = fresh(in: look.state)
-            let outcome = RequestOutcome.dryRun(
-                request, look.state, look.evidence ?? Evidence(),
+            return RequestOutcome.dryRun(
+                fresh(in: look.state), look.state, look.evidence ?? Evidence(),
                 at: max(look.healthTime, look.state.at), namesCluster: query.namesCluster)
-            return (request, outcome)
         }
-        if foreseen.word == .rejected { return foreseen }
-        // Every other proof knows the hold already.
-        if foreseen.isIdle {
-            var repeated = RequestOutcome(cluster: foreseen.cluster, request: request, .completed)
-            repeated.isIdle = true
-            return repeated
-        }
+        if foreseen.isRefusedForGood { return foreseen }
+        let request = foreseen.request
         let outcome = try await RequestRun(
-            call: run.call, request: request, limit: request.validFor, sent: run.sent
+            call: run.call, request: request, limit: request.validFor + Self.answerDelay,
+            sent: run.sent
         ).outcome()
         if outcome.word == .unanswered {
             throw CommandError(
@@ -89,7 +92,10 @@ struct StopGate {
     private func fresh(in state: ClusterState) -> Request {
         var request = run.request
         request.validFor = min(request.validFor, run.limit ?? request.validFor)
-        if state.requests.contains(where: { $0.id == request.id }) {
+        let hasPermit = state.nodes.hasValue { $0.permits?[request.id] != nil }
+        if hasPermit || state.waiting(request.id) != nil
+            || state.requests.contains(where: { $0.id == request.id })
+        {
             request.id = RequestOptions.randomID()
         }
         return request

@@ -8,10 +8,10 @@ enum UpgradeCommand {
     static let command = Command(
         "upgrade", "restart nodes one after another, for example with a new version",
         discussion: """
-            For each node, Muster runs `hold --until-back`, runs PROGRAM to restart it, and waits \
-            until it has been away and has caught up in all its groups. The next \
-            node follows only if the cluster has no problem. Without NODE, the command upgrades \
-            all members, leaders last.
+            For each node, Muster gets a permit to stop it, and runs PROGRAM. It then waits until \
+            the node has restarted, has caught up, and has stayed healthy for --settle. A shutdown \
+            that systemd has scheduled is waited for, too. The next node follows only if `muster \
+            status` shows no problem. Without NODE, the command upgrades all members, leaders last.
 
             PROGRAM gets the name of the node in MUSTER_NODE, its cluster in MUSTER_CLUSTER and \
             its address in MUSTER_ADDRESS. It must end with exit code 0 after the restart. It may \
@@ -19,13 +19,15 @@ enum UpgradeCommand {
 
             The command ends with exit code 6 at the first problem. When the problem is solved, \
             repeat the same command. It continues where it stopped, because --id identifies the \
-            upgraded nodes.
+            upgraded nodes. If a run with the same --id is still working, the later run ends with 6.
             """,
         examples: [
             .init("upgrade --id v3.5 --run ./restart-node", "upgrade the whole cluster"),
+            .init("upgrade --id kernel --run ./reboot-node --reboots", "wait for each reboot"),
             .init("upgrade n3 --id v3.5 --run ./restart-node", "upgrade one node"),
             .init(
-                "upgrade --id v3.5 --run ./restart-node --dry-run", "show the order of the nodes"),
+                "upgrade --id v3.5 --run ./restart-node --dry-run",
+                "show the order of the nodes, and what would be refused"),
         ],
         arguments: [CommonOptions.anyNodes],
         options: [
@@ -33,11 +35,14 @@ enum UpgradeCommand {
             CommandOption("id", value: "ID", .text, "the name of the upgrade, for example v3.5"),
             CommandOption(
                 "run", value: "PROGRAM", .file, "the program that stops and starts a node"),
-            CommonOptions.principal, RequestOptions.protected,
+            RequestOptions.settle, RequestOptions.reboots, CommonOptions.principal,
+            RequestOptions.protected, RequestOptions.riskGroup,
             CommandOption(
                 "timeout", value: "TIME", .duration,
                 "the time limit for one node, at most 24h", default: "30m"),
-            CommandOption(flag: "dry-run", summary: "show the remaining nodes and restart none"),
+            CommandOption(
+                flag: "dry-run",
+                summary: "show the remaining nodes and their refusals, and restart none"),
         ],
         exitCodes: [.notFound, .conflict, .notPermitted, .interrupted, .terminated],
         result: .page(UpgradeResult.self, rows: "nodes", name: "node")
@@ -53,10 +58,14 @@ enum UpgradeCommand {
             throw CommandError.usage(
                 "--run is missing", advice: "name the program that stops and starts a node")
         }
+        let limits = NodeRestart.Limits(
+            step: call.duration("timeout") ?? .seconds(1800),
+            settling: try RequestOptions.settling(call),
+            needsBoot: call.flag(RequestOptions.reboots.name))
+        let journal = UpgradeJournal(
+            call: call, id: id, principal: try RequestOptions.principal(call))
         let upgrade = ClusterUpgrade(
-            call: call, id: id, program: isDry ? nil : program,
-            principal: try RequestOptions.principal(call),
-            limit: call.duration("timeout") ?? .seconds(1800))
+            journal: journal, program: isDry ? nil : program, limits: limits)
         let rows = try await upgrade.run(RequestCommands.nodes(call))
         let result = UpgradeResult(id: id, nodes: rows)
         try call.show(result)
@@ -97,6 +106,10 @@ struct NodeUpgrade: ResultObject {
     let node: NodeID
     let outcome: Outcome
     let sentence: String
+
+    static func notStarted(_ node: NodeID) -> NodeUpgrade {
+        NodeUpgrade(node: node, outcome: .waiting, sentence: "is not started yet")
+    }
 
     static let form = ResultForm<NodeUpgrade>([
         .init("node", "the node's name") { $0.node },

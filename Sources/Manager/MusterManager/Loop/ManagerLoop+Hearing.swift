@@ -99,6 +99,9 @@ extension ManagerLoop {
         {
             return true
         }
+        if !state.waiting.isEmpty || state.nodes.look(identity.node, { $0.hasPermit }) == true {
+            return true
+        }
         return state.tombstones[identity.store]?.stopped == false || !state.nodes.isUp(identity)
     }
 

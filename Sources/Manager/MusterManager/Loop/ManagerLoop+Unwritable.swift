@@ -80,6 +80,7 @@ extension Subject {
         case .placement: "the nodes of all replicas"
         case .seats(let group): "the wanted members of \(group)"
         case .old(let old): old.words
+        case .request(let id): "the request \(id)"
         case .blindness: "whether the manager is cut off"
         }
     }

@@ -40,6 +40,11 @@ package enum Promise: String, CaseIterable, Sendable {
     case noWriteIsLost = "NoWriteIsLost"
     /// No change takes away the quorum of a group.
     case quorumsAreKept = "QuorumsAreKept"
+    /// No permitted stop takes it away either, apart from faults that came after the request.
+    case stopsKeepQuorums = "StopsKeepQuorums"
+    /// A permit lasts until its owner has stopped the node, unless it expires or is released, or a fault
+    /// looks like that stop.
+    case permitsAreOwned = "PermitsAreOwned"
     /// No node is removed for silence while a leader reaches it, or while the manager may be blind.
     case silenceIsProved = "SilenceIsProved"
     /// Each removal has a command, a proof, a view, a policy and a reason in the log.

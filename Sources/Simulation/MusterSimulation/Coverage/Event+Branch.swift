@@ -17,7 +17,7 @@ extension Event {
         switch self {
         case .cluster(.timeGap(_, _, let why)): why.rawValue
         case .cluster(.blinded(let why)): why.kind.rawValue
-        case .cluster(.resumed(let why)), .node(.released(_, let why)): why.rawValue
+        case .cluster(.resumed(let why)), .node(.released(_, let why, _)): why.rawValue
         case .node(.started(_, let replaced)): replaced == nil ? "" : "on another store"
         case .node(.suspected(_, _, let by)): by == nil ? "" : "by word of another"
         case .node(.syncChanged(_, _, let status)): "\(status.kind)"

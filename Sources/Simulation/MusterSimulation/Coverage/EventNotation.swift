@@ -64,8 +64,10 @@ package enum EventNotation {
         case .spaceObserved(let node, let space):
             "\(node) " + (space.map { "\($0.free >> 30) of \($0.total >> 30)" } ?? "-")
         case .held(let node, let interval): "\(node) for \(length(interval))"
-        case .stopAllowed(let node, _), .wentAway(let node): "\(node)"
-        case .released(let node, let why): "\(node) \(why.rawValue)"
+        case .stopAllowed(let node, _, _), .wentAway(let node), .serverSeen(let node, _): "\(node)"
+        case .permitChanged(let node, let permit, let why): "\(node) \(permit.id) \(why.rawValue)"
+        case .released(let node, let why, let permit):
+            "\(node) \(why.rawValue)" + (permit.map { " \($0)" } ?? "")
         case .removed(let node, _, let reason): "\(node) \(reason.rawValue)"
         case .matchNoted(let node, _, let matches):
             "\(node) " + matches.map { "\($0.group):\($0.index)" }.joined(separator: " ")
@@ -99,6 +101,8 @@ package enum EventNotation {
         case .accepted(let id, let node): "\(id)" + (node.map { " joins \($0)" } ?? "")
         case .rejected(let id, let refusal, let proofs):
             "\(id) \(text(refusal))" + text(proofs)
+        case .waits(let waiting): "\(waiting.request.id) \(text(waiting.refusal))"
+        case .waitEnded(let id, _): "\(id)"
         case .completed(let id, let refusal):
             "\(id)" + (refusal.map { " " + text($0) } ?? "")
         }

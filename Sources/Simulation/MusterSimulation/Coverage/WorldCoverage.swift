@@ -19,6 +19,8 @@ package struct WorldCoverage: Sendable {
     package var branches: [String: Int] = [:]
     /// How often a member received a snapshot because the log began after its last entry.
     package var snapshots = 0
+    /// How often an operator has stopped a node after it got a permit.
+    package var stops = 0
     /// Why a person was needed at the end, and how often.
     package var persons: [String: Int] = [:]
     /// By "fault × situation", how often the fault was applied in the situation.
@@ -62,6 +64,7 @@ package struct WorldCoverage: Sendable {
             self[keyPath: count].merge(other[keyPath: count], uniquingKeysWith: +)
         }
         snapshots += other.snapshots
+        stops += other.stops
         repairs = (repairs.begun + other.repairs.begun, repairs.least + other.repairs.least)
     }
 }

@@ -17,8 +17,10 @@ package enum WorldReach {
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
         "nodeGroupsAdded": "the groups of a node fit into its announcement",
-        "nodeWentAway": "only people of worlds with --weak hold a node until it is back",
-        "stopAllowed": "only people of worlds with --weak hold a node until it is back",
+        "nodeWentAway": withStops,
+        "permitChanged": withStops,
+        "serverSeen": withStops,
+        "stopAllowed": withStops,
         "sizeObserved": "no agent of a world reports space",
         "spaceObserved": "no agent of a world reports space",
     ].merging(old(OldEvent.kinds)) { own, _ in own }
@@ -30,11 +32,17 @@ package enum WorldReach {
         "evidenceMissing": "only the engines of worlds with --weak lack evidence",
         "protectedCopy": "no engine of a world has protected groups",
         "protectedQuorum": "no engine of a world has protected groups",
+        "vetoed": "no engine of a world has a check of its own",
+        "notReported": withStops,
+        "permitEnded": withStops,
+        "wrongPermit": withStops,
         "isLeader": "who leads already has what was wished for: the request is done",
         "noSpare": "no copy of a world stops the writes of a group",
         "votersMax": "no world has more nodes than its groups may have voters",
         "notSeeded": "every engine of a world has learners: nobody is added as a voter",
     ].merging(old(Refusal.Code.old.map(\.rawValue))) { own, _ in own }
+
+    private static let withStops = "only the operators of worlds with --stops ask for permits"
 
     private static func old(_ names: [String]) -> [(String, String)] {
         names.map { ($0, "only journals of earlier versions have it") }

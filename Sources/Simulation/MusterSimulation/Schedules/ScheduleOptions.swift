@@ -51,8 +51,10 @@ package struct ScheduleOptions: Sendable {
     package var missing = MissingEvidence()
     /// Whether the leader says which members have caught up, and nobody tells an index.
     package var judgesMembers = false
-    /// Whether people hold nodes until they are back.
-    var usesGate = false
+    /// How many operators ask for permits and stop nodes.
+    var stoppingOperators = 0
+    /// Whether agents tell the start of their servers.
+    var statesServerStart = false
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])
@@ -122,6 +124,8 @@ package struct ScheduleOptions: Sendable {
             parts.append("without \(missing.values.map(\.rawValue).joined(separator: " "))")
         }
         if capabilities.votesOnStart { parts.append("votesOnStart") }
+        if stoppingOperators > 0 { parts.append("\(stoppingOperators) operators stop nodes") }
+        if statesServerStart { parts.append("serverStart") }
         if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
         if !bad.defects.isEmpty { parts.append(bad.told) }

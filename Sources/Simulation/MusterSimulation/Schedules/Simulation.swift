@@ -17,6 +17,8 @@ package struct Simulation: Sendable {
     package var hasBadNodes = false
     /// Whether the engines lack some of the evidence.
     package var isWeak = false
+    /// Whether operators ask for permits and stop nodes.
+    package var hasStops = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -93,9 +95,10 @@ package struct Simulation: Sendable {
     ) async -> Outcome {
         var world = World(seed: seed) {
             if isRough { $0.makeRough(seed) }
-            if isPlaced || hasBadNodes { $0.makePlaced(seed) }
+            if isPlaced || hasBadNodes || hasStops && seed % 4 == 0 { $0.makePlaced(seed) }
             if hasBadNodes { $0.addBadNodes(seed) }
-            if isWeak { $0.makeWeak(seed) }
+            if isWeak || hasStops && seed % 5 == 0 { $0.makeWeak(seed) }
+            if hasStops { $0.addStops(seed) }
             if isCalm { $0.makeCalm() }
             $0.only = only
         }

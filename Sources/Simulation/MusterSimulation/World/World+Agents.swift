@@ -14,6 +14,9 @@ struct NodeSeat {
     var durable = 0
     /// Whether the process of the servers runs.
     var isUp = false
+    /// How often its machine has gone down, and how often its servers have.
+    var boots: UInt64 = 0
+    var serverStops: UInt64 = 0
     var process: SimulatedProcess<AgentLoop>?
     /// Counts the processes of the agent. Events of an earlier one are ignored.
     var epoch: UInt64 = 0
@@ -166,6 +169,11 @@ extension World {
                 ? .observed(observation(index))
                 : .notObserved(NodeProblem(.unobserved, "it does not run"))
             give(index, seen, in: dice.time(1, 10))
+        case .answer(let question):
+            let machine = StopAnswer.Machine(start: nodes[index].boots)
+            give(
+                index, .answered(machine, question.needsCheck ? .notOffered : nil),
+                in: dice.time(1, 10))
         case .renewStore(let id):
             let identity = NodeIdentity(
                 node: nodes[index].identity.node, store: identifier(), start: Incarnation(1))

@@ -88,7 +88,9 @@ extension World {
         case .hostileBytes: sendHostile()
         case .staleObservation: repeatObservation()
         case .duplicatedInput: repeatInput()
-        case .wrongServer: strayAgent(node, for: fault.length)
+        case .wrongServer:
+            outages.lastDisturbed[nodes[node].identity.node] = now + fault.length
+            strayAgent(node, for: fault.length)
         case .otherCluster: beginApart(node)
         case .lateFollowers: leadersLateUntil = now + fault.length
         case .serverStop: stopServers(node)
@@ -133,7 +135,14 @@ extension World {
     }
 
     mutating func crashNode(_ index: Int) {
+        outages.lastDisturbed[nodes[index].identity.node] = now
+        powerOff(index)
+    }
+
+    mutating func powerOff(_ index: Int) {
         guard nodes[index].isUp else { return }
+        nodes[index].boots += 1
+        nodes[index].serverStops += 1
         tell("\(nodes[index].identity.node) crashes")
         nodes[index].isUp = false
         nodes[index].lastLed = SortedMap()

@@ -112,6 +112,7 @@ extension World: SimulatedEngine {
             tell("\(group) loses committed writes by the vote of a log that was cut short")
         }
         coverage.snapshots = groups.values.reduce(0) { $0 + $1.snapshots }
+        noteOutages()
         add(.raft, in: .milliseconds(250))
         try judgeRepair()
     }
@@ -127,6 +128,9 @@ extension World: SimulatedEngine {
         var seen = observe(nodes[index].identity.node)
         if !seen.blank { seen.engine = Self.engine }
         seen.deleted = deletedGroups(of: nodes[index].identity.node)
+        if options.statesServerStart, nodes[index].stopped.isEmpty {
+            seen.serverStart = nodes[index].serverStops
+        }
         addSpace(of: index, to: &seen)
         return seen
     }

@@ -155,7 +155,6 @@ extension World {
         case 1:
             let role = dice.one(of: [Role.voter, .replica])
             request(.add(node: node, role: role, groups: .all, wipe: nil))
-        case 2 where options.usesGate: request(.holdUntilBack(node: node, lasting: lasting * 4))
         case 2: request(.hold(node: node, lasting: lasting))
         case 3: request(.pause(lasting: lasting))
         case 4: request(.resume)

@@ -10,7 +10,17 @@ internal import MusterWire
 extension World {
     /// Stops the servers of a node. Often somebody asks to remove another node just then.
     mutating func stopServers(_ index: Int) {
+        outages.lastDisturbed[nodes[index].identity.node] = now
+        haltServers(index)
+        if options.operatorInterval != nil {
+            let other = nodes[(index + 1) % nodes.count].identity.node
+            request(.remove(node: other), in: dice.time(300, 2500))
+        }
+    }
+
+    mutating func haltServers(_ index: Int) {
         let node = nodes[index].identity.node
+        nodes[index].serverStops += 1
         for (group, server) in nodes[index].servers where server.isRunning {
             nodes[index].servers.update(group) { $0.isRunning = false }
             nodes[index].stopped.append(group)
@@ -18,10 +28,6 @@ extension World {
         nodes[index].lastLed = SortedMap()
         groups.updateAll { $0.stepDown(node) }
         tell("the servers of \(node) stop")
-        if options.operatorInterval != nil {
-            let other = nodes[(index + 1) % nodes.count].identity.node
-            request(.remove(node: other), in: dice.time(300, 2500))
-        }
     }
 
     /// Starts the servers that have crashed, if they are still there.

@@ -18,7 +18,6 @@ extension ScheduleOptions {
             capabilities = Capabilities(learnersMax: 0)
             capabilities.votesOnStart = dice.happens(perMille: 600)
         }
-        usesGate = dice.happens(perMille: 700)
     }
 }
 

@@ -73,6 +73,8 @@ package struct World {
     /// Until when the log is unreachable.
     var logAwayUntil = World.dawn
     var requests = 0
+    var operators: [StoppingOperator] = []
+    var outages = Outages()
     /// The policy that people want.
     private(set) var wantedPolicy = PolicyPatch()
     var settledSince: Timestamp?
@@ -211,6 +213,7 @@ package struct World {
         for moment in options.rough.wishes { add(.wish, in: moment) }
         if neighbour != nil { add(.neighbour, in: dice.time(300, 2000)) }
         if let interval = options.operatorInterval { add(.operators, in: interval) }
+        beginStoppingOperators()
         add(.calm, in: options.calmAfter)
         while !isOver, let (at, event) = queue.next() {
             now = max(now, at)
@@ -256,6 +259,7 @@ package struct World {
         case .fault: beginFault()
         case .over(let fault): endFault(fault)
         case .operators: operate()
+        case .stopper(let index): try turn(ofOperator: index)
         case .neighbour: disturbNeighbour()
         case .wish: wishOfLeader()
         case .planned(let fault): make(fault)
@@ -292,6 +296,7 @@ package struct World {
             for event in reference.newest {
                 narrate(EventNotation.line(event))
                 noteGivenUp(event, before: reference.states[sequence])
+                noteWithdrawal(event)
                 noteRepair(event, before: reference.states[sequence])
             }
         }

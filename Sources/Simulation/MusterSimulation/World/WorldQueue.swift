@@ -32,6 +32,8 @@ enum WorldEvent {
     case fault
     indirect case over(WorldFault)
     case operators
+    /// The turn of a `StoppingOperator`.
+    case stopper(Int)
     case neighbour
     case wish
     indirect case planned(WorldFault)

@@ -1,4 +1,5 @@
-/// The stop that a hold until back allows (rule 7.11). It outlasts the hold only if the node came back.
+/// An old form of a permit: the node's ordinary hold, with this beside it. It outlasts the hold only if
+/// the node came back.
 package struct PlannedStop: Hashable, Sendable {
     /// The disk and the start of the agent when the stop was allowed.
     package var identity: NodeIdentity
@@ -14,9 +15,6 @@ package struct PlannedStop: Hashable, Sendable {
 }
 
 extension NodeState {
-    /// Whether its hold ends when it is back.
-    package var isHeldUntilBack: Bool { hold != nil && plannedStop != nil }
-
-    /// Whether its last hold has ended because it came back.
-    package var cameBack: Bool { hold == nil && plannedStop != nil }
+    /// Whether its ordinary hold is the old form of a permit.
+    package var hasOldPermit: Bool { ordinaryHold != nil && plannedStop != nil }
 }

@@ -1,0 +1,114 @@
+internal import MusterModel
+
+/// The answer to a request that asks for a permit, or is about one (rules 7.11 and 7.13).
+struct PermitRequest {
+    private let decider: Decider
+    private let request: Request
+    private let known: NodeState
+
+    /// - Throws: the refusal if the node is unknown.
+    init(_ decider: Decider, _ request: Request, about node: NodeID) throws(Obstacle) {
+        guard let known = decider.nodes[node] else { throw Obstacle(.unknownNode(node)) }
+        self.decider = decider
+        self.request = request
+        self.known = known
+    }
+
+    private var node: NodeID { known.identity.node }
+    private var permits: [Permit] { known.permits?.all ?? [] }
+
+    /// Grants a permit. Each request has its own proof, and is about a stop that is still to come.
+    func grant(until ending: Permit.Ending, for length: Duration) throws(Obstacle) -> [Event] {
+        var permit = Permit(
+            id: request.id, interval: try decider.interval(length, request), ending: ending)
+        permit.granted = decider.cluster.head.sequence.next
+        let earlier = ending == .back ? permits.first(where: isRepeated) : nil
+        if earlier == nil, permits.count >= Permits.countMax {
+            try decider.refuse(decider.holding(of: node))
+        }
+        permit.interval.until = max(permit.interval.until, earlier?.interval.until ?? .zero)
+        let grant = try StopProof(decider, request, known).grant(permit)
+        return (earlier?.end(on: node, .renewed) ?? []) + [.node(.stopAllowed(node, grant: grant))]
+            + transfers
+    }
+
+    /// Whether the request only asks again for the stop that this permit allows. Programs repeat a
+    /// request whose answer they have lost, and then stop the node once.
+    private func isRepeated(_ permit: Permit) -> Bool {
+        permit.awaitsStop && permit.lastStop == nil
+            && permit.interval.principal == request.principal
+            && permit.interval.reason == request.reason
+    }
+
+    /// Notes that the owner has finished. The request is answered when the permit ends.
+    func finish(settling: Duration, needsBoot: Bool) throws(Obstacle) -> Events {
+        var permit = try ownPermit()
+        if settling < .zero || settling > Interval.lengthMax {
+            throw Obstacle(.outOfRange(settling.milliseconds, Interval.lengthMax))
+        }
+        if needsBoot && permit.machineStart == nil { throw Obstacle(.bootUnknown(node)) }
+        permit.finish = Permit.Finish(
+            requests: (permit.finish?.requests ?? []) + [request.id], at: decider.now,
+            settling: settling, needsBoot: needsBoot)
+        return decider.accepted(request).then([.node(.permitChanged(node, permit, why: .finished))])
+    }
+
+    /// Puts the expiry of the owner's permit off, up to the longest time that a permit can last.
+    func extend(by delay: Duration) throws(Obstacle) -> [Event] {
+        var permit = try ownPermit()
+        let latest = permit.interval.since + Interval.lengthMax
+        permit.interval.until = min(permit.interval.until + max(.zero, delay), latest)
+        return [.node(.permitChanged(node, permit, why: .extended))]
+    }
+
+    /// Ends the permit that the request names, whoever owns it. A permit that has ended needs nothing.
+    func release(_ id: RequestID) throws(Obstacle) -> [Event] {
+        guard let permit = known.permits?[id] else {
+            let wasGranted = decider.cluster.requests.contains { $0.id == id }
+            if wasGranted { return [] }
+            throw Obstacle(.noPermit(node, id.text))
+        }
+        return permit.end(on: node, .request) + decider.restartedDeadline(of: node)
+    }
+
+    /// The permit that the request names, or else the only one of its principal.
+    private func ownPermit() throws(Obstacle) -> Permit {
+        let meant = permits.filter {
+            decider.now < $0.interval.until && $0.id == request.permit ?? $0.id
+        }
+        let own = meant.filter { $0.interval.principal == request.principal }
+        if own.count > 1 {
+            let ids = own.map(\.id.text).joined(separator: ", ")
+            throw Obstacle(.severalPermits(node, own.count, ids))
+        }
+        if let permit = own.first { return permit }
+        guard let other = meant.first else { throw Obstacle(.noPermit(node, request.permit?.text)) }
+        throw Obstacle(.anothersPermit(node, 1, other.interval.principal.text))
+    }
+
+    /// Starts the transfers of the node's leaderships, as far as they are possible now.
+    private var transfers: [Event] {
+        let cluster = decider.cluster
+        guard let policy = decider.policy, !cluster.isPaused(at: decider.now),
+            [policy.join, policy.promotion, policy.removal, policy.replacement].contains(.act)
+        else { return [] }
+        var shares = SortedMap<NodeID, [GroupID]>()
+        for group in cluster.groups(of: node) where cluster.groups[group]?.move == nil {
+            let context = GroupContext(decider, group, mover: node)
+            let isUnderWay = context.seats.contains { cluster.changes[$0.node]?.kind == .transfer }
+            guard context.leader?.node == node, !isUnderWay else { continue }
+            let target = context.transferTargets(from: node)
+                .filter { cluster.holder(of: $0) == nil && cluster.nodes[$0]?.leaving == false }
+                .min { shares[$0]?.count ?? 0 < shares[$1]?.count ?? 0 }
+            if let target { shares.update(target, default: []) { $0.append(group) } }
+        }
+        return shares.flatMap { target, share -> [Event] in
+            guard let other = cluster.nodes[target] else { return [] }
+            var change = decider.newChange(
+                .transfer, target, other.identity.store, other.role, .request, groups: .list(share))
+            // The permit stands whatever becomes of them, so its request does not wait.
+            change.principal = request.principal
+            return decider.start(change, decider.seats(for: change)).all
+        }
+    }
+}

@@ -1,0 +1,134 @@
+internal import MusterModel
+
+/// Rule 7.11: may this node stop now, and at any later time until its permit ends?
+///
+/// The proof has three parts, and each can refuse:
+///
+/// 1. Each group in which the node votes has a healthy majority of other voters that are not held.
+/// 2. The reports behind that are newer than the request. So a restart or a failure from before the
+///    request is known, however late the agents have noticed it.
+/// 3. Neither the protected groups nor the engine's own check show a harm that the request does not
+///    accept.
+///
+/// A new request lacks the second part, so it waits (rule 7.12). A dry run leaves that part out.
+struct StopProof {
+    private let decider: Decider
+    private let request: Request
+    private let known: NodeState
+    /// Nil until the request waits.
+    private let waiting: WaitingRequest?
+
+    init(_ decider: Decider, _ request: Request, _ known: NodeState) {
+        self.decider = decider
+        self.request = request
+        self.known = known
+        waiting = decider.cluster.waiting(request.id)
+    }
+
+    private var node: NodeID { known.identity.node }
+    private var cluster: ClusterState { decider.cluster }
+    private var asked: Timestamp { waiting?.since ?? decider.now }
+    private var sight: ServerSight { ServerSight(decider, known) }
+
+    /// The grant of the permit, if the node may stop.
+    func grant(_ permit: Permit) throws(Obstacle) -> PermitGrant {
+        let groups = cluster.groups(of: node).map { GroupContext(decider, $0, mover: node) }
+            .filter { !$0.isTooYoung(for: waiting) }
+        try decider.refuse(unknownVotes ?? refusal(by: groups))
+        if !decider.isDryRun, case let silent = nodesWithoutNews(groups), !silent.isEmpty {
+            throw Obstacle(.notReported(silent))
+        }
+        let answer = decider.isDryRun ? nil : sight.answer(after: asked)
+        let check = answer?.check ?? .unavailable(whyUnchecked)
+        let proved = groups.compactMap { $0.pause(without: node) } + protectedHarms
+        try decider.refuse(refusal(for: proved, and: check))
+
+        var grant = PermitGrant(permit, run: sight.server(after: asked).run)
+        grant.permit.machineStart = answer?.machine.start
+        grant.harms = proved.combined(with: check.harms)
+        grant.unchecked = check.result == .unavailable ? check.detail : nil
+        return grant
+    }
+
+    // MARK: Muster's own groups
+
+    /// The refusal if the node may vote in a group whose members nobody has reported, as in a new log.
+    private var unknownVotes: Refusal? {
+        if acceptsOutage { return nil }
+        let unreported = cluster.unreportedGroups(of: node).first {
+            waiting?.isOlder(than: $0, in: cluster) != true
+        }
+        if let unreported { return .noLeader(in: unreported, Term(0)) }
+        let isUnseen = known.problems.contains {
+            $0.code == .unobserved || $0.code == .accessRefused || $0.code.isAgainstServer
+        }
+        return cluster.groups.isEmpty && isUnseen ? .noLeader(Term(0)) : nil
+    }
+
+    /// Whether the server is stopped, and the request accepts that its groups may need it.
+    private var acceptsOutage: Bool { request.overrides.contains(.alreadyDown) && sight.isStopped }
+
+    /// The refusal of the first group that needs the node. It names all others, and the protected ones.
+    private func refusal(by groups: [GroupContext]) -> Refusal? {
+        let acceptsNeed = request.overrides.contains(.alreadyDown)
+        let refusals = groups.compactMap { $0.refuseStop(of: node, evenIfNeeded: acceptsNeed) }
+        let lasting = refusals.filter { !PendingEvidence(decider).isAboutToCome(after: $0) }
+        guard var first = lasting.first else { return refusals.first }
+        let others = lasting.dropFirst().filter { $0.code == .quorumAfter }.compactMap(
+            \.group?.text)
+        let harms =
+            (others.isEmpty ? [] : [Harm(.majority, kind: "group", names: others)]) + protectedHarms
+        if !harms.isEmpty { first.besides = harms.sentence }
+        return first
+    }
+
+    // MARK: Reports after the request
+
+    /// The nodes from which the proof still needs a report.
+    private func nodesWithoutNews(_ groups: [GroupContext]) -> [NodeID] {
+        var silent = SortedMap<NodeID, Bool>()
+        if !sight.hasReported(after: asked) { silent[node] = true }
+        for group in groups {
+            for voter in group.votersWithoutNews(after: asked, beside: node) {
+                silent[voter] = true
+            }
+        }
+        for holder in cluster.protectedGroups(on: node).flatMap(\.copies) where holder != node {
+            guard let other = cluster.nodes[holder], other.liveness == .up, !other.stopAnnounced
+            else { continue }
+            if other.lastHeard(decider.evidence) <= asked { silent[holder] = true }
+        }
+        // A stop that other permits still have to count comes first.
+        if silent.isEmpty, PermitWatch(decider, known).sighting != nil { return [node] }
+        return silent.keys
+    }
+
+    // MARK: Protected groups and the engine
+
+    private var protectedHarms: [Harm] {
+        if acceptsOutage { return [] }
+        let harms = decider.harms(ofRestarting: node)
+        // Groups that can never do without the server are away already.
+        return sight.isStopped ? harms.filter { $0.effect == .majority } : harms
+    }
+
+    private var whyUnchecked: String {
+        if decider.isDryRun { return "a dry run does not ask it" }
+        return sight.isAway ? "the agent of the node is away" : "the node offers no such check"
+    }
+
+    /// One refusal that names what both have found.
+    private func refusal(for proved: [Harm], and check: EngineCheck) -> Refusal? {
+        let risks = request.risks
+        if check.result == .refused {
+            var veto = Refusal.vetoed(node, check.detail)
+            if !proved.isEmpty { veto.besides = proved.sentence }
+            return veto
+        }
+        guard var refusal = Refusal.of(proved + check.harms, without: node, accepting: risks)
+        else { return nil }
+        refusal.text = proved.combined(with: check.harms).sentence
+        let isVeto = refusal.override == nil && proved.allSatisfy(risks.covers)
+        return isVeto ? .vetoed(node, refusal.sentence) : refusal
+    }
+}

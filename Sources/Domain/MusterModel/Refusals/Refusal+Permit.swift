@@ -1,0 +1,54 @@
+// Why a permit is not granted, or a request about one is refused.
+
+extension MembershipRule {
+    fileprivate static let owner = Self("7.13", "only its owner can say that a permit is finished")
+}
+
+extension Refusal {
+    package static let notReported = RefusalReason(
+        .notReported,
+        .init("7.11", "a permit is granted on reports that are newer than its request")
+    ) { (_, nodes: [NodeID]) in
+        "there is no report from \(list(nodes)) yet that is newer than the request"
+    }
+
+    package static let neededWhenBack = RefusalReason(
+        .quorumAfter, text: "down",
+        .init(
+            "7.11",
+            "a permit must still be safe if a server that is down comes back before its stop"),
+        override: .alreadyDown
+    ) { (place, node: NodeID) in
+        "\(node) does not take part in \(place) now, but the group will need it as soon as it is back"
+    }
+
+    package static let noPermit = RefusalReason(.wrongPermit) { (_, node: NodeID, id: String?) in
+        id.map { "\(node) has no permit \($0); it has ended, or was never granted" }
+            ?? "\(node) has no permit of yours; it has ended, or was never granted"
+    }
+
+    /// The number is that of the permits which the request may mean.
+    package static let anothersPermit = RefusalReason(.wrongPermit, .owner) {
+        (_, node: NodeID, _: Int, owner: String) in "this permit of \(node) belongs to \(owner)"
+    }
+
+    package static let severalPermits = RefusalReason(.wrongPermit, .owner) {
+        (_, node: NodeID, count: Int, ids: String) in
+        "you have \(count) permits of \(node); name one with --permit: \(ids)"
+    }
+
+    /// - Parameter why: an `Event.ReleaseReason`.
+    package static let permitEnded = RefusalReason(.permitEnded) { (_, node: NodeID, why: String) in
+        switch Event.ReleaseReason(rawValue: why) {
+        case .diskLost: "\(node) has come back without its data, and needs a replacement"
+        case .expired: "the permit has expired before \(node) was healthy again"
+        default: "somebody has released the permit before \(node) was healthy again"
+        }
+    }
+
+    package static let bootUnknown = RefusalReason(.wrongPermit, text: "boot") {
+        (_, node: NodeID) in
+        "no agent of \(node) told the boot of its machine when the permit was granted, so Muster cannot "
+            + "wait for a new one"
+    }
+}

@@ -1,0 +1,108 @@
+internal import MusterCore
+package import MusterModel
+
+/// The sentences about the permits of one node.
+package struct PermitWords {
+    private let node: NodeID
+
+    package init(of node: NodeID) { self.node = node }
+
+    /// What the owner of a new permit has to know.
+    func sentence(_ grant: PermitGrant) -> String {
+        let permit = grant.permit
+        var parts = [
+            "\(node.text) may stop: \(permit.interval.principal.text) has the permit \(permit.id.text), "
+                + "which ends \(ending(of: permit)), or at \(Messages.moment(permit.interval.until))"
+        ]
+        if permit.ending == .back && grant.run == nil {
+            parts.append(
+                "its server is not seen running now, so its next start does not end the permit; if you "
+                    + "only start it, run `\(command("finish", permit))` afterwards")
+        }
+        if !grant.harms.isEmpty { parts.append(grant.harms.sentence) }
+        parts.append(
+            grant.unchecked.map { "Muster's proof has decided alone, because \($0)" }
+                ?? "the engine's own check agrees")
+        return parts.joined(separator: "; ")
+    }
+
+    func sentence(_ permit: Permit, _ why: Permit.Amendment) -> String {
+        let name = "the permit \(permit.id.text)"
+        let settling = Messages.length(permit.finish?.settling ?? .zero)
+        return switch why {
+        case .finished:
+            "\(permit.interval.principal.text) has finished the work on \(node.text); \(name) ends "
+                + ending(of: permit)
+        case .extended:
+            "\(name) of \(node.text) lasts until \(Messages.moment(permit.interval.until))"
+        case .steady: "\(node.text) is healthy; \(name) ends if it stays so for \(settling)"
+        case .unsteady:
+            "\(node.text) is away or about to shut down; the \(settling) of \(name) begin again"
+        }
+    }
+
+    func sentence(ofEnded permit: RequestID, _ why: Event.ReleaseReason) -> String {
+        let cause =
+            switch why {
+            case .request: "somebody has released it"
+            case .expired: "it has expired"
+            case .back: "the node is back and healthy"
+            case .diskLost: "the node has come back without its data"
+            case .renewed: "its owner has asked again, and gets a new one"
+            }
+        return "the permit \(permit.text) of \(node.text) has ended: \(cause)"
+    }
+
+    /// Whose a standing permit is, and what it waits for.
+    package func standing(_ permit: Permit) -> String {
+        let (owner, reason) = (permit.interval.principal.text, permit.interval.reason)
+        return "the permit \(permit.id.text) of \(owner)" + (reason.isEmpty ? "" : " (\(reason))")
+            + " ends \(ending(of: permit)), or at \(Messages.moment(permit.interval.until))"
+    }
+
+    /// The command with which anybody ends the permit.
+    package func release(_ permit: Permit, of cluster: ClusterID? = nil) -> CommandText {
+        command("release", permit, of: cluster)
+    }
+
+    private func command(_ name: String, _ permit: Permit, of cluster: ClusterID? = nil)
+        -> CommandText
+    {
+        CommandText(
+            name, arguments: [node.text], options: ["--permit", permit.id.text], of: cluster)
+    }
+
+    private func ending(of permit: Permit) -> String {
+        if let finish = permit.finish {
+            let boot = finish.needsBoot ? "its machine has booted again and " : ""
+            let health =
+                finish.settling == .zero
+                ? "is healthy" : "has been healthy for \(Messages.length(finish.settling))"
+            return "when \(boot)the node \(health)"
+        }
+        if permit.ending == .finished { return "after `muster finish`" }
+        if permit.stopsAwaited > 1 {
+            return
+                "when the node has restarted \(permit.stopsAwaited) times, once for each owner of a permit"
+        }
+        let isUsed = permit.stopsAwaited == 0 && permit.lastStop != nil
+        return isUsed ? "when the node has caught up" : "when the node has restarted and caught up"
+    }
+}
+
+extension Messages {
+    /// The holds and permits that keep other voters of the group from counting; nil if there are none.
+    static func holds(behind refusal: Refusal, _ state: ClusterState) -> String? {
+        guard [.quorumAfter, .quorumNow, .protectedQuorum].contains(refusal.code) else {
+            return nil
+        }
+        let permits = state.nodes.flatMap { node, known -> [String] in
+            guard refusal.group.map({ state.isVoter(node, in: $0) }) ?? true else { return [] }
+            let words = PermitWords(of: node)
+            return (known.permits?.all ?? []).map {
+                "\(node.text) counts as away: " + words.standing($0)
+            }
+        }
+        return permits.isEmpty ? nil : permits.prefix(5).joined(separator: "; ")
+    }
+}

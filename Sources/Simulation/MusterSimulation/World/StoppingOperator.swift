@@ -1,0 +1,56 @@
+internal import MusterModel
+internal import MusterTesting
+
+/// A person or a program that asks for permits all the time, and stops a node whenever it may.
+struct StoppingOperator {
+    let name: Principal
+    /// Nil between two jobs.
+    var job: Job?
+
+    /// The work on one node.
+    struct Job {
+        let request: RequestID
+        let node: Int
+        let ending: Permit.Ending
+        let asked: Timestamp
+        /// How many restarts are still to come.
+        var restarts: Int
+        var phase = Phase.asking
+        /// The end of its permit, by the log's clock.
+        var expiry = Timestamp.zero
+    }
+
+    enum Phase {
+        case asking
+        /// It has the permit, and stops the node at its next turn.
+        case permitted
+        /// It has stopped the node, and starts it at its next turn.
+        ///
+        /// - isCovered: whether its permit still stood. Otherwise the stop counts as a fault.
+        case stopped(machine: Bool, isCovered: Bool)
+    }
+}
+
+/// What really happened to the nodes, for the judge of permitted stops. Muster's state plays no part.
+struct Outages {
+    /// When each server last took part in its group.
+    var lastWorked: [GroupID: [NodeID: Timestamp]] = [:]
+    /// When something last happened to each node that looks like its operator's stop, and was none.
+    var lastDisturbed: [NodeID: Timestamp] = [:]
+    /// The permits that somebody has released, or whose node has lost its disk.
+    var withdrawn: Set<RequestID> = []
+}
+
+extension ScheduleOptions {
+    /// Adds operators who stop nodes. The faults are rarer and last longer, so that groups can often
+    /// spare a node. The schedules also have the engines and the placement of the other kinds.
+    mutating func addStops(_ seed: UInt64) {
+        var dice = SeededGenerator(seed: seed ^ 0x5709_5709_0000_0085)
+        stoppingOperators = 2 + dice.pick(3)
+        statesServerStart = dice.happens(perMille: 800)
+        founders = max(founders, 3)
+        faultInterval = .milliseconds(dice.one(of: [4000, 10_000, 25_000]))
+        calmAfter = max(calmAfter, .seconds(dice.one(of: [30, 40])))
+        operatorInterval = dice.happens(perMille: 300) ? .seconds(6) : nil
+    }
+}

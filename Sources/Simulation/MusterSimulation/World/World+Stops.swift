@@ -1,0 +1,189 @@
+internal import MusterFleet
+internal import MusterModel
+internal import MusterTesting
+internal import MusterWire
+
+// The turns of `StoppingOperator`, and the judge of their stops.
+
+extension World {
+    mutating func beginStoppingOperators() {
+        for index in 0..<options.stoppingOperators {
+            operators.append(StoppingOperator(name: Principal(unchecked: "operator\(index + 1)")))
+            add(.stopper(index), in: dice.time(2000, 4000))
+        }
+    }
+
+    mutating func turn(ofOperator index: Int) throws {
+        guard let job = operators[index].job else { return askForPermit(index) }
+        switch job.phase {
+        case .asking: readAnswer(index, job)
+        case .permitted: try stop(index, job)
+        case .stopped(let machine, _): start(index, job, machine: machine)
+        }
+    }
+
+    private mutating func askForPermit(_ index: Int) {
+        if isCalm { return }
+        let (node, lasting) = (dice.pick(nodes.count), dice.time(6000, 14_000))
+        let ending: Permit.Ending = dice.happens(perMille: 500) ? .back : .finished
+        let name = nodes[node].identity.node
+        let id = send(
+            ending == .back
+                ? .holdUntilBack(node: name, lasting: lasting)
+                : .holdUntilFinished(node: name, lasting: lasting), from: index)
+        operators[index].job = StoppingOperator.Job(
+            request: id, node: node, ending: ending, asked: now,
+            restarts: ending == .back ? 1 : 1 + dice.pick(3))
+        add(.stopper(index), in: .milliseconds(200))
+    }
+
+    @discardableResult
+    private mutating func send(
+        _ action: Request.Action, from index: Int, about permit: RequestID? = nil
+    )
+        -> RequestID
+    {
+        var request = Request(
+            id: RequestID(unchecked: "r\(requests)"), principal: operators[index].name,
+            reason: "simulated", validFor: .seconds(8), onlyAt: nil, overrides: [], action: action)
+        request.permit = permit
+        send(.request(request), from: operators[index].name.text, in: .milliseconds(1))
+        return request.id
+    }
+
+    private mutating func readAnswer(_ index: Int, _ job: StoppingOperator.Job) {
+        let outcome = state.requests.last { $0.id == job.request }?.outcome
+        if outcome == nil, now - job.asked < .seconds(15) {
+            return add(.stopper(index), in: .milliseconds(200))
+        }
+        guard outcome == .completed, let permit = permit(of: job) else {
+            return endJob(index, pause: dice.time(300, 1500))
+        }
+        operators[index].job?.phase = .permitted
+        operators[index].job?.expiry = permit.interval.until
+        let left = (permit.interval.until - logNow).milliseconds
+        let isLate = dice.happens(perMille: 300) && left > 2
+        add(.stopper(index), in: isLate ? dice.time(1, left - 1) : .milliseconds(1))
+    }
+
+    private func permit(of job: StoppingOperator.Job) -> Permit? {
+        state.nodes[nodes[job.node].identity.node]?.permits?[job.request]
+    }
+
+    private mutating func endJob(_ index: Int, pause: Duration) {
+        operators[index].job = nil
+        add(.stopper(index), in: pause)
+    }
+
+    private mutating func stop(_ index: Int, _ job: StoppingOperator.Job) throws {
+        // Managers may be ahead of the log's clock by their tolerance.
+        let hasTime = now + leapMost + options.toleranceOfManagers < job.expiry
+        guard !isCalm, hasTime else { return finish(index, job) }
+        let name = nodes[job.node].identity.node
+        let isCovered = permit(of: job) != nil
+        if isCovered {
+            try judge(job)
+        } else if !outages.withdrawn.contains(job.request),
+            outages.lastDisturbed[name] ?? Self.dawn < job.asked - unknowable
+        {
+            throw violation(
+                .permitsAreOwned, "\(job.request) has ended before its owner's stop of \(name)")
+        } else {
+            outages.lastDisturbed[name] = now
+        }
+        coverage.stops += 1
+        narrate("\(operators[index].name) stops \(name) with \(job.request)")
+        tell("\(operators[index].name) stops \(name) with \(job.request)")
+        let machine = dice.happens(perMille: 300)
+        if machine { powerOff(job.node) } else { haltServers(job.node) }
+        operators[index].job?.restarts -= 1
+        operators[index].job?.phase = .stopped(machine: machine, isCovered: isCovered)
+        add(.stopper(index), in: dice.time(50, dice.happens(perMille: 200) ? 8000 : 1500))
+    }
+
+    private mutating func start(_ index: Int, _ job: StoppingOperator.Job, machine: Bool) {
+        if machine { startNode(job.node) } else { restartServers(job.node) }
+        guard job.restarts > 0 else { return finish(index, job) }
+        operators[index].job?.phase = .permitted
+        add(.stopper(index), in: dice.time(200, 3000))
+    }
+
+    private mutating func finish(_ index: Int, _ job: StoppingOperator.Job) {
+        if job.ending == .finished {
+            let settling: Duration = dice.one(of: [.zero, .zero, .seconds(1)])
+            let name = nodes[job.node].identity.node
+            send(
+                .finish(node: name, settling: settling, needsBoot: false), from: index,
+                about: job.request)
+        }
+        endJob(index, pause: dice.time(100, 1500))
+    }
+
+    // MARK: The judge
+
+    /// Notes which servers work. Called at each step of the groups.
+    mutating func noteOutages() {
+        if operators.isEmpty { return }
+        for group in groups.keys {
+            for node in running(group).keys { outages.lastWorked[group, default: [:]][node] = now }
+        }
+        // The agent is all that runs on a spare, so its restart looks like the operator's.
+        for node in nodes
+        where !node.servers.values.contains(where: \.isRunning) && node.stopped.isEmpty {
+            outages.lastDisturbed[node.identity.node] = now
+        }
+    }
+
+    /// Notes the permits that end without regard to their owners' stops.
+    mutating func noteWithdrawal(_ event: Event) {
+        guard case .node(.released(_, let why, let permit?)) = event, why != .back else { return }
+        outages.withdrawn.insert(permit)
+    }
+
+    /// How long before a request a fault can have begun without any report showing it. A leader that
+    /// knows its contacts needs one step of the group. Without them, and where the network repeats
+    /// old reports as new ones, only a lease shows that a node is gone.
+    private var unknowable: Duration {
+        let repeats = [WorldFault.Kind.staleObservation, .duplicatedInput, .wrongServer]
+            .contains { coverage.faults[$0.rawValue] != nil }
+        return (options.missing[.contactAge] || repeats ? paced(3000) : .zero) + .milliseconds(500)
+    }
+
+    /// - Throws: if the stop takes the majority of a group, and only faults that Muster could know of,
+    ///   or other permitted stops, have brought the group there.
+    private func judge(_ job: StoppingOperator.Job) throws {
+        let name = nodes[job.node].identity.node
+        for (group, model) in groups where !drifted.contains(group) {
+            let disks = running(group)
+            let voters = model.members.filter { $0.value.role == .voter }
+            let working = voters.filter { disks[$0.key]?.store == $0.value.store }.map(\.key)
+            let needed = voters.count / 2 + 1
+            guard working.contains(name), working.count >= needed else { continue }
+            let others = voters.map(\.key).filter { voter in
+                voter != name && (working.contains(voter) || hasFailedUnseen(voter, in: group, job))
+            }
+            // A group that was created after the request was never part of the proof.
+            if others.count >= needed
+                || coverage.faults[WorldFault.Kind.groupRecreated.rawValue] != nil
+            {
+                continue
+            }
+            throw violation(
+                .stopsKeepQuorums,
+                "the stop of \(name) with \(job.request) leaves \(group) only \(others) of \(voters.count) voters"
+            )
+        }
+    }
+
+    /// Whether the voter is away because of a fault that began too late for the proof of the permit.
+    private func hasFailedUnseen(_ voter: NodeID, in group: GroupID, _ job: StoppingOperator.Job)
+        -> Bool
+    {
+        let isStoppedWithPermit = operators.contains { other in
+            guard let work = other.job, case .stopped(_, true) = work.phase else { return false }
+            return nodes[work.node].identity.node == voter
+        }
+        let lastWorked = outages.lastWorked[group]?[voter] ?? Self.dawn
+        return !isStoppedWithPermit && lastWorked >= job.asked - unknowable
+    }
+}

@@ -1,0 +1,198 @@
+import MusterCore
+import MusterModel
+import Testing
+
+/// Rule 7.13: whose a permit is, and when it ends.
+struct PermitTests {
+    private var world = PermitWorld()
+    private let one = VotingGroup.name(1)
+
+    /// Whether the node still has a permit some seconds later.
+    private mutating func staysHeld() -> Bool {
+        world.pass(seconds: 3)
+        return !world.permits(of: 1).isEmpty
+    }
+
+    @discardableResult
+    private mutating func finish(
+        by owner: String = "ann", settling: Int = 0, needsBoot: Bool = false
+    )
+        -> RequestID
+    {
+        world.send(
+            .finish(node: one, settling: .seconds(settling), needsBoot: needsBoot), by: owner)
+    }
+
+    // MARK: Until back
+
+    @Test(arguments: [true, false])
+    mutating func `it ends when the server has restarted and caught up`(_ answers: Bool) {
+        world[1].answersQuestions = answers
+        #expect(world.askToStop(1) == nil)
+        world.state.nodes.update(one) { $0.identity.start = Incarnation(2) }
+        #expect(staysHeld() == true, "only its agent has restarted")
+        world.restart(1)
+        world[1].lag = 40
+        #expect(staysHeld() == true)
+        #expect(world.askToStop(2) != nil)
+        world[1].lag = 0
+        #expect(staysHeld() == false)
+        #expect(world.ask(.release(node: one)) == nil)
+        #expect(world.askToStop(2) == nil)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `a restart from before the request does not use it up`(_ answers: Bool) {
+        world[1].answersQuestions = answers
+        world.pass()
+        world.restart(1)
+        #expect(world.askToStop(1) == nil)
+        #expect(staysHeld() == true)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `nor does a stop that began before the grant`(_ answers: Bool) {
+        (world[1].answersQuestions, world[1].isRunning) = (answers, false)
+        #expect(world.askToStop(1) == nil)
+        world[1].isRunning = true
+        world.restart(1)
+        #expect(staysHeld() == true)
+        world.restart(1)
+        #expect(staysHeld() == false)
+    }
+
+    @Test mutating func `without the server's start, a boot counts and the agent's start does not`()
+    {
+        world[1].serverStart = nil
+        #expect(world.askToStop(1) == nil)
+        world.state.nodes.update(one) { $0.identity.start = Incarnation(2) }
+        #expect(staysHeld() == true)
+        world[1].machine.start = 2
+        #expect(staysHeld() == false)
+    }
+
+    @Test mutating func `two owners have two stops, and one owner who asks twice has one`() {
+        for owner in ["ann", "ann", "bob"] { #expect(world.askToStop(1, by: owner) == nil) }
+        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["ann", "bob"])
+        world.restart(1)
+        #expect(staysHeld() == true)
+        #expect(world.askToStop(2, by: "carl") != nil)
+        world.restart(1)
+        #expect(staysHeld() == false)
+    }
+
+    @Test mutating func `the stop of an owner who has left does not use up the other's permit`() {
+        for owner in ["ann", "bob"] { #expect(world.askToStop(1, by: owner) == nil) }
+        world.restart(1)
+        world.pass()
+        let bobs = world.permits(of: 1)[1].id
+        #expect(world.ask(.release(node: one), by: "bob") { $0.permit = bobs } == nil)
+        #expect(staysHeld() == true)
+        world.restart(1)
+        #expect(staysHeld() == false)
+    }
+
+    @Test mutating func `the restarts of somebody's longer work use up no other permit`() {
+        #expect(world.askToStop(1, until: .finished) == nil)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        world.restart(1)
+        finish()
+        #expect(staysHeld() == true)
+        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+    }
+
+    @Test mutating func `it expires, and the other permits stay`() {
+        #expect(world.ask(.holdUntilBack(node: one, lasting: .seconds(5))) == nil)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        world.pass(seconds: 5)
+        #expect(world.permits(of: 1).map(\.interval.principal.text) == ["bob"])
+        world.pass(seconds: 600)
+        #expect(world.state.nodes[one]?.hold == nil)
+    }
+
+    @Test mutating func `a lost disk ends it, so that the node is repaired`() {
+        #expect(world.askToStop(1) == nil)
+        world.state.nodes.update(one) { $0.identity.store = Identifier(high: 7, low: 7) }
+        #expect(staysHeld() == false)
+        #expect(world.state.nodes[one]?.hasComeBack == false)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `a permit in the old form ends in the same way`(_ wasAway: Bool) {
+        let interval = Interval(
+            since: world.state.at, until: world.state.at + .seconds(600),
+            principal: Principal(unchecked: "ann"), reason: "")
+        world.apply([
+            .node(.held(one, interval)), .node(.stopAllowed(one, serverStart: 1, grant: nil)),
+        ])
+        if wasAway { world.apply([.node(.wentAway(one))]) }
+        #expect(staysHeld() == !wasAway)
+        world.restart(1)
+        #expect(staysHeld() == false)
+        #expect(world.state.nodes[one]?.hold == nil)
+    }
+
+    // MARK: Until finished
+
+    @Test mutating func `only its owner's word ends it, whatever the server does`() {
+        #expect(world.askToStop(1, until: .finished) == nil)
+        world.restart(1)
+        #expect(staysHeld() == true)
+        #expect(
+            world.ask(.finish(node: one, settling: .zero, needsBoot: false), by: "bob")?.code
+                == .wrongPermit)
+        let request = finish()
+        #expect(world.outcome(of: request) == .accepted, "the node is seen healthy after the word")
+        #expect(staysHeld() == false)
+        #expect(world.outcome(of: request) == .completed)
+    }
+
+    @Test mutating func `two jobs of one principal have a permit each`() {
+        for _ in 0..<2 { #expect(world.askToStop(1, until: .finished) == nil) }
+        let action = Request.Action.finish(node: one, settling: .zero, needsBoot: false)
+        #expect(world.ask(action)?.code == .wrongPermit)
+        let ids = world.permits(of: 1).map(\.id)
+        #expect(world.ask(action) { $0.permit = ids[1] } == nil)
+        world.pass(seconds: 3)
+        #expect(world.permits(of: 1).map(\.id) == [ids[0]])
+    }
+
+    @Test mutating func `a restart begins the settling time again`() {
+        #expect(world.askToStop(1, until: .finished) == nil)
+        finish(settling: 10)
+        world.pass(seconds: 8)
+        world.restart(1)
+        world.pass(seconds: 6)
+        #expect(staysHeld() == true)
+        #expect(staysHeld() == false)
+    }
+
+    @Test(arguments: Permit.Ending.allCases)
+    mutating func `a scheduled shutdown keeps it`(_ ending: Permit.Ending) {
+        #expect(world.askToStop(1, until: ending) == nil)
+        world.restart(1)
+        world[1].machine.shutsDown = true
+        if ending == .finished { finish() }
+        #expect(staysHeld() == true)
+        world[1].machine.shutsDown = false
+        #expect(staysHeld() == false)
+    }
+
+    @Test mutating func `its owner can wait for a new boot`() {
+        #expect(world.askToStop(1, until: .finished) == nil)
+        world.restart(1)
+        finish(needsBoot: true)
+        #expect(staysHeld() == true)
+        world[1].machine.start = 2
+        #expect(staysHeld() == false)
+    }
+
+    @Test mutating func `a release of the node ends all, and fails the request that waits`() {
+        #expect(world.askToStop(1, until: .finished) == nil)
+        #expect(world.askToStop(1, by: "bob") == nil)
+        let request = finish(settling: 60)
+        #expect(world.ask(.release(node: one), by: "carl") == nil)
+        #expect(world.permits(of: 1).isEmpty)
+        #expect(world.outcome(of: request) == .failed(.permitEnded(one, "request")))
+    }
+}
