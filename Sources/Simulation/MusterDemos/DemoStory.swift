@@ -122,26 +122,6 @@ extension DemoStory {
         try await wait(what, within: .seconds(300), isSo)
     }
 
-    // MARK: Requests
-
-    /// Repeats a request until it is accepted. A new manager needs a moment to learn who is
-    /// healthy.
-    func ask(_ action: Request.Action) async throws {
-        var refusal = ""
-        for _ in 0..<30 {
-            let id = try await request(action)
-            try await until("the request \(id.text) is answered") { outcome(of: id) != nil }
-            guard case .rejected(let reason) = outcome(of: id) else { return }
-            refusal = reason.sentence
-            try await Task.sleep(for: .seconds(1))
-        }
-        throw StoryFailure("a request is refused: \(refusal)")
-    }
-
-    private func outcome(of id: RequestID) -> RequestRecord.Outcome? {
-        state?.requests.first { $0.id == id }?.outcome
-    }
-
     // MARK: What was expected
 
     /// Checks that each node got the commands that change its membership, in an order that is safe, and no

@@ -84,13 +84,11 @@ class Muster:
         return done
 
     def request(self, *words, cluster="kv"):
-        """Repeats a request that is refused, as it is while an agent is late. It does not wait for the end of the change."""
-        def is_accepted():
-            name = uuid.uuid4().hex
-            self.run(*words, "--cluster", cluster, "--id", name, "--no-wait")
-            return "refused" not in self.run("wait", "--cluster", cluster, "--timeout", "5m", "--for", f"request/{name}=answered").stdout
-
-        wait_for(f"{' '.join(words)} is accepted", is_accepted, every=0.5)
+        """Sends a request that has to be accepted. It does not wait for the end of the change."""
+        name = uuid.uuid4().hex
+        self.run(*words, "--cluster", cluster, "--id", name, "--no-wait")
+        answer = self.run("wait", "--cluster", cluster, "--timeout", "5m", "--for", f"request/{name}=answered").stdout
+        assert "refused" not in answer, answer
 
     def ask(self, *arguments):
         return json.loads(self.run(*arguments, "-o", "json").stdout)

@@ -328,13 +328,7 @@ class Stories(unittest.TestCase):
             story.over("joined")
             story.wait_members("e1", "e2", "e3", "e4")
             leader = story.etcd.leader()
-
-            def accepted():
-                # A new manager does not know yet that all members are healthy, and refuses the request for that reason.
-                asked = ["remove", leader.name, "--cluster", "kv", "--timeout", "1s"]
-                return story.muster.run(*asked, check=False).returncode != 6
-
-            wait_for("the removal is accepted", accepted)
+            story.muster.request("remove", leader.name)
             asked = time.monotonic()
             self.manager_dies_in(story, meetings["transferLeadership"])
             self.manager_dies_in(story, meetings["removeMember"])

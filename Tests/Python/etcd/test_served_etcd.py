@@ -113,7 +113,8 @@ class ServedEtcdTests(SystemdCase):
         self.wait("node/e4=member", "node/e4=up", "node/e3=removed", "group/etcd=healthy")
         self.assertEqual(self.ask("log", "--event", "commandIssued", "-o", "jsonl"), "")
         transfer = shlex.join(["muster", "transfer", "etcd", "e4", *WAIT])
-        wait_for("a command is carried out", lambda: self.manager.run(transfer, check=False).returncode == 0, every=2)
+        wait_for("the trust delay of e4 is over", lambda: self.manager.run(transfer + " --dry-run", check=False).returncode == 0, every=2)
+        self.manager.run(transfer)
         self.wait_for_voters("e1", "e2", "e4")
         self.ask("verify", "--strict")
 

@@ -135,11 +135,8 @@ package struct DevStory: Story {
         try await wait("all other nodes are up again") {
             $0.nodes.allSatisfy { $0.value.liveness == .up || $0.key == Self.names[3] }
         }
-        // Until the leaders have seen that n2 is healthy, the request is refused for other reasons
-        // than the floor. The pause only saves such attempts.
-        try await Task.sleep(for: Self.requestPause)
         say("an operator requests the removal of n3")
-        try await request(.remove(node: Self.names[2])) { $0.code != .floor }
+        _ = try await refusal(of: .remove(node: Self.names[2]))
     }
 
     private func votes(_ state: ClusterState, _ count: Int) -> Bool {

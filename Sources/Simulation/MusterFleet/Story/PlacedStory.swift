@@ -6,8 +6,6 @@ internal import MusterModel
 /// from one replica, a new node gets its share, one node dies and another one is emptied.
 package struct PlacedStory: Story {
     private static let groups = (1...8).map { GroupID(unchecked: "g\($0)") }
-    /// The refusals that a stall of the machine causes.
-    private static let passing: [Refusal.Code] = [.expired]
 
     package let observer: StoryObserver
     private let fleet: FleetService
@@ -73,7 +71,7 @@ package struct PlacedStory: Story {
     private func drain() async throws {
         if nodes.count - 2 < replicas { return }
         say("an operator empties n1")
-        try await request(.drain(node: nodes[0])) { Self.passing.contains($0.code) }
+        try await ask(.drain(node: nodes[0]))
         try await wait("n1 is empty") { $0.groups(of: nodes[0]).isEmpty && isSettled($0) }
     }
 

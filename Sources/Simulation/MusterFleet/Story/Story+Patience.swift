@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 // The stories on a simulated fleet need seconds on a quiet machine. A busy machine only slows them
 // down.
@@ -7,9 +7,6 @@ extension Story {
     /// The time limit of each step.
     private static var patience: Duration { .seconds(300) }
 
-    /// The pause before a refused request is sent again.
-    static var requestPause: Duration { .milliseconds(700) }
-
     /// Waits for a state of the cluster.
     ///
     /// - Throws: `StoryFailure` after several minutes.
@@ -17,21 +14,25 @@ extension Story {
         try await wait(what, within: Self.patience, isSo)
     }
 
-    /// Sends a request and waits for its answer. Sends it again while it is refused for a passing
-    /// reason.
+    /// Sends a request and waits for its answer.
     ///
+    /// - Returns: why it is refused; nil if it is not.
     /// - Throws: `StoryFailure` after several minutes.
-    func request(_ action: Request.Action, isPassing: (Refusal) -> Bool) async throws {
-        try await until("the request has a lasting answer", within: Self.patience) {
-            let id = try await request(action)
-            var outcome: RequestRecord.Outcome?
-            try await wait("the request is answered") { state in
-                outcome = state.requests.first { $0.id == id }?.outcome
-                return outcome != nil
-            }
-            guard case .rejected(let refusal) = outcome, isPassing(refusal) else { return true }
-            try await Task.sleep(for: Self.requestPause)
-            return false
+    package func refusal(of action: Request.Action) async throws -> Refusal? {
+        let id = try await request(action)
+        var outcome: RequestRecord.Outcome?
+        try await wait("the request \(id.text) is answered") { state in
+            outcome = state.requests.first { $0.id == id }?.outcome
+            return outcome != nil
         }
+        return if case .rejected(let refusal) = outcome { refusal } else { nil }
+    }
+
+    /// Sends a request that has to be accepted.
+    ///
+    /// - Throws: `StoryFailure` if it is refused.
+    package func ask(_ action: Request.Action) async throws {
+        guard let refusal = try await refusal(of: action) else { return }
+        throw StoryFailure("a request is refused: \(refusal.sentence)")
     }
 }
