@@ -12,7 +12,8 @@ import Testing
 struct HookLeftoversTests {
     /// Starts a process like that of a hook. If it is stubborn, it ignores SIGTERM.
     private func leftover(
-        _ data: String, action: String, isStubborn: Bool = false
+        _ data: String, action: String, isStubborn: Bool = false,
+        in company: ChildProcess.Company = .group
     ) throws -> pid_t {
         let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
         defer { close(nothing) }
@@ -22,7 +23,7 @@ struct HookLeftoversTests {
             environment: [
                 "PATH=/usr/bin:/bin", "MUSTER_COMMAND=7:0:0000000000000007",
                 "MUSTER_ACTION=" + action, "MUSTER_DATA=" + data,
-            ], streams: (nothing, nothing, nothing), in: .group)
+            ], streams: (nothing, nothing, nothing), in: company)
     }
 
     /// Whether the process has ended. This process is its parent and must wait for it.
@@ -31,7 +32,7 @@ struct HookLeftoversTests {
         return waitpid(process, &status, WNOHANG) == process
     }
 
-    @Test func `an agent ends remaining hooks of its node, except those that start servers`()
+    @Test func `an agent ends remaining hooks of its node, but no server that a hook has started`()
         async throws
     {
         try await TemporaryFolder.with { folder in
@@ -43,23 +44,25 @@ struct HookLeftoversTests {
                 folder: try NodeFolder(data, cluster: AgentWorld.cluster, node: AgentWorld.node),
                 executor: HookExecutor(folder: try HookFolder(folder.path), data: data),
                 logger: .silent)
-            let copy = try leftover(data, action: "syncGroup")
+            let copy = try leftover(data, action: "syncGroup", in: .session)
+            let change = try leftover(data, action: "addMember")
             let stubborn = try leftover(data, action: "prepareNode", isStubborn: true)
             let server = try leftover(data, action: "startMember")
+            let restarted = try leftover(data, action: "addMember", in: .session)
             let neighbour = try leftover(folder.path + "/n11", action: "syncGroup")
-            defer { for process in [server, neighbour] { kill(-process, SIGKILL) } }
+            defer { for process in [server, restarted, neighbour] { kill(-process, SIGKILL) } }
             // Directly after its start, a process does not show its variables yet.
             try await eventually("the processes can be found") {
                 let found = ProcessTable.processes { $0.contains("MUSTER_DATA=" + data) }
-                return Set(found).isSuperset(of: [copy, stubborn, server])
+                return Set(found).isSuperset(of: [copy, change, stubborn, server, restarted])
             }
             let work = Task { try await agent.run() }
-            var left: Set = [copy, stubborn]
-            try await eventually("both processes have ended") {
+            var left: Set = [copy, change, stubborn]
+            try await eventually("the hooks have ended") {
                 left = left.filter { !hasEnded($0) }
                 return left.isEmpty
             }
-            #expect(!hasEnded(server) && !hasEnded(neighbour))
+            #expect(!hasEnded(server) && !hasEnded(restarted) && !hasEnded(neighbour))
             work.cancel()
             try await work.value
         }

@@ -5,7 +5,10 @@ internal import MusterRuntime
 ///
 /// Nobody enforces their time limit, and their commands have an unknown result that is being
 /// observed. A late effect would go unnoticed, so the next process that uses the data directory
-/// ends them first. The node's server, which `startMember` has started, keeps running.
+/// ends them first.
+///
+/// The node's server keeps running. That is whatever `startMember` has started, and whatever another
+/// hook has put into a session of its own, as one does that restarts the server with new members.
 enum HookLeftovers {
     /// How long they may take to end after SIGTERM.
     private static let grace: Duration = .seconds(2)
@@ -31,10 +34,20 @@ enum HookLeftovers {
     }
 
     private static func find(in data: String) -> [pid_t] {
-        ProcessTable.processes { variables in
+        let started = ProcessTable.processes { variables in
             variables.contains("MUSTER_DATA=" + data)
                 && variables.contains { $0.hasPrefix("MUSTER_COMMAND=") }
-                && !variables.contains("MUSTER_ACTION=startMember")
         }
+        return started.filter { !isServer($0) }
+    }
+
+    private static func isServer(_ id: pid_t) -> Bool {
+        let variables = ProcessTable.variables(of: id)
+        func isOf(_ action: String) -> Bool { variables.contains("MUSTER_ACTION=" + action) }
+        if isOf("startMember") { return true }
+        // These hooks run before the server starts, or end it.
+        if ["prepareNode", "syncGroup", "stopMember"].contains(where: isOf) { return false }
+        // A hook has a process group of its own in the session of its agent.
+        return getsid(id) == getpgid(id)
     }
 }

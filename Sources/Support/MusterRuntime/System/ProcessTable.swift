@@ -10,11 +10,42 @@ package enum ProcessTable {
     ///   `NAME=VALUE`; none if this user may not read them.
     /// - Returns: their process ids. Some of these processes may have ended already.
     package static func processes(withVariables isWanted: ([String]) -> Bool) -> [pid_t] {
-        all().filter { id in
-            id != getpid()
-                && isWanted(
-                    read("/proc/\(id)/environ").split(separator: 0)
-                        .map { String(decoding: $0, as: UTF8.self) })
+        all().filter { $0 != getpid() && isWanted(variables(of: $0)) }
+    }
+
+    /// The variables with which a process was started; none if this user may not read them.
+    package static func variables(of id: pid_t) -> [String] {
+        read("/proc/\(id)/environ").split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    /// What a path means to a process, which has its own working directory and mounts.
+    package static func path(_ path: String, asSeenBy id: pid_t) -> String {
+        path.hasPrefix("/") ? "/proc/\(id)/root\(path)" : "/proc/\(id)/cwd/\(path)"
+    }
+
+    /// Whether a process is in the control groups of this one, as those of one systemd unit are.
+    package static func isInOwnControlGroup(_ id: pid_t) -> Bool {
+        let own = read("/proc/self/cgroup")
+        return !own.isEmpty && own == read("/proc/\(id)/cgroup")
+    }
+
+    /// A process that runs.
+    package struct Entry: Sendable {
+        package let parent: pid_t
+        package let session: pid_t
+        /// When it began, in ticks since the machine's start.
+        package let start: UInt64
+
+        /// Nil if the process has ended, also if its parent has not waited for it yet.
+        package init?(of id: pid_t) {
+            let line = ProcessTable.read("/proc/\(id)/stat")
+            // The name of the program is in parentheses, and may contain anything.
+            guard let end = line.lastIndex(of: UInt8(ascii: ")")) else { return nil }
+            let fields = String(decoding: line[(end + 1)...], as: UTF8.self).split(separator: " ")
+            guard fields.count > 19, fields[0] != "Z", let parent = pid_t(fields[1]),
+                let session = pid_t(fields[3]), let start = UInt64(fields[19])
+            else { return nil }
+            (self.parent, self.session, self.start) = (parent, session, start)
         }
     }
 
