@@ -5,7 +5,10 @@ import MusterCommandLine
 @main
 struct Muster {
     static func main() async {
-        let code = await Table.program.run(.live())
+        let context = ProcessContext.live()
+        var code = await Table.program.run(context)
+        // A mistake in the settings of an agent must not keep its server down.
+        if code != .ok, await EtcdKeeper.runAfterFailure(of: context) { code = .ok }
         exit(code.rawValue)
     }
 }

@@ -129,7 +129,7 @@ class Debian12Tests(TemporaryFolderTests):
 
     def told_systemd(self):
         told = self.debian / "tmp/systemctl"
-        lines = [line for line in told.read_text().splitlines() if "muster" in line]
+        lines = [line for line in told.read_text().splitlines() if "muster" in line and not line.startswith("list-units")]
         told.unlink()
         return lines
 

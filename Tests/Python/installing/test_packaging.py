@@ -121,6 +121,7 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/muster-alerts.yaml", "usr/share/muster/muster-dashboard.json", "usr/share/muster/nginx.conf",
                 "usr/share/muster/nginx-log.conf",
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
+                "usr/libexec/muster/spare-servers",
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules", "usr/share/muster/hooks/nats/streams.py",
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "client.py", "server.py")),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})

@@ -114,6 +114,7 @@ def of_claims() -> list[Step]:
         claim("nats-start", ORDINARY_STORES + " NatsTests -k adds_a_voter"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("etcd-kept", PYTHON + "etcd/test_kept_etcd.py {muster}"),
+        claim("etcd-keeper", PYTHON + "etcd/test_keeper.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(150)),
         suite(SIMULATED, Level.CI),
@@ -153,6 +154,7 @@ def of_installations() -> list[Step]:
 def of_etcd() -> list[Step]:
     return [
         Step("etcd-systemd", PYTHON + "etcd/test_systemd_etcd.py {muster}"),
+        Step("etcd-keeper-systemd", PYTHON + "etcd/test_systemd_keeper.py {muster}", after=WITH_RELEASES),
         Step("https-etcd", PYTHON + "etcd/test_served_etcd.py {muster}"),
         Step("etcd-servers", PYTHON + "etcd/test_etcd_servers.py {muster}"),
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),

@@ -31,6 +31,19 @@ extension LocalFile {
     /// Whether the path leads to a file or folder. Links are followed.
     package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+    /// Whether the path leads to a file or folder of this user.
+    package static func isOwn(_ path: String) -> Bool {
+        var state = stat()
+        return stat(path, &state) == 0 && state.st_uid == geteuid()
+    }
+
+    /// Whether both paths lead to one folder. Links are followed.
+    package static func areSameFolder(_ one: String, _ other: String) -> Bool {
+        // What cannot be seen is not proved to be the same.
+        guard let first = try? status(of: one + "/.") else { return false }
+        return first == (try? status(of: other + "/."))
+    }
+
     /// The first link on a relative path, including its last name; nil if there is none.
     static func firstLink(in folder: String, towards path: String) throws(LocalProblem) -> String? {
         var walked: [Substring] = []

@@ -147,6 +147,19 @@ package final class LocalFile: Sendable {
         return file
     }
 
+    /// As `replace`, but through a file with a new name, so that no other file is overwritten.
+    static func replaceAlone(_ path: String, with bytes: [UInt8]) throws(LocalProblem) {
+        let new = "\(path).\(String(UInt64.random(in: 0 ... .max), radix: 16)).new"
+        let file = LocalFile(new, try descriptor(of: new, O_RDWR | O_CREAT | O_EXCL))
+        do throws(LocalProblem) {
+            try file.write(bytes, at: 0)
+            try move(new, to: path)
+        } catch {
+            unlink(new)
+            throw error
+        }
+    }
+
     /// Makes the list of files in a folder durable.
     @Sendable package static func keepNames(of path: String) throws(LocalProblem) {
         let folder = folder(of: path)

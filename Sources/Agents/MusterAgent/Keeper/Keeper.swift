@@ -5,7 +5,14 @@ internal import Synchronization
 /// Runs a server and its agent as two children, and starts each again when it ends.
 ///
 /// It opens no log and no connection, so no failure of the agent reaches the server. It can be the first
-/// process of a container: it passes signals on, and reaps orphans.
+/// process of a container: it reaps orphans, and signals reach its children only through it.
+///
+/// | signal | the agent | the server | the keeper |
+/// |---|---|---|---|
+/// | SIGTERM, SIGINT | announces the stop | stops | ends after both |
+/// | SIGHUP | starts again | runs on | runs on |
+/// | SIGALRM | ends | runs on, for the next keeper | ends |
+/// | SIGQUIT, SIGUSR1, SIGUSR2 | runs on | gets the signal | runs on |
 package struct Keeper: Sendable {
     /// A program with its arguments and all of its variables.
     package struct Launch: Sendable {
@@ -18,94 +25,91 @@ package struct Keeper: Sendable {
         }
     }
 
-    /// What a keeper knows of an engine.
+    /// What a keeper knows of an engine with certain settings.
     package protocol Server: Sendable {
         /// Whether the disk has data with which the server can continue.
         var hasData: Bool { get }
 
-        /// Whether a server uses the data, such as that of a keeper which was killed.
+        /// Whether any server uses the data.
         var isInUse: Bool { get }
+
+        /// The process of the server with this data, if a keeper has started it.
+        var keptProcess: Int32? { get }
 
         /// - Parameter order: the variables of the agent's order; empty for a restart.
         func launch(_ order: [String]) -> Launch
+
+        /// Stores the settings as those with which the server works.
+        ///
+        /// - Parameter replacing: whether they replace settings that are stored already.
+        func remember(replacing: Bool) throws(LocalProblem)
     }
 
-    private let engine: any Server
     private let agentLaunch: Launch
-    private let orders: KeeperOrders
     private let leaves: Bool
-    private var server: KeptProcess
+    private let logger: Logger
+    private var server: KeptServer
     private var agent: KeptProcess
 
-    /// How long the server may take to stop.
-    static let stopLimit = Duration.seconds(25)
-    /// How long the agent may try to announce that.
+    /// How long the agent may try to announce a stop.
     private static let agentLimit = Duration.seconds(10)
-    private static let passedOn = [SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2]
+    /// The packages recognize a keeper by its handler for SIGUSR2.
+    private static let passedOn = [SIGQUIT, SIGUSR1, SIGUSR2]
     /// One bit for each signal that has come.
     private static let signals = Atomic<UInt64>(0)
 
     /// - Parameter leaves: whether the agent takes its node out when it stops. The server runs until then.
-    package init(
-        _ engine: any Server, agent: Launch, orders: KeeperOrders, leaves: Bool, logger: Logger
-    ) {
-        self.engine = engine
-        self.orders = orders
+    package init(_ server: KeptServer, agent: Launch, leaves: Bool, logger: Logger) {
+        self.server = server
         self.leaves = leaves
+        self.logger = logger
         agentLaunch = agent
-        server = KeptProcess("the server", logger: logger)
         self.agent = KeptProcess("the agent", logger: logger)
     }
 
-    /// Blocks until SIGTERM or SIGINT has come, and both children have ended.
-    package mutating func run() {
+    /// Blocks until a signal has ended the keeper's work.
+    ///
+    /// - Parameter onReady: is called when each signal has its meaning.
+    package mutating func run(onReady: () -> Void) {
         watchSignals()
-        // The cluster may have changed since an earlier process got this order.
-        _ = orders.takeStart()
+        onReady()
         var isEnding = false
         while !isEnding || server.isRunning || agent.isRunning {
-            let came = Self.signals.exchange(0, ordering: .relaxed)
-            for number in Self.passedOn where came & 1 << number != 0 { server.send(number) }
-            if came & (1 << SIGTERM | 1 << SIGINT) != 0 {
+            let came = takeSignals()
+            server.look()
+            for number in Self.passedOn where came.contains(number) { server.send(number) }
+            if came.contains(SIGALRM), !isEnding { return leaveServerRunning() }
+            if came.contains(SIGHUP), !isEnding {
+                logger.notice("the agent is started again, and the server keeps running")
+                agent.restart()
+            }
+            if came.contains(SIGTERM) || came.contains(SIGINT) {
                 if isEnding { agent.send(SIGTERM) }
                 isEnding = true
             }
             if isEnding, !(leaves && agent.isRunning) {
-                server.end(within: Self.stopLimit)
+                server.end()
             } else {
-                tendServer()
+                server.tend()
             }
             if isEnding {
                 agent.end(within: leaves ? nil : Self.agentLimit)
             } else if agent.isDue {
                 agent.start(agentLaunch)
             }
-            poll(nil, 0, 100)
-            reap()
+            waitAndReap()
         }
     }
 
-    private mutating func tendServer() {
-        if orders.isToStop {
-            if server.isRunning {
-                server.end(within: Self.stopLimit)
-            } else if !engine.isInUse {
-                orders.confirmStop()
-            }
-        } else if let order = orders.takeStart() {
-            orders.forgetStop()
-            if !server.isRunning { server.start(engine.launch(order)) }
-        } else if server.isDue {
-            server.postpone()
-            if !engine.hasData {
-                orders.forgetStop()
-            } else if !orders.isStopped, !engine.isInUse {
-                server.start(engine.launch([]))
-            }
-        }
+    /// The agent gets no time to announce a stop or to leave, because its node does neither.
+    private mutating func leaveServerRunning() {
+        logger.notice("the agent ends, and the server keeps running")
+        agent.restart()
+        while agent.isRunning { waitAndReap() }
     }
 
-    private mutating func reap() {
+    private mutating func waitAndReap() {
+        poll(nil, 0, 100)
         var status: Int32 = 0
         while case let process = waitpid(-1, &status, WNOHANG), process > 0 {
             server.noteEnd(of: process, status: status)
@@ -113,14 +117,16 @@ package struct Keeper: Sendable {
         }
     }
 
+    private func takeSignals() -> [Int32] {
+        let bits = Self.signals.exchange(0, ordering: .relaxed)
+        return (1..<32).filter { bits & 1 << $0 != 0 }
+    }
+
     private func watchSignals() {
         Self.signals.store(0, ordering: .relaxed)
         signal(SIGCHLD, SIG_DFL)
         signal(SIGPIPE, SIG_IGN)
-        // `nohup` keeps its meaning.
-        for number in Self.passedOn.filter({ $0 != SIGHUP || !StopSignalWatch.isIgnored($0) }) + [
-            SIGTERM, SIGINT,
-        ] {
+        for number in Self.passedOn + [SIGHUP, SIGALRM, SIGTERM, SIGINT] {
             signal(number) { Keeper.signals.bitwiseOr(1 << $0, ordering: .relaxed) }
         }
     }

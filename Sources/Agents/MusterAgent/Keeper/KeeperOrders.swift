@@ -7,19 +7,20 @@ internal import MusterRuntime
 /// An order to start counts once, so a disk that is emptied later never starts as the old member. An
 /// order to stop lasts for as long as the data, also after a restart.
 ///
-/// A file is an order only if it begins with `heading`. No other file is obeyed, replaced or removed.
+/// Each order is a `KeeperFile`, so no other file is obeyed, replaced or removed.
 package struct KeeperOrders: ServerControl {
-    private let folder: String
+    private let start: KeeperFile
+    private let stop: KeeperFile
+    /// The keeper gives `stop` this name when the server has ended.
+    private let stopped: KeeperFile
     private var variables: [String] = []
 
-    private var start: String { folder + "/muster-start" }
-    private var stop: String { folder + "/muster-stop" }
-    /// The keeper gives `stop` this name when the server has ended.
-    private var stopped: String { folder + "/muster-stopped" }
-
-    private static let heading = Array("An order of Muster's agent for its server.\n".utf8)
-
-    package init(in folder: String) { self.folder = folder }
+    package init(in folder: String) {
+        let heading = "An order of Muster's agent for its server."
+        start = KeeperFile(folder + "/muster-start", heading: heading)
+        stop = KeeperFile(folder + "/muster-stop", heading: heading)
+        stopped = KeeperFile(folder + "/muster-stopped", heading: heading)
+    }
 
     // MARK: The agent
 
@@ -60,27 +61,23 @@ package struct KeeperOrders: ServerControl {
         return await give(start)
     }
 
-    private func give(_ order: String) async -> CommandOutcome {
+    private func give(_ order: KeeperFile) async -> CommandOutcome {
         do throws(LocalProblem) {
             try await BlockingThread.run { () throws(LocalProblem) in
-                for path in [order, stopped]
-                where try LocalFile.status(of: path) != nil && Self.content(of: path) == nil {
-                    throw LocalProblem("\(path) is not a file of the agent; move it away")
-                }
-                let text = variables.joined(separator: "\0")
-                _ = try LocalFile.replace(order, with: Self.heading + text.utf8)
+                try stopped.checkName()
+                try order.write(variables)
             }
         } catch {
             return .failed(.failed, error.description)
         }
-        let end = ContinuousClock.now + Keeper.stopLimit * 2
+        let end = ContinuousClock.now + KeptServer.stopLimit * 2
         while .now < end, !Task.isCancelled {
-            if !LocalFile.exists(order) { return .succeeded(detail: "") }
+            if !LocalFile.exists(order.path) { return .succeeded(detail: "") }
             // The loop ends if the task was cancelled.
             try? await Task.sleep(for: .milliseconds(50))
         }
-        Self.remove(order)
-        return .unknown(detail: "the process that runs the server has not taken \(order)")
+        order.remove()
+        return .unknown(detail: "the process that runs the server has not taken \(order.path)")
     }
 
     // MARK: The keeper
@@ -88,31 +85,20 @@ package struct KeeperOrders: ServerControl {
     /// Takes the order to start; nil if there is none.
     func takeStart() -> [String]? {
         // The agent reports an order that is not taken.
-        guard let bytes = Self.content(of: start), Self.remove(start) else { return nil }
-        return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+        guard let variables = start.variables, start.remove() else { return nil }
+        return variables
     }
 
-    var isToStop: Bool { Self.content(of: stop) != nil }
-    var isStopped: Bool { Self.content(of: stopped) != nil }
+    var isToStop: Bool { stop.variables != nil }
+
+    /// Whether the server has stopped by an order, and stays stopped.
+    package var isStopped: Bool { stopped.variables != nil }
 
     func confirmStop() {
-        if isToStop, isStopped || !LocalFile.exists(stopped) { rename(stop, stopped) }
+        if isToStop, isStopped || !LocalFile.exists(stopped.path) {
+            rename(stop.path, stopped.path)
+        }
     }
 
-    func forgetStop() { Self.remove(stopped) }
-
-    // MARK: Files
-
-    /// What follows the heading; nil if the file is no order.
-    private static func content(of path: String) -> ArraySlice<UInt8>? {
-        // What cannot be read is not proved to be an order.
-        guard let bytes = try? LocalFile.read(path, first: 64 << 10), bytes.starts(with: heading)
-        else { return nil }
-        return bytes.dropFirst(heading.count)
-    }
-
-    @discardableResult
-    private static func remove(_ path: String) -> Bool {
-        content(of: path) != nil && unlink(path) == 0
-    }
+    func forgetStop() { stopped.remove() }
 }

@@ -1,16 +1,20 @@
 internal import Glibc
 internal import MusterRuntime
 
-/// A child of a `Keeper`. If it ends again and again, the pauses before its starts grow.
+/// A process of a `Keeper`. If it ends again and again, the pauses before its starts grow.
 struct KeptProcess {
     private let name: String
     private let logger: Logger
     private var id: pid_t?
+    /// The process if it is no child, whose id may go to another one after its end.
+    private var adopted: ProcessTable.Entry?
     private var started = ContinuousClock.now
     private var nextStart = ContinuousClock.now
     private var pause = Self.pauses.lowerBound
     /// When it was told to end; nil if it was not.
     private var told: ContinuousClock.Instant?
+    /// Whether it starts again without a pause.
+    private var isRestarting = false
 
     private static let pauses = Duration.milliseconds(500)...Duration.seconds(10)
 
@@ -23,17 +27,35 @@ struct KeptProcess {
     var isDue: Bool { id == nil && .now >= nextStart }
 
     /// It shares the output of this process, and gets signals only through it.
-    mutating func start(_ launch: Keeper.Launch) {
+    ///
+    /// - Parameter ignored: a signal that it ignores.
+    mutating func start(_ launch: Keeper.Launch, ignoring ignored: Int32? = nil) {
         (started, told) = (.now, nil)
         do {
             id = try ChildProcess.start(
                 launch.words, environment: launch.environment.map { "\($0)=\($1)" },
-                streams: (STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO), in: .session)
+                streams: (STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO), in: .session,
+                ignoring: ignored)
             logger.notice("\(name) is started", ["process": .number(Int64(id ?? 0))])
         } catch {
             logger.error("\(name) cannot be started: \(launch.words[0]): \(error)")
             rest()
         }
+    }
+
+    /// Takes over a process that an earlier keeper has started.
+    mutating func adopt(_ process: pid_t) {
+        guard let entry = ProcessTable.Entry(of: process) else { return }
+        (id, adopted, started, told) = (process, entry, .now, nil)
+        logger.notice("\(name) runs already, and is adopted", ["process": .number(Int64(process))])
+    }
+
+    /// Kills it, so that it is due at once.
+    mutating func restart() {
+        (nextStart, pause) = (.now, Self.pauses.lowerBound)
+        guard isRunning else { return }
+        (told, isRestarting) = (.now, true)
+        send(SIGKILL)
     }
 
     /// Puts the next start off, without a failure.
@@ -55,11 +77,23 @@ struct KeptProcess {
     /// Notes the end of a process, if it is this one.
     mutating func noteEnd(of process: pid_t, status: Int32) {
         guard process == id else { return }
-        id = nil
         let (signal, code) = (status & 0x7F, status >> 8 & 0xFF)
-        let how = signal == 0 ? "with exit code \(code)" : "by signal \(signal)"
-        logger.log(told == nil ? .warning : .notice, "\(name) has ended \(how)")
-        rest()
+        noteEnd(signal == 0 ? "has ended with exit code \(code)" : "has ended by signal \(signal)")
+    }
+
+    /// The system tells only a parent of the end of a process.
+    mutating func noteEndIfAdopted() {
+        guard let id, let adopted, ProcessTable.Entry(of: id)?.start != adopted.start else {
+            return
+        }
+        noteEnd("has ended")
+    }
+
+    private mutating func noteEnd(_ how: String) {
+        (id, adopted) = (nil, nil)
+        logger.log(told == nil ? .warning : .notice, "\(name) \(how)")
+        if !isRestarting { rest() }
+        isRestarting = false
     }
 
     private mutating func rest() {

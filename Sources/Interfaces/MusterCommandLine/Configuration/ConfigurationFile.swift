@@ -54,7 +54,8 @@ package struct ConfigurationFile: Sendable {
         settings.first { $0.name == key } ?? settings.first { letters($0.name) == letters(key) }
     }
 
-    private static func letters(_ name: String) -> String {
+    /// What counts in the name of a key.
+    static func letters(_ name: String) -> String {
         name.lowercased().filter { $0 != "-" && $0 != "_" }
     }
 
@@ -124,17 +125,13 @@ enum ConfigurationSearch {
     static func files(
         for program: Program, line: ParsedLine, _ context: ProcessContext
     ) throws(CommandError) -> [ConfigurationFile] {
-        var paths: [(path: String, isNamed: Bool)] = []
         let named =
             line.given[StandardOptions.configuration.name]?.last
             ?? context.environment[program.variablePrefix + "CONFIG"]
-        if let named, !named.isEmpty { paths.append((named, true)) }
         let user = userPath(program, context)
-        if let user { paths.append((user, false)) }
-        paths.append(("/etc/\(program.name)/\(program.name).yaml", false))
         var files: [ConfigurationFile] = []
         let settings = program.settings
-        for (path, isNamed) in paths {
+        for (path, isNamed) in paths(for: program, named: named, context) {
             let bytes: [UInt8]
             do {
                 bytes = try context.readFile(path)
@@ -147,6 +144,16 @@ enum ConfigurationSearch {
             files.append(try ConfigurationFile.read(bytes, path: path, settings: settings))
         }
         return files
+    }
+
+    /// - Parameter named: the value of `--config` or its variable.
+    static func paths(
+        for program: Program, named: String?, _ context: ProcessContext
+    ) -> [(path: String, isNamed: Bool)] {
+        var paths: [(path: String, isNamed: Bool)] = []
+        if let named, !named.isEmpty { paths.append((named, true)) }
+        if let user = userPath(program, context) { paths.append((user, false)) }
+        return paths + [("/etc/\(program.name)/\(program.name).yaml", false)]
     }
 
     private static func userPath(_ program: Program, _ context: ProcessContext) -> String? {

@@ -1,3 +1,4 @@
+import Glibc
 import MusterAPI
 import MusterAgent
 import MusterCommandLine
@@ -22,7 +23,8 @@ enum AgentCommand {
             instead, and programs only start and stop the server.
 
             SIGTERM and SIGINT stop the agent. With --leave, the agent first requests the removal \
-            of the node and waits for it.
+            of the node and waits for it. SIGALRM ends the agent for a restart: the node does not \
+            leave, and the server of --etcd-run keeps running.
 
             With --watch, the command has no node. It checks services that have no agent, and \
             publishes the results as an observer.
@@ -44,6 +46,10 @@ enum AgentCommand {
     ) { call in
         guard let cluster: ClusterID = try call.name(option: CommonOptions.cluster.name) else {
             throw CommandError.usage("--cluster is missing", advice: "name the node's cluster")
+        }
+        // With --leave, the signal for a restart ends the process at once, so that the node stays.
+        if !call.flag(leave.name), !call.context.stopSignals.isEmpty {
+            StopSignalWatch.treatAsTerminate(SIGALRM)
         }
         do {
             return call.texts("watch").isEmpty
@@ -122,7 +128,7 @@ enum AgentCommand {
                 ? missingNode
                 : CommandError.usage("--data is missing", advice: "name the node's data directory")
         }
-        if let code = try await EtcdRun.keep(call, node: named, data: given) { return code }
+        if let code = try await EtcdRun.keep(call, data: given) { return code }
         let engine = try EngineChoice.make(call, data: given)
         let data = engine?.folder ?? given
         guard let node = try engine?.name(named) ?? named else { throw missingNode }
@@ -138,6 +144,7 @@ enum AgentCommand {
             let others = try engine?.services(call, of: node, RosterReader(log, of: cluster)) ?? []
             try await monitoring.run("agent", on: log, stopLimit: limit, beside: others) {
                 let folder = try await open(data, for: owner, call, log)
+                EtcdRun.forgetUnlessKept(call, node: node, data: data)
                 try await Agent(
                     log: log, settings: settings, folder: folder,
                     executor: makeExecutor(folder, log),

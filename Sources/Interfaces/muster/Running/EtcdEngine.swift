@@ -54,7 +54,7 @@ struct EtcdEngine: AgentEngine {
     var address: String? { server.peer }
 
     /// The options with the addresses only.
-    static func places(_ call: Invocation) throws -> EtcdOptions {
+    private static func places(_ call: Invocation) throws -> EtcdOptions {
         let endpoint = call.text("etcd") ?? ""
         guard let peer = call.text("etcd-peer") else {
             throw CommandError.usage(

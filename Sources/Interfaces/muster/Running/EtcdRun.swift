@@ -7,7 +7,7 @@ import MusterLog
 import MusterModel
 import MusterRuntime
 
-/// `muster agent --etcd-run`: the process becomes a `Keeper`, and runs the same command as its child.
+/// `muster agent --etcd-run`: its options, and what the agent does as the child of an `EtcdKeeper`.
 enum EtcdRun {
     static let program = CommandOption(
         "etcd-run", value: "PROGRAM", .file,
@@ -22,42 +22,41 @@ enum EtcdRun {
     )
     static let options = [program, founder, formed]
 
-    /// Has the process id of the keeper in its child.
-    private static let keeperVariable = "_MUSTER_KEEPER"
-
     /// Runs the keeper until it is stopped, unless this process is an agent.
-    ///
-    /// It reads only the options that the server needs. A mistake in others stops only the agent.
-    static func keep(_ call: Invocation, node: NodeID?, data: String) async throws -> ExitCode? {
-        var environment = call.context.environment
-        guard let path = call.text(program.name), let node, environment[keeperVariable] == nil
-        else {
+    static func keep(_ call: Invocation, data: String) async throws -> ExitCode? {
+        let environment = call.context.environment
+        if environment[EtcdKeeper.processVariable] != nil {
+            try check(data, isKeptIn: environment[EtcdKeeper.dataVariable] ?? data)
             return nil
         }
+        guard let path = call.text(program.name) else { return nil }
         guard access(path, X_OK) == 0 else {
             throw CommandError.usage(
                 "\(path) cannot be run", advice: "give --etcd-run the path of etcd")
         }
-        let places = try EtcdEngine.places(call)
-        environment["NOTIFY_SOCKET"] = nil
-        let keeper: Keeper
-        do throws(LocalProblem) {
-            let server = try KeptEtcd(
-                program: path, node: node, data: data, options: places, environment: environment)
-            environment[keeperVariable] = "\(getpid())"
-            let words = [try LocalFile.resolve("/proc/self/exe")] + call.context.words
-            keeper = Keeper(
-                server, agent: Keeper.Launch(words, environment: environment),
-                orders: KeeperOrders(in: data), leaves: call.flag("leave"), logger: call.logger)
-        } catch {
-            throw CommandError.usage("\(error.description)")
+        if let name = environment.keys.sorted().first(where: KeptEtcd.isReserved) {
+            throw CommandError.usage(
+                "\(name) is set, but the agent gives etcd its directory and its members")
         }
-        call.supervisor?.tell(.ready)
-        await BlockingThread.run {
-            var keeper = keeper
-            keeper.run()
-        }
+        // The agent's own checks say which of these settings is missing or wrong.
+        guard let settings = KeptEtcdSettings(call.text) else { return nil }
+        try await EtcdKeeper(call.context, logger: call.logger)
+            .run(with: settings, leaves: call.flag("leave"))
         return .ok
+    }
+
+    /// An agent in another directory would announce the loss of a disk that its server still uses.
+    private static func check(_ data: String, isKeptIn kept: String) throws(CommandError) {
+        if data == kept || LocalFile.areSameFolder(data, kept) { return }
+        throw .usage(
+            "--data is \(data), but the server has its data in \(kept)",
+            advice: "correct --data; or stop the agent, move the data away, and start the agent")
+    }
+
+    /// Forgets the settings of a server that the agent no longer runs itself.
+    static func forgetUnlessKept(_ call: Invocation, node: NodeID, data: String) {
+        guard call.text(program.name) == nil else { return }
+        KeptEtcdMemory(call.context.environment).forget(node: node.text, data: data)
     }
 
     /// What runs beside the agent of a keeper.
@@ -66,7 +65,7 @@ enum EtcdRun {
         _ roster: RosterReader
     ) throws -> [Service] {
         let founders: [NodeID] = try call.texts(founder.name).map { try call.name($0, "founder") }
-        guard let keeper = call.context.environment[keeperVariable] else {
+        guard let keeper = call.context.environment[EtcdKeeper.processVariable] else {
             if founders.isEmpty { return [] }
             throw CommandError.usage("--etcd-founder needs --etcd-run")
         }

@@ -83,6 +83,11 @@ package final class StopSignalWatch {
         }
     }
 
+    /// Lets a signal have the effect of SIGTERM.
+    package static func treatAsTerminate(_ number: Int32) {
+        handle(number, with: { _ in kill(getpid(), SIGTERM) })
+    }
+
     private static let handler: @convention(c) (Int32) -> Void = { number in
         let saved = errno
         var byte = UInt8(truncatingIfNeeded: number)

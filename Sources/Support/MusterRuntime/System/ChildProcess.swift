@@ -31,12 +31,17 @@ package enum ChildProcess {
     ///   - words: the program's path, then its arguments.
     ///   - environment: all of its variables, as `NAME=VALUE`.
     ///   - streams: its standard input, output and error. They stay open in this process.
+    ///   - ignored: a signal that the child ignores. This process ignores it during the call.
     /// - Returns: its process id.
     /// - Throws: an error if it does not run.
     package static func start(
         _ words: [String], environment: [String],
-        streams: (input: Int32, output: Int32, errors: Int32), in company: Company
+        streams: (input: Int32, output: Int32, errors: Int32), in company: Company,
+        ignoring ignored: Int32? = nil
     ) throws(Problem) -> pid_t {
+        // A child can only inherit that.
+        let handler = ignored.flatMap { signal($0, SIG_IGN) }
+        defer { if let ignored { signal(ignored, handler) } }
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
@@ -46,7 +51,7 @@ package enum ChildProcess {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
-        set(&attributes, company)
+        set(&attributes, company, ignored)
         var texts = words.map { strdup($0) }
         texts.append(nil)
         var variables = environment.map { strdup($0) }
@@ -64,9 +69,12 @@ package enum ChildProcess {
         return process
     }
 
-    private static func set(_ attributes: inout posix_spawnattr_t, _ company: Company) {
+    private static func set(
+        _ attributes: inout posix_spawnattr_t, _ company: Company, _ ignored: Int32?
+    ) {
         var signals = sigset_t()
         sigfillset(&signals)
+        if let ignored { sigdelset(&signals, ignored) }
         posix_spawnattr_setsigdefault(&attributes, &signals)
         sigemptyset(&signals)
         posix_spawnattr_setsigmask(&attributes, &signals)
