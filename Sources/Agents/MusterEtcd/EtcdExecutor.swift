@@ -33,6 +33,7 @@ package final class EtcdExecutor: Executor {
         var past: EtcdPast?
         var saved: EtcdPast?
         var slow: SlowChecks?
+        var start: EtcdStart?
     }
 
     struct Seat: Hashable {
@@ -50,7 +51,8 @@ package final class EtcdExecutor: Executor {
             limit: options.limit, security: options.security, credentials: options.credentials,
             others: options.others.filter { $0 != options.endpoint })
         let past = EtcdPast(in: folder.path)
-        state.withLock { ($0.past, $0.saved) = (past, past) }
+        let start = EtcdStart(in: folder.path)
+        state.withLock { ($0.past, $0.saved, $0.start) = (past, past, start) }
     }
 
     var now: Duration { .nanoseconds(SystemClock.bootNanoseconds()) }
@@ -66,15 +68,21 @@ package final class EtcdExecutor: Executor {
         return seen
     }
 
-    /// When the process of the server began, in milliseconds; nil if its metrics do not say it.
+    /// The number of the server's present start; nil if it is not known now.
     private func serverStart() async -> UInt64? {
-        let name = "process_start_time_seconds ".utf8
+        let (boot, earlier) = (EtcdStart.Boot.now, state.withLock { $0.start })
         // Without it, a restart is noticed only if the server is seen stopped.
-        let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
-        guard let line = metrics?.utf8.split(separator: 10).last(where: { $0.starts(with: name) }),
-            let seconds = Double(Substring(line.dropFirst(name.count)))
+        guard let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics"),
+            boot == .now, let start = EtcdStart(metrics: metrics, boot: boot, after: earlier)
         else { return nil }
-        return UInt64(exactly: (seconds * 1000).rounded())
+        if start != earlier {
+            state.withLock { $0.start = start }
+            // Without the file, only this process of the agent remembers it.
+            try? await BlockingThread.run { [folder] () throws(LocalProblem) in
+                try start.write(to: folder.path)
+            }
+        }
+        return start.stated
     }
 
     private func observeServer() async throws(ExecutorProblem) -> NodeObservation {
