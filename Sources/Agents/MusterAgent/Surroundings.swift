@@ -10,6 +10,8 @@ package struct Surroundings: Sendable {
     var ids = SortedMap<NodeID, [Inventory.MemberID]>()
     /// The nodes whose ids may have gone to others.
     var removed: [NodeID] = []
+    /// The disks of the nodes that are up, and whose agents report nothing against their servers.
+    var serving = SortedMap<NodeID, StoreID>()
 
     /// The node and the disk for each of the engine's ids (rule 1.12). If several have an id, it means the
     /// member.

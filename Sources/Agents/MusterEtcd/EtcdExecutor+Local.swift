@@ -33,7 +33,7 @@ extension EtcdExecutor {
             asked = try await askNeighbours()
         } catch {
             if case .stopMember = command.action, await isRemoved() {
-                return await hooks.carryOut(work) { _ in }
+                return await hooks.carryOutHere(work) { _ in }
             }
             return .failed(.failed, "no member can be asked: \(error)")
         }
@@ -47,7 +47,9 @@ extension EtcdExecutor {
         if let own {
             return .failed(.preconditionFailed, "this disk is the member \(own.hex)")
         }
-        guard case .prepareNode = command.action else { return await hooks.carryOut(work) { _ in } }
+        guard case .prepareNode = command.action else {
+            return await hooks.carryOutHere(work) { _ in }
+        }
         return await clear(work, hooks, unlessOf: asked.members)
     }
 
@@ -120,7 +122,7 @@ extension EtcdExecutor {
         _ bindings: [UInt64: EtcdBinding], _ hooks: any ServerControl
     ) async -> CommandOutcome {
         let variables = startVariables(of: own, beside: members, bindings)
-        let outcome = await hooks.with(variables).carryOut(work) { _ in }
+        let outcome = await hooks.with(variables).carryOutHere(work) { _ in }
         guard case .succeeded = outcome else { return outcome }
         let end = now + options.startLimit
         while now < end, !Task.isCancelled {

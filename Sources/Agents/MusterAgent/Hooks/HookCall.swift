@@ -60,6 +60,11 @@ package struct HookCall: Sendable {
         return [path, "MUSTER_DATA=" + data, state(in: data)] + store + list(known.members)
     }
 
+    /// The variables of the program `checkStop`, without the cluster and the agent's own address.
+    static func of(_ check: StopCheck, data: String) -> [String] {
+        [path, "MUSTER_DATA=" + data, state(in: data)] + check.variables
+    }
+
     /// The variable with a path that belongs to the hooks, and does not count as data.
     private static func state(in data: String) -> String { "MUSTER_STATE=\(data)/muster-state" }
 
@@ -78,7 +83,7 @@ package struct HookCall: Sendable {
     }
 
     /// A variable cannot contain a zero.
-    private static func variable(_ name: String, _ value: String) -> [String] {
+    static func variable(_ name: String, _ value: String) -> [String] {
         value.utf8.contains(0) ? [] : [name + "=" + value]
     }
 

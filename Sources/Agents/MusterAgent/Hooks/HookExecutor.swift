@@ -14,6 +14,7 @@ internal import Synchronization
 /// The program `observe` prints the current state as one JSON object: `blank`, `engine`, `list` (as
 /// in `nodeUp`), `groups` (as in `groupObserved`), `member`, `warnings`. Its `MUSTER_NODE` is the
 /// agent's own node. So is that of `checkStart`, which says why a server could not start.
+/// `StopCheck` describes the program `checkStop`.
 package struct HookExecutor: Executor {
     private let folder: HookFolder
     private let data: String
@@ -138,6 +139,47 @@ package struct HookExecutor: Executor {
         return [NodeProblem(.other, isExplained ? said : ending + said)]
     }
 
+    /// As `Executor` has it: the optional program `checkStop` answers.
+    package func check(_ outage: PlannedOutage) async -> EngineCheck {
+        await check(outage, observedBy: self)
+    }
+
+    /// - Parameter observer: tells whether the server runs, if the program gives no answer.
+    func check(_ outage: PlannedOutage, observedBy observer: any Executor) async -> EngineCheck {
+        if let why = outage.work.flatMap({ HookFolder.refusal(of: $0.command) }) {
+            // The command itself is rejected for the same reason, if a hook has to carry it out.
+            return .unavailable(why)
+        }
+        let check = StopCheck(outage: outage, known: memory.surroundings.withLock { $0 })
+        do throws(LocalProblem) {
+            // Never `default`: it may end with any code for an action that it does not know.
+            guard let program = try folder.file(StopCheck.name) else { return .notOffered }
+            return try await answer(of: program, to: check)
+        } catch {
+            // A failed observation has a meaning too.
+            return check.result(after: error.description, seen: try? await observer.observe())
+        }
+    }
+
+    private func answer(of program: String, to check: StopCheck) async throws(LocalProblem)
+        -> EngineCheck
+    {
+        let lines = Mutex<[String]>([])
+        let limit = min(timeMax, StopCheck.timeMax)
+        let cluster = own.filter { $0.hasPrefix("MUSTER_CLUSTER=") }
+        let variables = HookCall.of(check, data: data) + cluster + extra
+        let (end, errors) = await run(program, variables, [], limit: limit) { line in
+            lines.withLock { $0.append(line) }
+            return false
+        }
+        do throws(LocalProblem) {
+            let output = lines.withLock { $0.joined(separator: "\n") }
+            return try StopCheck.answer(end, output: output, errors: errors, limit: limit)
+        } catch {
+            throw LocalProblem("the hook \(StopCheck.name) \(error)")
+        }
+    }
+
     // MARK: Carrying out
 
     /// As `Executor` has it.
@@ -250,13 +292,13 @@ package struct HookExecutor: Executor {
 
     private func run(
         _ program: String, _ variables: [String], _ input: [UInt8], isCopy: Bool = false,
-        onLine: @escaping @Sendable (String) -> Bool
+        limit: Duration? = nil, onLine: @escaping @Sendable (String) -> Bool
     ) async -> (HookRun.End, String) {
         // A copy may take long. A stopping agent does not wait for it.
         let isCancelled = Latch()
         let work = HookRun(
             program: program, environment: variables,
-            input: input, timeMax: timeMax, isCopy: isCopy, copyMax: copyMax,
+            input: input, timeMax: limit ?? timeMax, isCopy: isCopy, copyMax: copyMax,
             isAbandoned: { isCancelled.isOpen }, onLine: onLine)
         return await withTaskCancellationHandler {
             await BlockingThread.run(work.run)

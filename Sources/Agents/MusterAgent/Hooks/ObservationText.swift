@@ -21,7 +21,9 @@ struct ObservationText {
         "version":{"term":"7","index":"1203"},"commit":"91007","firstIndex":"1",\
         "members":[{"node":"n1","store":"00000000000000000000000000000001","role":"voter",\
         "match":"91007","contactAge":"0"}]}}],\
-        "id":"3","protected":[{"name":"orders","needed":1,"members":[{"id":"3","current":true}]}]}
+        "id":"3","serverStart":"4711",\
+        "protected":[{"name":"orders","needed":1,"kind":"stream","storage":"disk",\
+        "belongsToEngine":false,"members":[{"id":"3","current":true}]}]}
         """
 
     /// - Throws: what is wrong, as a part of a sentence after the program's name.
@@ -71,7 +73,7 @@ struct ObservationText {
 
     private static let names = [
         "blank", "engine", "member", "warnings", "list", "groups", "space", "sizes", "copies", "id",
-        "protected",
+        "protected", "serverStart",
     ]
 
     /// A correct member for the place of an error: the innermost one that the example has.

@@ -72,10 +72,13 @@ struct StatedObservation {
         }
         seen.protected = protected?.map { group in
             let members = named(group.members).map(\.seen)
-            return ProtectedGroups(
+            var found = ProtectedGroups(
                 group.name, copies: members.filter { $0.isCurrent != false }.map(\.member.node),
                 behind: members.filter { $0.isCurrent == false }.map(\.member.node),
                 needed: group.needed.map { max(1, $0) })
+            (found.kind, found.storage) = (group.kind.cut(toBytes: 100), group.storage)
+            found.belongsToEngine = group.belongsToEngine
+            return found
         }
         return seen
     }

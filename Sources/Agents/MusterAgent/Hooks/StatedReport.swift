@@ -121,6 +121,9 @@ struct StatedProtection: WireObject {
     var name = ""
     var members: [StatedMember] = []
     var needed: UInt32?
+    var kind = ""
+    var storage: ProtectedGroups.Storage?
+    var belongsToEngine = false
 
     static var zero: Self { Self() }
 
@@ -128,5 +131,9 @@ struct StatedProtection: WireObject {
         try field("name", &name, "Its name for people.")
         try field("members", &members, "The members with a copy.")
         try field("needed", &needed, "How many copies must work; absent: a majority.")
+        try field("kind", &kind, default: "", "What the engine calls such a group.")
+        try field("storage", &storage, "Where the copies are kept.")
+        try field(
+            "belongsToEngine", &belongsToEngine, default: false, "Whether the engine needs it.")
     }
 }

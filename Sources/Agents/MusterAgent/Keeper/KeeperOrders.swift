@@ -41,7 +41,8 @@ package struct KeeperOrders: ServerControl {
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
 
     /// As `ServerControl` has it.
-    package func carryOut(_ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void) async
+    package func carryOutHere(_ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void)
+        async
         -> CommandOutcome
     {
         switch work.command.action {

@@ -16,7 +16,7 @@ extension ServerControl {
             if try await BlockingThread.run(folder.holdsNoData) == false,
                 await isRunning() || restartsServer
             {
-                let outcome = await carryOut(stopping) { _ in }
+                let outcome = await carryOutHere(stopping) { _ in }
                 guard case .succeeded = outcome else { return outcome }
             }
             told = try await BlockingThread.run { () throws(LocalProblem) in
@@ -25,7 +25,7 @@ extension ServerControl {
         } catch {
             return .failed(.failed, "the data cannot be cleared: \(error)")
         }
-        let outcome = await carryOut(clearing) { _ in }
+        let outcome = await carryOutHere(clearing) { _ in }
         switch outcome {
         case .failed(let failure, _) where failure.code == .unsupported: break
         case .succeeded: break

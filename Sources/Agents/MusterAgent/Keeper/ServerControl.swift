@@ -12,7 +12,7 @@ package protocol ServerControl: Sendable {
     func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem]
 
     /// Carries out `startMember`, `stopMember` or `prepareNode`.
-    func carryOut(_ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void) async
+    func carryOutHere(_ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void) async
         -> CommandOutcome
 
     /// Whether a server that does not run may start at any moment, unless it was stopped.

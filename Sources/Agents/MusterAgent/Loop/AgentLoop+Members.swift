@@ -22,7 +22,14 @@ extension AgentLoop {
         var ids = SortedMap<NodeID, [Inventory.MemberID]>()
         for (node, record) in roster { ids[node] = record.inventory?.ids }
         let removed = roster.filter { $0.value.membership == .removed }.map(\.key)
-        return Surroundings(own: identity, members: addresses(of: nil), ids: ids, removed: removed)
+        var serving = SortedMap<NodeID, StoreID>()
+        for (node, record) in roster
+        where record.liveness == .up && !record.problems.contains(where: \.code.isAgainstServer) {
+            serving[node] = record.store
+        }
+        return Surroundings(
+            own: identity, members: addresses(of: nil), ids: ids, removed: removed, serving: serving
+        )
     }
 
     /// Reads the members view: the addresses of other nodes, and whether a newer process of this

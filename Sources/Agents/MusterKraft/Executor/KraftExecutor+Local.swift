@@ -57,7 +57,7 @@ extension KraftExecutor {
             // Kafka gives its log to any observer, and a vote only when it is up to date.
             return .succeeded(detail: "it joins with its data, and no file was changed")
         }
-        if isStop { return await hooks.carryOut(work) { _ in } }
+        if isStop { return await hooks.carryOutHere(work) { _ in } }
         return await clear(work, disk, hooks, isRunning: isRunning)
     }
 
@@ -74,7 +74,7 @@ extension KraftExecutor {
             } catch {
                 return .failed(.failed, error.description)
             }
-            let outcome = await hooks.carryOut(work) { _ in }
+            let outcome = await hooks.carryOutHere(work) { _ in }
             guard case .succeeded = outcome else { return outcome }
         }
         let end = ContinuousClock.now + options.startLimit

@@ -68,7 +68,7 @@ extension RabbitExecutor {
             } catch {
                 return .failed(.failed, "nobody knows which queues need the broker: \(error)")
             }
-            let outcome = await hooks.carryOut(work) { _ in }
+            let outcome = await hooks.carryOutHere(work) { _ in }
             guard case .failed(let failure, _) = outcome, failure.code == .unsupported else {
                 return outcome
             }

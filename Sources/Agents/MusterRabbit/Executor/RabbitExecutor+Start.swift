@@ -37,7 +37,7 @@ extension RabbitExecutor {
                 try await replaceDisk(at: other.node, isRunning: sight != nil)
             }
             if sight == nil, let hooks {
-                let outcome = await hooks.carryOut(work) { _ in }
+                let outcome = await hooks.carryOutHere(work) { _ in }
                 guard case .succeeded = outcome else { return outcome }
             }
             guard let sight = await waitForBroker() else {

@@ -259,7 +259,11 @@ enum AgentCommand {
                 throw CommandError(error, "the hooks cannot be used")
             }
         }
-        if let engine { return engine.executor(hooks, of: node, in: cluster) }
+        if let engine {
+            let make = engine.executor(hooks, of: node, in: cluster)
+            guard let hooks else { return make }
+            return { HookedEngine(make($0, $1), hooks: hooks) }
+        }
         guard let hooks else {
             throw CommandError.usage(
                 "neither --hooks nor \(EngineChoice.names) is given",

@@ -41,6 +41,20 @@ struct HookBench: Sendable {
         of subject: CheckedNode, on node: CheckedNode, members: [CheckedNode],
         killedAfter: Duration? = nil
     ) async throws(LocalProblem) -> HookTrial? {
+        let work = work(action, in: group, of: subject, on: node, members: members)
+        guard
+            let call = try HookCall(
+                work, in: hooks, data: node.data, view: group?.view, as: hook)
+        else { return nil }
+        return await run(
+            hook ?? action.name, call.program, call.variables + HookCall.own(node.address),
+            call.input, killedAfter: killedAfter)
+    }
+
+    private func work(
+        _ action: Command.Action, in group: GroupReport?, of subject: CheckedNode,
+        on node: CheckedNode, members: [CheckedNode]
+    ) -> Work {
         let executor = NodeIdentity(node: node.name, store: node.store, start: Incarnation(1))
         let id = CommandID(
             sequence: SequenceNumber(Self.next()), index: 0, prefix: .random(in: 0 ... .max))
@@ -51,13 +65,24 @@ struct HookBench: Sendable {
         var work = Work(cluster: Self.cluster, id: id, command: command, address: subject.address)
         work.memberID = ids[subject.name]?.first?.id
         for member in members { work.members[member.name] = member.address }
-        guard
-            let call = try HookCall(
-                work, in: hooks, data: node.data, view: group?.view, as: hook)
-        else { return nil }
-        return await run(
-            hook ?? action.name, call.program, call.variables + HookCall.own(node.address),
-            call.input, killedAfter: killedAfter)
+        return work
+    }
+
+    /// Runs the program `checkStop`.
+    ///
+    /// - Parameter action: the command that makes the server go; nil for a restart.
+    func checkStop(
+        _ program: String, _ action: Command.Action?, in group: GroupReport?,
+        of subject: CheckedNode, on node: CheckedNode, members: [CheckedNode]
+    ) async -> HookTrial {
+        let command = action.map { work($0, in: group, of: subject, on: node, members: members) }
+        let check = StopCheck(
+            outage: PlannedOutage(of: subject.name, by: command),
+            known: surroundings(of: node, among: members))
+        let variables =
+            HookCall.of(check, data: node.data) + ["MUSTER_CLUSTER=\(Self.cluster)"]
+            + HookCall.own(node.address)
+        return await run(StopCheck.name, program, variables, [], killedAfter: nil)
     }
 
     /// Runs the program `observe`.
@@ -91,6 +116,7 @@ struct HookBench: Sendable {
         let progress = Mutex(HookProgress())
         let start = ContinuousClock.now
         let isCopy = hook == "syncGroup"
+        let limit = hook == StopCheck.name ? min(limit, StopCheck.timeMax) : limit
         let isCancelled = Latch()
         let run = HookRun(
             program: program, environment: variables, input: input, timeMax: limit, isCopy: isCopy,

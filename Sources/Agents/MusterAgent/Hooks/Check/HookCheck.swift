@@ -74,6 +74,7 @@ package struct HookCheck: Sendable {
                 try await join(isInterrupted)
                 if !isInterrupted {
                     try await changeRoles()
+                    try await askAboutHarmlessStops()
                     try await refuseMember()
                 }
                 try await leave(isInterrupted)
@@ -111,6 +112,7 @@ package struct HookCheck: Sendable {
         if able.learnersMax > 0 { names.append("promoteMember") }
         if able.demote { names.append("demoteMember") }
         if able.transfer { names.append("transferLeadership") }
+        if used.contains(StopCheck.name) { names.append(StopCheck.name) }
         return names + ["removeMember", "stopMember", "prepareNode"]
     }
 
