@@ -17,7 +17,12 @@ from typing import Any, NoReturn
 
 Json = dict[str, Any]
 UNKNOWN, UNSUPPORTED, TRY_AGAIN, REFUSED = 1, 69, 75, 78
+# For checkStop: the server is down or cut off.
+UNAVAILABLE = 69
 ACTION = os.environ.get("MUSTER_ACTION", "observe")
+# For checkStop: "restart", or the command that makes the server go.
+STOP = os.environ.get("MUSTER_STOP", "")
+IS_RESTART = STOP == "restart"
 NODE = os.environ["MUSTER_NODE"]
 OWN = os.environ.get("MUSTER_OWN_ADDRESS", "")
 MEMBERS: dict[str, str] = json.loads(os.environ.get("MUSTER_MEMBERS", "{}"))

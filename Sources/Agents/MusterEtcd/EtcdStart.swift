@@ -78,7 +78,7 @@ extension EtcdStart: WireObject {
     package static var zero: Self { Self(boot: "", began: 0, booted: 0, stated: 0) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
-        try field("boot", &boot, "Tells this boot of the machine from others.")
+        try field("boot", &boot, "Differs after each start of the machine.")
         try field("began", &began, "When the process began, by etcd's metric.")
         try field("booted", &booted, "When the machine booted, by the same clock.")
         try field("stated", &stated, "The number that stands for this start.")

@@ -108,8 +108,8 @@ class Nats(Engine):
                 return answer
         raise ConnectionError("closed")
 
-    def prepare(self, client, name="orders", replicas=3):
-        return self.ask(client, f"$JS.API.STREAM.CREATE.{name}", {"name": name, "subjects": [name], "num_replicas": replicas})
+    def prepare(self, client, name="orders", replicas=3, **more):
+        return self.ask(client, f"$JS.API.STREAM.CREATE.{name}", {"name": name, "subjects": [name], "num_replicas": replicas, **more})
 
     def write(self, client, text):
         self.ask(client, "orders", text)

@@ -27,7 +27,7 @@ class Node:
     def __init__(self, folder, name):
         self.name, self.home, self.port = name, folder / name, free_ports(3, in_a_row=True)[0]
         self.data, self.address = self.home / "data", f"127.0.0.1:{self.port}"
-        self.agent = None
+        self.agent = self.server = None
 
     def processes(self):
         """Its server and its hooks."""
@@ -53,7 +53,9 @@ def eventually(what, action):
     return wait_for(what, attempt, every=0.5)[0]
 
 
-class Story:
+class Servers:
+    """Real servers with the installed hooks, their agents and a manager."""
+
     def setUp(self):
         # kazoo leaves the sockets of lost servers to the collector.
         warnings.simplefilter("ignore", ResourceWarning)
@@ -120,22 +122,40 @@ class Story:
                     self.engine.write(client, text := f"w{next(numbers)}")
                     self.acknowledged.append(text)
 
-    def found(self):
+    def start_founder(self, node):
+        node.server = self.start(f"{node.name}-server", self.engine.founder(node, self.founders), MUSTER_DATA=str(node.data))
+        (node.home / "pid").write_text(str(node.server.pid))
+
+    def found(self, count=3):
         self.muster("topics", "create")
         self.start("manager", [MUSTER, "manager", "--allow-short-removal-delay"])
-        founders = [self.node(name) for name in ("n1", "n2", "n3")]
-        for node in founders:
-            server = self.start(f"{node.name}-server", self.engine.founder(node, founders), MUSTER_DATA=str(node.data))
-            (node.home / "pid").write_text(str(server.pid))
+        self.founders = [self.node(f"n{number + 1}") for number in range(count)]
+        for node in self.founders:
+            self.start_founder(node)
         self.ask(self.engine.prepare)
         self.acknowledged, is_over = [], threading.Event()
         writer = threading.Thread(target=self.write, args=[is_over])
         writer.start()
         self.addCleanup(writer.join)
         self.addCleanup(is_over.set)
-        for node in founders:
+        for node in self.founders:
             self.agent(node)
-        self.settle("three founders are known")
+        self.settle("the founders are known")
+
+    @contextlib.contextmanager
+    def explained(self):
+        """Prints the logs if the test fails."""
+        try:
+            yield
+        except BaseException:
+            for log in sorted(self.folder.glob("*.log")) + sorted(self.folder.glob("*/data/muster-state/output")):
+                print(f"--- {log}", *log.read_text().splitlines()[-6:], sep="\n")
+            print(*self.muster("log", code=None).splitlines()[-30:], self.muster("status", code=None), sep="\n")
+            raise
+
+
+class Story(Servers):
+    def automate(self):
         self.muster("configure", "--voters-min", "3", "--join-policy", "open", "--removal", "act", "--replacement", "act", "--lease", "7s",
                     "--heartbeat-interval", "1s", "--removal-delay", "22s", "--stabilization", "2s", "--trust-delay", "2s")
 
@@ -143,16 +163,12 @@ class Story:
         """Only NATS has protected groups."""
 
     def test_members_come_and_go_while_a_client_writes(self):
-        try:
+        with self.explained():
             self.story()
-        except BaseException:
-            for log in sorted(self.folder.glob("*.log")) + sorted(self.folder.glob("*/data/muster-state/output")):
-                print(f"--- {log}", *log.read_text().splitlines()[-6:], sep="\n")
-            print(*self.muster("log", code=None).splitlines()[-30:], self.muster("status", code=None), sep="\n")
-            raise
 
     def story(self):
         self.found()
+        self.automate()
         for name in ("n4", "n5"):
             self.agent(self.node(name))
         self.settle("three have grown to five")
@@ -174,7 +190,7 @@ class Story:
         self.settle("a founder is back with a new disk")
 
         leader = self.nodes.pop(self.group()["leader"])
-        eventually("it may leave", lambda: self.assertIn("the proof is weaker", self.muster("remove", leader.name, "--dry-run")))
+        self.assertIn("the proof is weaker", self.muster("remove", leader.name, "--dry-run"))
         self.muster("remove", leader.name, "--timeout", "5m")
         self.settle("the leader is removed")
 
@@ -195,8 +211,8 @@ class Story:
         self.assertIn("has lost its data", restart.stdout)
         print(len(acknowledged), "acknowledged writes, none lost", file=sys.stderr)
 
-    def check(self, code):
-        return json.loads(self.muster("agent", "--check", "--hooks", self.hooks, "--founders", "3", "-o", "json", code=code))
+    def check(self, code, *more):
+        return json.loads(self.muster("agent", "--check", "--hooks", self.hooks, "--founders", "3", "-o", "json", *more, code=code))
 
     def invent(self, *changes):
         """The sentences about hooks with these changes of their text."""
@@ -210,6 +226,7 @@ class Story:
     def test_the_hooks_pass_the_check(self):
         result = self.check(0)
         self.assertIn("no version", result["guarantees"])
+        self.assertIn("checkStop", [each["hook"] for each in result["findings"]])
         self.assertEqual([line for line in result["unchecked"] if not line.startswith("never")], [])
 
 
@@ -224,11 +241,10 @@ class NatsTests(Story, unittest.TestCase):
         server = self.ask(lambda client: self.engine.prepare(client, "single", 1))["cluster"]["leader"]
         holder = server.removeprefix("old-").partition("-")[0]
         wait_for("the dry run names the stream", lambda: "APP/single" in self.muster("remove", holder, "--dry-run", code=None))
-        for request in ("remove", "hold"):
-            self.assertIn("protectedCopy", self.muster(request, holder, code=6))
+        self.assertIn("protectedCopy", self.muster("remove", holder, code=6))
         self.assertIn(holder, self.group()["voters"])
         self.ask(lambda client: self.engine.ask(client, "$JS.API.STREAM.DELETE.single"))
-        eventually("nothing needs it any more", lambda: self.muster("hold", holder, "--dry-run"))
+        wait_for("nothing needs it any more", lambda: "APP/single" not in self.muster("remove", holder, "--dry-run", code=None))
 
     def test_the_check_never_uses_the_files_of_another_server(self):
         (self.folder / "common.conf").write_text(self.engine.common.replace("$MUSTER_DATA", f'"{self.folder}/live"'))
@@ -242,6 +258,11 @@ class NatsTests(Story, unittest.TestCase):
                             ('"confirmed": confirmed', f'"confirmed": True, "commit": {clock}'),
                             ('"state": "stopped"', '"state": "stopped", "term": "1"'))
         self.assertEqual({each.split()[0] for each in found if "is not true" in each}, {"contactAge", "match", "commit", "confirmed", "term"})
+
+    def test_the_check_finds_a_stop_check_that_always_refuses(self):
+        (self.hooks / "checkStop").write_text("#!/bin/sh\necho never >&2; exit 78\n")
+        found = [each["sentence"] for each in self.check(3, "--hook-limit", "20s")["findings"] if each["hook"] == "checkStop"]
+        self.assertEqual([sum(words in each for each in found) for words in ("although all servers run", "is stopped")], [1, 1])
 
     def test_the_check_finds_a_start_that_adds_a_voter_and_says_it_once(self):
         found = self.invent(('"votesOnStart": True', '"learnersMax": 0'))

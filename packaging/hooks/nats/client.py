@@ -2,6 +2,7 @@
 import json
 import secrets
 import socket
+from collections.abc import Iterator
 
 from server import SETTINGS, Json, split, tls
 
@@ -14,21 +15,50 @@ class Client:
             self.socket = context.wrap_socket(self.socket, server_hostname=split(address)[0])
         elif self.info.get("tls_required"):
             raise PermissionError(f"{address} requires TLS; set tls-authority")
-        self.lines = self.socket.makefile("rb")
+        self.received = bytearray()
         login = {"user": SETTINGS["user"], "pass": SETTINGS["password"], "verbose": False, "name": "muster"}
         self.socket.sendall(f"CONNECT {json.dumps(login)}\r\n".encode())
 
     def request(self, subject: str, body: Json) -> Json:
+        for answer in self.answers(subject, body):
+            return answer
+        raise TimeoutError(f"NATS does not answer {subject}")
+
+    def answers(self, subject: str, body: Json) -> Iterator[Json]:
+        """The answers of all servers, until none comes any more."""
         text, inbox = json.dumps(body), secrets.token_hex(8)
         self.socket.sendall(f"SUB _INBOX.{inbox} {inbox}\r\nPUB {subject} _INBOX.{inbox} {len(text)}\r\n{text}\r\n".encode())
-        for line in self.lines:
-            if line.startswith(b"MSG"):
-                return dict(json.loads(self.lines.read(int(line.split()[-1]))))
-            if line.startswith(b"-ERR"):
-                raise PermissionError(f"NATS answers {line.decode().strip()}")
-            if line.startswith(b"PING"):
+        while True:
+            try:
+                line = self.line()
+            except TimeoutError:
+                return
+            if line.startswith("MSG"):
+                payload = self.take(int(line.split()[-1]))
+                # Answers to an earlier request may come late.
+                if line.split()[2] == inbox:
+                    yield dict(json.loads(payload))
+            elif line.startswith("-ERR"):
+                raise PermissionError(f"NATS answers {line}")
+            elif line.startswith("PING"):
                 self.socket.sendall(b"PONG\r\n")
-        raise ConnectionError("NATS has closed the connection")
+
+    def line(self) -> str:
+        while (length := self.received.find(b"\n") + 1) == 0:
+            self.receive()
+        return self.take(length).decode().strip()
+
+    def take(self, count: int) -> bytes:
+        while len(self.received) < count:
+            self.receive()
+        taken = bytes(self.received[:count])
+        del self.received[:count]
+        return taken
+
+    def receive(self) -> None:
+        if not (more := self.socket.recv(1 << 16)):
+            raise ConnectionError("NATS has closed the connection")
+        self.received += more
 
     def state(self, **options: object) -> Json:
         """What this server says of its JetStream."""

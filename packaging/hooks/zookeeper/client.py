@@ -9,8 +9,8 @@ from typing import Any
 from server import SETTINGS, split, tls
 
 
-def status(address: str) -> dict[str, str] | None:
-    """The answer to `srvr`. It is empty without a leader, and None if no server listens."""
+def ask(address: str, word: str) -> list[str] | None:
+    """The lines that answer a command of four letters; None if no server listens."""
     try:
         connection = socket.create_connection(split(address), 2)
     except ConnectionRefusedError:
@@ -18,8 +18,20 @@ def status(address: str) -> dict[str, str] | None:
     if context := tls():
         connection = context.wrap_socket(connection, server_hostname=split(address)[0])
     with connection:
-        connection.sendall(b"srvr")
-        return dict(line.strip().split(": ", 1) for line in connection.makefile() if ": " in line)
+        connection.sendall(word.encode())
+        return [line.strip() for line in connection.makefile()]
+
+
+def status(address: str) -> dict[str, str] | None:
+    """The answer to `srvr`. It is empty without a leader, and None if no server listens."""
+    lines = ask(address, "srvr")
+    return None if lines is None else dict(line.split(": ", 1) for line in lines if ": " in line)
+
+
+def synced_followers(leader: str) -> int | None:
+    """How many voters follow the leader, by its own count; None if its settings do not allow `mntr`."""
+    counts = [line.split()[1] for line in ask(leader, "mntr") or [] if line.startswith("zk_synced_followers\t")]
+    return int(counts[0]) if counts else None
 
 
 def zxid(address: str) -> int:
@@ -56,5 +68,5 @@ def session(address: str) -> Iterator[Any]:
 def listener(address: str) -> int | None:
     """The inode of the socket that listens at the port on this machine. A restart changes it; ZooKeeper itself tells none."""
     rows = [line.split() for table in pathlib.Path("/proc/net").glob("tcp*") for line in table.read_text().splitlines()]
-    inodes = [int(row[9]) for row in rows if row[3] == "0A" and row[1].endswith(f":{split(address)[1]:04X}")]
-    return inodes[0] if len(inodes) == 1 else None
+    inodes = {int(row[9]) for row in rows if row[3] == "0A" and row[1].endswith(f":{split(address)[1]:04X}")}
+    return inodes.pop() if len(inodes) == 1 else None
