@@ -41,6 +41,8 @@ class Controller:
         self.partitions = self.data
         self.settings = kraft.folder / f"{self.name}.properties"
         self.process = None
+        # Further settings.
+        self.more = {}
 
     def configure(self):
         others = [f"ADMIN://{self.admin}"] * self.has_two + [f"PLAINTEXT://{self.broker}"] * self.is_broker
@@ -51,9 +53,9 @@ class Controller:
             "advertised.listeners": ",".join([f"CONTROLLER://{self.advertised}", *others]),
             "controller.listener.names": "CONTROLLER,ADMIN" if self.has_two else "CONTROLLER",
             "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,ADMIN:PLAINTEXT",
-            "controller.quorum.bootstrap.servers": ",".join(each.address for each in self.kraft.controllers),
+            "controller.quorum.bootstrap.servers": ",".join(each.address for each in self.kraft.controllers if not isinstance(each, Broker)),
             "num.network.threads": 2, "num.io.threads": 2, "log.cleaner.dedupe.buffer.size": 2**22,
-            "offsets.topic.replication.factor": 1, "offsets.topic.num.partitions": 1}
+            "offsets.topic.replication.factor": 1, "offsets.topic.num.partitions": 1, **self.more}
         self.settings.write_text("".join(f"{name}={value}\n" for name, value in values.items()))
 
     def formatting(self, *options):
@@ -87,6 +89,15 @@ class Controller:
     def directory_id(self):
         lines = (self.data / "meta.properties").read_text().splitlines()
         return next(line.removeprefix("directory.id=") for line in lines if line.startswith("directory.id="))
+
+
+class Broker(Controller):
+    """A server that is only a broker. It has no agent."""
+
+    def __init__(self, kraft):
+        super().__init__(kraft, len(kraft.controllers) + 1, is_broker=True)
+        kraft.controllers.append(self)
+        self.more = {"process.roles": "broker", "listeners": f"PLAINTEXT://{self.broker}", "advertised.listeners": f"PLAINTEXT://{self.broker}"}
 
 
 class Kraft:

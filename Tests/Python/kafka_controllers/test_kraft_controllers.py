@@ -301,9 +301,6 @@ class ReturnTests(ControllerCase):
         topic = "--bootstrap-server", combined.broker, "--topic", "orders"
         self.kraft.tool("TopicCommand", "--create", *topic)
         self.kraft.tool("ConsoleProducer", "--sync", *topic, given="first\nsecond\n")
-        hold = "hold", combined.name, "--cluster", "kafka", "--dry-run"
-        refusal = f"cannot do without their copy on {combined.name}: orders-0"
-        self.until("the partition is protected", lambda: refusal in self.muster.run(*hold, check=False).stdout)
         before = files()
         store = self.removed(combined)
         self.request("add", combined.name)

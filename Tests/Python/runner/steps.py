@@ -9,6 +9,7 @@ from step import PYTHON, ROOT, Level, Step, ran_tests
 
 STORY = "DevStoryTests"
 ORDINARY_STORES = PYTHON + "agent/test_ordinary_stores.py {muster}"
+ORDINARY_STOPS = PYTHON + "agent/test_ordinary_stops.py {muster}"
 ETCD_STORIES = PYTHON + "etcd/test_etcd_stories.py {muster}"
 # The release build of the step `image`, which contains the Swift runtime.
 RELEASE_BUILD = ".build/image/static/release/muster"
@@ -167,6 +168,7 @@ def of_etcd() -> list[Step]:
 
 def of_kafka() -> list[Step]:
     return [
+        Step("kafka-real-stops", PYTHON + "kafka_controllers/test_kraft_stops.py {muster}", needs=KAFKA, lanes=2),
         Step("kafka-real-controllers", PYTHON + "kafka_controllers/test_kraft_controllers.py {muster}", needs=KAFKA, lanes=2),
         Step("kafka-brokers-killed", PYTHON + "kafka_log/test_brokers.py {muster}", needs=KAFKA, has_long_form=True),
         Step("kafka-installations", PYTHON + "kafka_log/test_installation.py {muster}", needs=KAFKA),
@@ -182,6 +184,8 @@ def of_kafka() -> list[Step]:
         Step("kafka-sharing", PYTHON + "kafka_log/test_sharing.py {muster}", needs=KAFKA, without="killed"),
         Step("kafka-etcd-story", ETCD_STORIES + " two_of_five_are_lost", needs=KAFKA, environment={"MUSTER_TEST_STORY_LOG": "kafka://{kafka}"}),
         Step("kafka-stopped-for-ages", ETCD_STORIES + " the_broker_is_stopped_for_ages", needs=KAFKA),
+        Step("nats-stops", ORDINARY_STOPS + " NatsTests SlowLinkTests"),
+        Step("zookeeper-stops", ORDINARY_STOPS + " ZooKeeperTests"),
         Step("nats", ORDINARY_STORES + " NatsTests"),
         Step("nats-systemd", PYTHON + "agent/test_systemd_nats.py {muster}"),
         Step("zookeeper", ORDINARY_STORES + " ZooKeeperTests"),

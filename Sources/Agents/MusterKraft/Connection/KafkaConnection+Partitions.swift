@@ -2,9 +2,42 @@ internal import MusterModel
 
 // The partitions of a server that is controller and broker. It keeps them when it loses its vote.
 extension KafkaConnection {
+    private static let inSyncMin = "min.insync.replicas"
+    private static let unclean = "unclean.leader.election.enable"
+
     /// The partitions with a replica on a broker, as any broker of its cluster knows them.
-    func partitions(on broker: Int32, of cluster: String) throws(KafkaProblem) -> [ProtectedGroups]
+    func partitions(on broker: Int32, of cluster: String) throws(KafkaProblem) -> [KafkaPartition] {
+        let own = try allPartitions(of: cluster).filter { $0.replicas.contains(broker) }
+        if own.isEmpty { return [] }
+        let topics = Dictionary(grouping: own, by: \.topic)
+        let keys = [Self.inSyncMin, Self.unclean]
+        var found: [KafkaPartition] = []
+        for topic in try settings(keys, of: .topic, named: topics.keys.sorted()) {
+            // It was deleted a moment ago.
+            if topic.code == KafkaError.unknownTopic { continue }
+            let rules = try Self.rules(in: topic)
+            for var partition in topics[topic.name] ?? [] {
+                partition.settings = rules
+                found.append(partition)
+            }
+        }
+        return found
+    }
+
+    /// Nil if the user may not read them.
+    private static func rules(in topic: DescribedSettings) throws(KafkaProblem)
+        -> KafkaPartition.TopicRules?
     {
+        if topic.code == KafkaError.topicNotAuthorized { return nil }
+        if topic.code != KafkaError.none { throw KafkaError.problem(topic.code, topic.message) }
+        guard let count = topic.values[inSyncMin].flatMap({ Int($0) }) else {
+            throw .failed("it tells no \(inSyncMin) of the topic \(topic.name)")
+        }
+        return KafkaPartition.TopicRules(
+            inSyncMin: count, electsUncleanLeaders: topic.values[unclean] == "true")
+    }
+
+    private func allPartitions(of cluster: String) throws(KafkaProblem) -> [KafkaPartition] {
         try abilities.require(.metadata)
         var answer = try call(.metadata) { request in
             // All topics. None is created, and no permissions are listed.
@@ -24,13 +57,11 @@ extension KafkaConnection {
             throw .failed("it belongs to another Kafka cluster")
         }
         let _: Int32 = try answer.number()
-        return try answer.list(Self.readTopic).joined().filter {
-            $0.isOn(KraftSeat.node(of: broker))
-        }
+        return Array(try answer.list(Self.readTopic).joined())
     }
 
     private static func readTopic(_ entry: inout AnswerBytes) throws(KafkaProblem)
-        -> [ProtectedGroups]
+        -> [KafkaPartition]
     {
         let head: (error: Int16, name: String?, id: StoreID, isInternal: Bool) = try (
             entry.number(), entry.text(), entry.directory(), entry.bool()
@@ -44,21 +75,16 @@ extension KafkaConnection {
     }
 
     private static func partition(_ entry: inout AnswerBytes, of topic: String) throws(KafkaProblem)
-        -> ProtectedGroups
+        -> KafkaPartition
     {
-        func nodes() throws(KafkaProblem) -> [NodeID] {
-            try entry.list { id throws(KafkaProblem) in KraftSeat.node(of: try id.number()) }
+        func nodes() throws(KafkaProblem) -> [Int32] {
+            try entry.list { id throws(KafkaProblem) in try id.number() }
         }
         let head: (error: Int16, index: Int32, leader: Int32, epoch: Int32) = try (
             entry.number(), entry.number(), entry.number(), entry.number()
         )
         let (replicas, inSync, _) = try (nodes(), nodes(), nodes())
         try entry.end()
-        // Kafka needs no majority: one of two replicas goes on alone.
-        var group = ProtectedGroups(
-            "\(topic)-\(head.index)", copies: inSync,
-            behind: replicas.filter { !inSync.contains($0) }, needed: replicas.count == 2 ? 1 : nil)
-        group.outlivesRemoval = true
-        return group
+        return KafkaPartition(topic: topic, index: head.index, replicas: replicas, inSync: inSync)
     }
 }

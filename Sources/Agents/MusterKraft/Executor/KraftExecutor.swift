@@ -1,5 +1,5 @@
 package import MusterAgent
-internal import MusterModel
+package import MusterModel
 internal import MusterRuntime
 internal import Synchronization
 
@@ -39,24 +39,42 @@ package final class KraftExecutor: Executor {
         seen.problems += unstamped
         let leads = seen.groups.contains { $0.state == .leader }
         if !leads, let problem = await ownVoteProblem(disk) { seen.problems.append(problem) }
-        await addPartitions(of: disk, to: &seen)
+        if options.broker == nil { seen.protected = [] }
+        guard seen.groups.contains(where: { $0.state != .stopped }) else { return seen }
+        seen.serverStart = await ListeningSocket.identity(
+            host: options.controller.host, port: options.controller.port)
+        // A broker that is cut off from the controllers knows less than the others.
+        if seen.groups.contains(where: { $0.leader != nil }) {
+            await broker(on: disk)?.addPartitions(to: &seen)
+        }
         return seen
     }
 
-    /// While the broker does not answer, its last report stays valid.
-    private func addPartitions(of disk: KraftDisk, to seen: inout NodeObservation) async {
-        guard let broker = options.broker else { return seen.protected = [] }
-        guard seen.groups.contains(where: { $0.state != .stopped }) else { return }
+    /// As `Executor` has it. Kafka has a rule only for partitions. No command harms them, because
+    /// Muster never stops or clears a broker.
+    package func check(_ outage: PlannedOutage) async -> EngineCheck {
+        // The observation reports a disk that cannot be read.
+        guard outage.isRestart, let disk = try? disk() else { return .notOffered }
+        let sight: KraftSight
         do throws(KafkaProblem) {
-            seen.protected = try await client.ask(broker) { connection throws(KafkaProblem) in
-                try connection.partitions(on: disk.id, of: disk.cluster)
-            }
+            sight = try await look(disk)
+        } catch .absent, .silent {
+            return .unavailable("the controller at \(options.controller) does not answer")
         } catch {
-            seen.problems.append(
-                NodeProblem(
-                    .other, "the partitions of the broker are not known: \(error)",
-                    advice: "check --kafka-broker"))
+            return .refused("the controller cannot be asked: \(error)")
         }
+        guard sight.server.isBroker else { return .notOffered }
+        guard let quorum = sight.quorum else {
+            return .unavailable("the server reaches no leader of the controllers")
+        }
+        return await broker(on: disk)?.checkRestart(in: quorum)
+            ?? .refused(
+                "the server is also a broker, and its partitions are not known; give its agent "
+                    + "--kafka-broker")
+    }
+
+    private func broker(on disk: KraftDisk) -> KraftBroker? {
+        options.broker.map { KraftBroker(address: $0, client: client, disk: disk) }
     }
 
     private func observe(_ disk: KraftDisk) async throws(ExecutorProblem) -> NodeObservation {

@@ -3,9 +3,11 @@ internal import MusterModel
 /// The error codes of Kafka's protocol that say something about the controllers.
 enum KafkaError {
     static let none: Int16 = 0
+    static let unknownTopic: Int16 = 3
     static let notLeader: Int16 = 6
     static let timedOut: Int16 = 7
     static let invalidRequest: Int16 = 42
+    static let topicNotAuthorized: Int16 = 29
     static let notAuthorized: Int16 = 31
     static let unsupportedVersion: Int16 = 35
     static let wrongCluster: Int16 = 104

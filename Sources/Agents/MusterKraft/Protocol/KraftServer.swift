@@ -23,27 +23,13 @@ struct KraftServer: Hashable, Sendable {
     private static let places = ["advertised.listeners", "listeners"]
     private static let autoJoin = "controller.quorum.auto.join.enable"
     private static let voters = "controller.quorum.voters"
-    private static let serverType: Int8 = 4
 
     /// - Parameter id: the expected number of the controller.
     init(_ id: Int32, asking connection: KafkaConnection) throws(KafkaProblem) {
-        var answer = try connection.call(.describeConfigs) { request in
-            request.length(1)
-            request.number(Self.serverType)
-            request.text("\(id)")
-            let names = [Self.roles, Self.listeners, Self.autoJoin, Self.voters] + Self.places
-            request.length(names.count)
-            for name in names { request.text(name) }
-            request.end()
-            // Neither synonyms nor descriptions.
-            for _ in 0..<2 { request.bool(false) }
-            request.end()
-        }
-        let _: Int32 = try answer.number()
-        let found = try answer.list { part throws(KafkaProblem) -> [String: String] in
-            try Self.settings(&part, of: id)
-        }
-        let settings = found.first ?? [:]
+        let keys = [Self.roles, Self.listeners, Self.autoJoin, Self.voters] + Self.places
+        let found = try connection.settings(keys, of: .server, named: ["\(id)"]).first
+        if let found { try Self.check(found, of: id) }
+        let settings = found?.values ?? [:]
         func words(_ name: String) -> [String] {
             (settings[name] ?? "").split(separator: ",").map { $0.filter { !$0.isWhitespace } }
         }
@@ -73,11 +59,8 @@ struct KraftServer: Hashable, Sendable {
         }
     }
 
-    private static func settings(
-        _ part: inout AnswerBytes, of id: Int32
-    ) throws(KafkaProblem) -> [String: String] {
-        let code: Int16 = try part.number()
-        let message = try part.text() ?? ""
+    private static func check(_ found: DescribedSettings, of id: Int32) throws(KafkaProblem) {
+        let (code, message) = (found.code, found.message)
         if code == KafkaError.invalidRequest {
             let other = message.firstRange(of: ", expected ").map { found in
                 message[found.upperBound...].prefix { $0.isNumber }
@@ -88,24 +71,5 @@ struct KraftServer: Hashable, Sendable {
                     ?? "this is not the controller \(id): \(message.cut(toBytes: 300))")
         }
         if code != KafkaError.none { throw KafkaError.problem(code, message) }
-        let _: Int8 = try part.number()
-        _ = try part.text()
-        let entries = try part.list { entry throws(KafkaProblem) -> (String, String) in
-            let found = (try entry.text() ?? "", try entry.text() ?? "")
-            // Whether it is read-only, its source, and whether it is secret.
-            for _ in 0..<3 { let _: Int8 = try entry.number() }
-            let _: [Bool] = try entry.list { synonym throws(KafkaProblem) in
-                for _ in 0..<2 { _ = try synonym.text() }
-                let _: Int8 = try synonym.number()
-                try synonym.end()
-                return true
-            }
-            let _: Int8 = try entry.number()
-            _ = try entry.text()
-            try entry.end()
-            return found
-        }
-        try part.end()
-        return Dictionary(entries) { first, _ in first }
     }
 }

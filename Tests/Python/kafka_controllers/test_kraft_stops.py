@@ -1,0 +1,91 @@
+#!/usr/bin/env python3
+"""Tests permits for real servers of Kafka that are controller and broker.
+
+  test_kraft_stops.py MUSTER       MUSTER is the built program; KAFKA_HOME names an unpacked Apache Kafka
+"""
+import pathlib
+import signal
+import sys
+
+import stoppable
+import test_etcd
+import test_kraft_controllers
+from kraft_cluster import Broker
+
+
+class PermitTests(test_kraft_controllers.ControllerCase):
+    def permit(self, server, *more, code=0):
+        done = self.muster.run("hold", server.name, "--until-back", "--timeout", "5m", *more, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def topics(self, *words):
+        return self.kraft.tool("TopicCommand", "--bootstrap-server", self.first.broker, *words)
+
+    def create(self, topic, replicas, *settings):
+        self.topics("--create", "--topic", topic, "--replica-assignment", replicas, *(f"--config={each}" for each in settings))
+
+    def write(self, server, topic):
+        """Fails unless the write is acknowledged with acks=all."""
+        self.kraft.tool("ConsoleProducer", "--sync", "--request-required-acks", "-1", "--bootstrap-server", server.broker, "--topic", topic,
+                        given="written\n")
+
+    def silence(self, server):
+        """For how many milliseconds the server has not read the log of the controllers, by Kafka's own tool."""
+        table = self.kraft.tool("MetadataQuorumCommand", "--bootstrap-controller", self.first.address, "describe", "--replication")
+        fetched = {int(row[0]): int(row[4]) for row in map(str.split, table.splitlines()) if row and row[0].isdigit()}
+        return max(fetched.values()) - fetched.get(server.number, 0)
+
+    def test_a_permit_follows_the_replicas_that_each_topic_needs(self):
+        self.first, second, third = (self.kraft.new(is_broker=True) for _ in range(3))
+        plain = Broker(self.kraft)
+        for each in self.kraft.controllers:
+            # Kafka lists a broker that has failed as in sync for this long.
+            each.more |= {"min.insync.replicas": 2, "broker.session.timeout.ms": 600_000, "replica.lag.time.max.ms": 600_000}
+        plain.format()
+        plain.start()
+        self.form(self.first, second, third, options=lambda each: ["--kafka-broker", each.broker])
+        self.until("all brokers serve", lambda: self.kraft.tool(
+            "BrokerApiVersionsCommand", "--bootstrap-server", self.first.broker).count("(id: ") == 4)
+        self.create("orders", "2:1:4")
+        self.create("logs", "1:2:4", "min.insync.replicas=1")
+        self.create("pair", "1:2")
+        self.create("single", "1")
+        self.write(second, "orders")
+
+        plain.process.send_signal(signal.SIGSTOP)
+        self.until("the leader misses the broker", lambda: self.silence(plain) > 3000)
+        for habit in ([], ["--risk-protected", "--reason", "as always"]):
+            refusal = self.permit(self.first, *habit, code=6)
+            self.assertIn("orders-0", refusal)
+            self.assertNotIn("logs-0", refusal)
+
+        plain.process.send_signal(signal.SIGCONT)
+        self.assertIn("pair-0, single-0 will pause", self.permit(self.first, "--wait"))
+        # Kafka knows nothing of the permit, so only Muster's proof can name the partition.
+        self.assertIn("orders-0", self.permit(second, code=6))
+        self.assertTrue(self.node(self.first)["heldUntil"])
+
+        # The agent does not see the server stopped.
+        self.agents[self.first].send_signal(signal.SIGSTOP)
+        self.addCleanup(self.agents[self.first].send_signal, signal.SIGCONT)
+        self.first.process.terminate()
+        self.first.process.wait()
+        self.write(second, "orders")
+        self.first.start()
+        self.write(self.first, "single")
+        self.agents[self.first].send_signal(signal.SIGCONT)
+        self.until("the permit ends", lambda: not self.node(self.first).get("heldUntil"))
+        self.write(second, "pair")
+
+    def test_a_broker_whose_partitions_are_unknown_gets_no_permit(self):
+        combined, controller, other = self.kraft.new(is_broker=True), self.kraft.new(), self.kraft.new()
+        self.form(combined, controller, other)
+        self.muster.wait("kafka", "group/controllers=healthy")
+        self.assertIn("--kafka-broker", self.permit(combined, code=6))
+        self.permit(controller)
+
+
+if __name__ == "__main__":
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()
