@@ -63,7 +63,8 @@ struct BrokerTests {
 
     /// Carries out a command beside a broker with data. The hooks write their names to the file `ran`.
     private func carryOut(
-        _ action: Command.Action, _ broker: FakeBroker, wipes: Bool = false
+        _ action: Command.Action, _ broker: FakeBroker, wipes: Bool = false,
+        risks: AcceptedRisks = AcceptedRisks()
     ) async throws -> (outcome: CommandOutcome, ran: String) {
         let files = FileManager.default
         let (data, ran) = (broker.folder + "/data", broker.folder + "/ran")
@@ -88,7 +89,7 @@ struct BrokerTests {
         var command = Command(
             action: action, group: nil, node: node, store: identity.store, executor: identity,
             require: nil, notAfter: .zero, attempt: 1)
-        command.wipes = wipes
+        (command.wipes, command.risks) = (wipes, risks)
         let id = CommandID(sequence: SequenceNumber(7), index: 0, prefix: 7)
         let hooks = HookExecutor(folder: try HookFolder(broker.folder), data: folder.path)
         let outcome = await RabbitExecutor(options: options, folder: folder, hooks: hooks)
@@ -133,12 +134,54 @@ struct BrokerTests {
         let store = #"cluster_nodes(all) -> [node(), r2@localhost, r3@localhost]. dir() -> "."."#
         try await FakeBroker.with(more: ["rabbit_mnesia": store]) { broker in
             for action in [Command.Action.stopMember, .prepareNode] {
-                let (outcome, ran) = try await carryOut(action, broker, wipes: true)
+                let (outcome, ran) = try await carryOut(
+                    action, broker, wipes: true, risks: AcceptedRisks(overridesProtection: true))
                 guard case .failed(_, let reason) = outcome else {
                     return #expect(Bool(false), "\(outcome)")
                 }
-                #expect(reason.contains("no majority of its 3 brokers") && ran.isEmpty)
+                #expect(reason.contains("the metadata store would lose its majority"))
+                #expect(ran.isEmpty)
             }
+        }
+    }
+
+    /// RabbitMQ's check as a module whose list has this body.
+    private static func check(_ body: String) -> [String: String] {
+        ["rabbit_upgrade_preparation": "list_with_minimum_quorum_for_cli() -> \(body)."]
+    }
+
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `a broker that a stream needs is cleared only if the request names the stream`()
+        async throws
+    {
+        let objection = """
+            [#{<<"name">> => <<"events">>, <<"virtual_host">> => <<"/">>,
+               <<"readable_name">> => <<"queue 'events' in vhost '/'">>,
+               <<"type">> => rabbit_stream_queue}]
+            """
+        let stream = #"[{<<"events">>, rabbit_stream_queue, none}]"#
+        try await FakeBroker.with(queues: stream, more: Self.check(objection)) { broker in
+            let habit = try await carryOut(
+                .prepareNode, broker, wipes: true, risks: AcceptedRisks(overridesProtection: true))
+            guard case .failed(_, let reason) = habit.outcome else {
+                return #expect(Bool(false), "\(habit)")
+            }
+            #expect(reason.contains("the stream events would lose its majority"))
+            #expect(habit.ran.isEmpty)
+            let named = try await carryOut(
+                .prepareNode, broker, wipes: true, risks: AcceptedRisks(groups: ["events"]))
+            #expect(named.ran == "stopMember quorum\nprepareNode\n", "\(named)")
+        }
+    }
+
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `a broker whose check fails is not stopped, whatever the request accepts`() async throws {
+        try await FakeBroker.with(more: Self.check("error(broken)")) { broker in
+            let stop = try await carryOut(.stopMember, broker, risks: AcceptedRisks(groups: ["*"]))
+            guard case .failed(_, let reason) = stop.outcome else {
+                return #expect(Bool(false), "\(stop)")
+            }
+            #expect(reason.contains("RabbitMQ's check has no result: broken") && stop.ran.isEmpty)
         }
     }
 
@@ -165,7 +208,7 @@ struct BrokerTests {
             .tuple([
                 .atom("false"), .atom("true"), .text("disk"), .text("cluster"),
                 .list(nodes.map { .text($0) }), nothing, nothing, nothing, nothing, nothing,
-                .atom("false"), nothing,
+                .atom("false"), nothing, nothing, nothing,
             ]))
     }
 

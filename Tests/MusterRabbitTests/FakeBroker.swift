@@ -72,7 +72,8 @@ struct FakeBroker {
 
     private static func modules(isStarted: Bool, queues: String) -> [String: String] {
         [
-            "rabbit": "is_booted() -> \(isStarted).",
+            "rabbit": "is_booted() -> \(isStarted). is_running() -> is_booted().",
+            "rabbit_quorum_queue": "list_with_minimum_quorum() -> [].",
             "rabbit_runtime_parameters": "list_global() -> [].",
             "rabbit_mnesia": #"cluster_nodes(all) -> [node()]. dir() -> "."."#,
             "rabbit_alarm": "get_local_alarms(_) -> [].",
@@ -89,7 +90,9 @@ struct FakeBroker {
             get_name({Name, _, _}) -> {resource, <<"/">>, queue, Name}.
             get_type({_, Type, _}) -> Type.
             get_pid({_, _, Process}) -> Process.
+            get_type_state({_, rabbit_stream_queue, _}) -> #{nodes => [node(), r2@a, r3@a]};
             get_type_state(_) -> #{}.
+            get_options(_) -> #{}.
             is_durable(_) -> true.
             get_exclusive_owner(_) -> none.
             """,

@@ -14,8 +14,8 @@ JARGON = re.compile(r"(?<![-`_/.\"\w])(store|boot|sagas?|seats?|floor|tombstoned
 INTERPOLATION = re.compile(r"(?<=\\)\((?:[^()]|\([^()]*\))*\)")
 # Schemas, statements of SQL and the checks of invariants are for programmers. The glossary explains the words.
 TECHNICAL = re.compile(r".*/(MusterWire/|MusterSimulation/|LeaseRows|LogSchema|AsideFolder|Glossary\+Rows|\w+\+\w*Invariants)")
-# The word is the name of a JSON value or a key here, or a verb.
-OTHER_MEANINGS = re.compile(r"the mode; standalone|disk \(store\)|--member: store|agents store ")
+# The word is the name of a JSON value or a key here, a verb, or a term of RabbitMQ.
+OTHER_MEANINGS = re.compile(r"the mode; standalone|disk \(store\)|--member: store|agents store |metadata store")
 
 
 def prose(page: File) -> list[str]:

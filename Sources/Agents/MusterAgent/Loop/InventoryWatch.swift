@@ -75,10 +75,12 @@ struct InventoryWatch: Sendable {
     }
 
     /// One entry for all groups with the same copies. Those that do not fit count as one group on all their
-    /// nodes, which can spare no more nodes than any of them.
+    /// nodes, which can spare no more nodes than any of them. The engine's own groups always fit.
     private static func summary(of groups: [ProtectedGroups]) -> [ProtectedGroups] {
-        let all = Dictionary(grouping: groups, by: \.shape).values.map(joined)
+        let weakestFirst = Dictionary(grouping: groups, by: \.shape).values.map(joined)
             .sorted { ($0.spare, $0.names[0]) < ($1.spare, $1.names[0]) }
+        let all =
+            weakestFirst.filter(\.belongsToEngine) + weakestFirst.filter { !$0.belongsToEngine }
         var room = bytesMax
         let fitting = all.prefix { each in
             let texts = each.names + (each.copies + each.behind).map(\.text)

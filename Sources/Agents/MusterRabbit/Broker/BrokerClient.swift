@@ -27,6 +27,8 @@ final class BrokerClient: Sendable {
     private static let gathering = Duration.milliseconds(10)
     /// A frozen broker elsewhere delays some answers by seconds.
     private static let limit = Duration.seconds(30)
+    /// It is shorter than `limit`, so that a check that hangs can be told from a broker that hangs.
+    private static let checkLimit = Duration.seconds(15)
 
     init(_ node: NodeID, _ runtime: ErlangRuntime, cookie: ErlangCookie) {
         self.node = node.text
@@ -39,6 +41,16 @@ final class BrokerClient: Sendable {
             "observe", .integer(Int64(Self.limit / .milliseconds(1))))
         if answer == .atom("stopped") { throw .starting("RabbitMQ is not started completely") }
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
+    }
+
+    /// Asks RabbitMQ's own check about the stop of this broker.
+    func check() async throws(ErlangProblem) -> BrokerCheck {
+        let answer = try await call("check", .integer(Int64(Self.checkLimit / .milliseconds(1))))
+        if answer == .atom("stopped") { throw .starting("RabbitMQ is not started completely") }
+        if case .tuple(let fields) = answer, fields.count == 2, fields[0] == .atom("failed") {
+            throw .failed(fields[1].sentence)
+        }
+        return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerCheck(answer) }
     }
 
     /// A number that differs after each start of the broker.
@@ -133,16 +145,22 @@ final class BrokerClient: Sendable {
         let lost = ErlangTerm.atom(isLost ? "true" : "false")
         let answer = try await call("forget", .tuple([.text(node.text), lost]))
         if answer == .atom("has_members") { return false }
-        try check(answer)
+        try expectSuccess(answer)
         return true
     }
 
     /// Lets this broker join the cluster of another one, unless it is in a cluster.
     func join(_ node: NodeID) async throws(ErlangProblem) {
-        try check(try await call("join", .text(node.text), limit: .seconds(120)))
+        try expectSuccess(try await call("join", .text(node.text), limit: .seconds(120)))
     }
 
-    private func check(_ answer: ErlangTerm) throws(ErlangProblem) {
+    /// Makes this broker a working member of the stream coordinator, if there is one. If that fails,
+    /// the observations show it.
+    func joinStreamCoordinator() async throws(ErlangProblem) {
+        _ = try await call("join_coordinator", .list([]))
+    }
+
+    private func expectSuccess(_ answer: ErlangTerm) throws(ErlangProblem) {
         switch answer {
         case .atom("ok"): return
         case .atom("has_queues"): throw .failed("it has queues")

@@ -24,12 +24,22 @@ extension BrokerModule {
           end;
         lagging(_, _) -> [].
 
-        %% A durable classic queue on this broker is reported like a stream with one replica. An exclusive
-        %% one ends with its connection anyway.
+        %% The classic queues on this broker. An exclusive queue ends with its connection anyway, and so
+        %% does one that is neither durable nor kept without consumers: clients use both for replies.
         classics(All) ->
-          [{VHost, Name, [node()], undefined, []} || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue,
-            needs(Q, node()), amqqueue:is_durable(Q), amqqueue:get_exclusive_owner(Q) =:= none,
-            {VHost, Name} <- [name(Q)]].
+          [classic(Q) || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue, needs(Q, node()),
+            amqqueue:get_exclusive_owner(Q) =:= none,
+            amqqueue:is_durable(Q) orelse not amqqueue:is_auto_delete(Q)].
+
+        classic(Q) ->
+          {VHost, Name} = name(Q),
+          case amqqueue:is_durable(Q) of
+            true -> {durable, VHost, Name, [node()]};
+            false -> {transient, VHost, Name, [node() | mirrors(Q)]}
+          end.
+
+        %% Only releases before 4.0 have mirrors.
+        mirrors(Q) -> try [node(Pid) || Pid <- amqqueue:get_sync_slave_pids(Q)] catch _:_ -> [] end.
 
         %% Deletes the replicas of a broker in the streams that have a majority without it. That majority
         %% has every confirmed message. The result is whether all of these replicas are gone.
@@ -59,9 +69,12 @@ extension BrokerModule {
             _ -> not IsThere
           end.
 
-        %% Without this function, or if it fails, the coordinator notices the removal by itself later.
+        %% Early releases lack the first function. If both fail, the coordinator notices the removal later.
         leave_coordinator(Node) ->
-          catch erpc:call(node(), rabbit_stream_coordinator, forget_node, [Node], 2000).
+          within(2000, timeout, fun() ->
+            catch rabbit_stream_coordinator:forget_node(Node),
+            resize_coordinator([{rabbit_stream_coordinator, node()}])
+          end).
 
         """#
 }

@@ -8,13 +8,14 @@
 /// would take twenty times the processor time.
 package enum BrokerModule {
     /// Its name is set when it is loaded.
-    package static let text = observation + marks + changes + brokers + streams + sizes + common
+    package static let text =
+        observation + marks + changes + brokers + streams + ownGroups + check + sizes + common
 
-    /// `observe`: the broker, and all quorum queues with a member on it. Of each other node, only its
-    /// own broker is asked, because a frozen one delays every answer.
+    /// `observe`: the broker, and all quorum queues with a member on it. Other brokers are not asked
+    /// about their queues, because a frozen one would delay every answer.
     private static let observation = #"""
         -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
-          forget/1, join/1, sizes/1]).
+          forget/1, join/1, join_coordinator/1, check/1, sizes/1]).
 
         %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
         %% pile up, and none would end in time.
@@ -51,7 +52,8 @@ package enum BrokerModule {
             has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
             nodes(), partitions(), records(Globals), alarms(),
             [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
-            is_in_maintenance(node()), [stream(Q) || Q <- All, is_stream(Q)] ++ classics(All)}.
+            is_in_maintenance(node()), [stream(Q) || Q <- All, is_stream(Q)], classics(All),
+            own_groups(nodes_known())}.
 
         %% Without these functions, a queue would only seem to have no majority, or to refuse each change.
         check_release() ->
@@ -286,10 +288,19 @@ package enum BrokerModule {
           end || Item <- List],
           [receive {Tag, Result} -> Result end || Tag <- Tags].
 
+        %% The result of a function, or Late if it takes too long. Even sending to a frozen broker can block.
+        within(Limit, Late, Do) ->
+          {Pid, Ref} = spawn_monitor(fun() -> exit({done, catch Do()}) end),
+          receive {'DOWN', Ref, _, _, {done, Result}} -> Result
+          after Limit -> demonitor(Ref, [flush]), exit(Pid, kill), Late
+          end.
+
+        %% RabbitMQ 4.3 refuses a function, and the earliest releases know nothing else.
+        harmless_query() -> case is_new() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end.
+
         %% Whether these members are the leaders that a majority follows.
         confirm(Ids) ->
-          %% RabbitMQ 4.3 refuses a function, and the earliest releases know nothing else.
-          Query = case is_new() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end,
+          Query = harmless_query(),
           each(fun(Id) ->
             case catch ra:consistent_query(Id, Query, 1500) of
               {ok, _, Id} -> true;

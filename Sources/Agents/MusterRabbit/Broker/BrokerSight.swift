@@ -23,8 +23,11 @@ package struct BrokerSight: Hashable, Sendable {
     package var queues: [Queue]
     /// Whether `rabbitmq-upgrade drain` has put the broker into maintenance.
     package var isInMaintenance: Bool
-    /// All streams of the cluster, and the durable classic queues of this broker.
+    /// All streams of the cluster.
     package var streams: [Stream]
+    /// The classic queues of this broker.
+    var classics: [ClassicQueue] = []
+    var ownGroups: [OwnGroupSight] = []
 
     /// A stream, whose replicas Muster does not move.
     package struct Stream: Hashable, Sendable {
@@ -81,7 +84,7 @@ package struct BrokerSight: Hashable, Sendable {
 extension BrokerSight {
     /// The result of `observe`.
     package init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(12)
+        let fields = try term.fields(14)
         reconciles = try fields[0].bool()
         hasLearners = try fields[1].bool()
         disk = fields[2].isUndefined ? nil : try fields[2].string()
@@ -97,6 +100,8 @@ extension BrokerSight {
         isInMaintenance = try fields[10].bool()
         streams = []
         for stream in try fields[11].elements() { streams.append(try Stream(stream)) }
+        for queue in try fields[12].elements() { classics.append(try ClassicQueue(queue)) }
+        for group in try fields[13].elements() { ownGroups.append(try OwnGroupSight(group)) }
     }
 }
 
@@ -182,9 +187,9 @@ extension MemberRole {
 }
 
 extension ErlangTerm {
-    fileprivate func node() throws(Mismatch) -> NodeID { NodeID(unchecked: try string()) }
+    func node() throws(Mismatch) -> NodeID { NodeID(unchecked: try string()) }
 
-    fileprivate func nodes() throws(Mismatch) -> [NodeID] {
+    func nodes() throws(Mismatch) -> [NodeID] {
         var nodes: [NodeID] = []
         for element in try elements() { nodes.append(try element.node()) }
         return nodes

@@ -27,6 +27,7 @@ extension BrokerSight {
                     advice: "set quorum_queue.continuous_membership_reconciliation.enabled = false")
             )
         }
+        if ownGroups.contains(where: \.isReset) { found.append(Self.problemOfCoordinator) }
         // A broker with queues would lose them if it joined one without.
         if nodes == [own], let other = roster.others(than: own).first,
             other.hasQueue || queues.isEmpty
@@ -48,6 +49,13 @@ extension BrokerSight {
                 advice: "when the work is done, run `rabbitmq-upgrade revive` on its machine")
         ]
     }
+
+    private static let problemOfCoordinator = NodeProblem(
+        .other,
+        "the broker has lost its data of the stream coordinator, and counts there as a stopped member",
+        advice: "run `rabbitmqctl eval 'ra:remove_member([{rabbit_stream_coordinator, N} || N <- "
+            + "nodes()], {rabbit_stream_coordinator, node()}).'` on its machine; RabbitMQ then adds "
+            + "it again within a minute")
 
     private func problemsOfQueues(after memory: QueueMemory) -> [NodeProblem] {
         // A queue that is being declared or deleted has no running member for a moment.

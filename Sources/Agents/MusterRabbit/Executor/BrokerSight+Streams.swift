@@ -11,12 +11,13 @@ extension BrokerSight {
     /// The streams and classic queues with a replica on this broker.
     func protectedGroups(of own: NodeID) -> [ProtectedGroups] {
         let running = Set(connected + [own])
-        return streams.filter { $0.nodes.contains(own) }.map { stream in
+        let replicated = streams.filter { $0.nodes.contains(own) }.map { stream in
             let current = running.subtracting(stream.lagging)
-            return ProtectedGroups(
-                stream.name.group.text, copies: stream.nodes.filter(current.contains),
+            return GroupKind.stream.group(
+                stream.name, copies: stream.nodes.filter(current.contains),
                 behind: stream.nodes.filter { !current.contains($0) })
         }
+        return replicated + classics.map(\.protected)
     }
 
     /// The streams that have lost a replica with a removed broker, and have not got another one.

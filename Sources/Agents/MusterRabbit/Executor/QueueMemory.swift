@@ -3,8 +3,8 @@ internal import MusterModel
 /// What an agent remembers of the queues between two observations.
 struct QueueMemory: Sendable {
     private var entries: [GroupID: Entry] = [:]
-    /// Whether queues could have members without a vote.
-    var hasLearners = false
+    /// What the queues could do when the broker last answered.
+    var capabilities = RabbitOptions.capabilities(hasLearners: false, reconciles: false)
 
     private struct Entry {
         var name: QueueName

@@ -39,7 +39,6 @@ extension RabbitExecutor {
             return .failed(
                 .unsupported, retryable: false, "the agent was given no directory of hooks")
         }
-        if let refusal = whyNeeded(sight) { return refusal }
         do throws(ErlangProblem) {
             let mayBeLost = if work.command.wipes { true } else { await holdsNoData }
             if !mayBeLost, let reason = try await whyKept(sight) {
@@ -51,6 +50,7 @@ extension RabbitExecutor {
         } catch {
             return .failed(.failed, "nobody knows which queues need the data: \(error)")
         }
+        if isRunning, let refusal = await refusalByCheck(of: work) { return refusal }
         return await hooks.clear(folder, work) { isRunning }
     }
 
@@ -60,7 +60,6 @@ extension RabbitExecutor {
         _ work: Work, _ sight: BrokerSight?, isRunning: Bool
     ) async -> CommandOutcome {
         if let hooks {
-            if let refusal = whyNeeded(sight) { return refusal }
             do throws(ErlangProblem) {
                 if isRunning, let reason = try await whyKept(sight) {
                     return .succeeded(detail: "the broker continues to run, because \(reason)")
@@ -68,6 +67,8 @@ extension RabbitExecutor {
             } catch {
                 return .failed(.failed, "nobody knows which queues need the broker: \(error)")
             }
+            let stops = isRunning && hooks.missing(["stopMember"]).isEmpty
+            if stops, let refusal = await refusalByCheck(of: work) { return refusal }
             let outcome = await hooks.carryOutHere(work) { _ in }
             guard case .failed(let failure, _) = outcome, failure.code == .unsupported else {
                 return outcome
@@ -93,16 +94,5 @@ extension RabbitExecutor {
         let count = try await source.held(by: options.node)
         if count == 0 { return nil }
         return "classic queues or streams have messages only on this broker (\(count))"
-    }
-
-    /// The refusal to stop a broker without which RabbitMQ's metadata has no majority; nil if it may be
-    /// stopped.
-    private func whyNeeded(_ sight: BrokerSight?) -> CommandOutcome? {
-        let own = options.node
-        guard let sight, !sight.keepsMajority(without: own, seenBy: own) else { return nil }
-        return .failed(
-            .preconditionFailed,
-            "RabbitMQ's metadata would have no majority of its "
-                + "\(sight.nodes.count) brokers without this one")
     }
 }

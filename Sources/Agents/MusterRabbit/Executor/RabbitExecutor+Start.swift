@@ -29,6 +29,9 @@ extension RabbitExecutor {
         do throws(ErlangProblem) {
             let sight = await sight()
             if let sight, try await recordedDisk(sight) == store, sight.nodes.count > 1 {
+                if sight.ownGroups.contains(where: \.isReset) {
+                    try await client.joinStreamCoordinator()
+                }
                 return .succeeded(detail: "the broker runs")
             }
             let other = try await otherBroker()
@@ -56,6 +59,7 @@ extension RabbitExecutor {
                 await recordDisk(try await client.look(), try await members())[options.node]
                     == store
             else { throw .failed("its new disk is not recorded in RabbitMQ yet") }
+            try await client.joinStreamCoordinator()
             return .succeeded(detail: "the broker runs")
         } catch {
             return .failed(.failed, "the broker cannot be started: \(error)")

@@ -15,6 +15,7 @@ package final class RabbitExecutor: Executor {
     let client: BrokerClient
     private let runtime: ErlangRuntime
     let memory = Mutex(QueueMemory())
+    private let ownGroups = Mutex(OwnGroupMemory())
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
@@ -57,8 +58,10 @@ package final class RabbitExecutor: Executor {
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
         let now = Self.now
+        let capabilities = RabbitOptions.capabilities(
+            hasLearners: sight.hasLearners, reconciles: sight.reconciles)
         let reports = memory.withLock { memory in
-            memory.hasLearners = sight.hasLearners
+            memory.capabilities = capabilities
             memory.note(sight.queues, now: now)
             return sight.queues.compactMap { queue in
                 memory.report(
@@ -66,7 +69,6 @@ package final class RabbitExecutor: Executor {
                     now: now)
             }
         }
-        let capabilities = RabbitOptions.capabilities(hasLearners: sight.hasLearners)
         // Members that were on an earlier disk are not here, whatever the broker has made of them.
         let store = folder.mark.identity.store
         let isHere = (disks[options.node] ?? store) == store
@@ -82,7 +84,9 @@ package final class RabbitExecutor: Executor {
         addSpace(to: &seen)
         // The next observation reports a broker that has just stopped.
         seen.serverStart = try? await client.start()
-        seen.protected = sight.protectedGroups(of: options.node)
+        seen.protected =
+            ownGroups.withLock { $0.note(sight, now: now) }
+            + sight.protectedGroups(of: options.node)
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
             seen.deleted = await deleted(list, roster)
@@ -142,10 +146,7 @@ package final class RabbitExecutor: Executor {
             groups = record?.groups.filter { $0.role != nil }.map(\.group) ?? []
         }
         let (capabilities, reports) = memory.withLock { memory in
-            (
-                RabbitOptions.capabilities(hasLearners: memory.hasLearners),
-                memory.stopped(groups, now: Self.now)
-            )
+            (memory.capabilities, memory.stopped(groups, now: Self.now))
         }
         return NodeObservation(
             blank: false, engine: engine(nil),

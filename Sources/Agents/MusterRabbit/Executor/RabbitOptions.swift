@@ -27,9 +27,11 @@ package struct RabbitOptions: Sendable {
     }
 
     /// A queue keeps learners until somebody promotes them. RabbitMQ 3.10 has none.
-    static func capabilities(hasLearners: Bool) -> Capabilities {
-        Capabilities(
+    static func capabilities(hasLearners: Bool, reconciles: Bool) -> Capabilities {
+        var capabilities = Capabilities(
             seed: .raft, learnersMax: hasLearners ? 16 : 0, demote: hasLearners, transfer: true,
             sharesServer: true)
+        capabilities.reconciles = reconciles
+        return capabilities
     }
 }

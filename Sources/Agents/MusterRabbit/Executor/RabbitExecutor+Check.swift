@@ -1,0 +1,38 @@
+package import MusterAgent
+package import MusterModel
+
+// RabbitMQ's own check (rule 4.11).
+
+extension RabbitExecutor {
+    /// As `Executor` has it.
+    ///
+    /// Most commands take out no server: `removeMember` is about one queue, and `stopMember` often
+    /// leaves the broker running. So a command asks `refusalByCheck` when it knows that the broker goes.
+    package func check(_ outage: PlannedOutage) async -> EngineCheck {
+        guard outage.isRestart else { return .answered() }
+        return await askBroker { $0.beforeRestart(of: options.node) }
+    }
+
+    /// The outcome of a command that must not stop or reset the broker now; nil if it may.
+    func refusalByCheck(of work: Work) async -> CommandOutcome? {
+        let answer = await askBroker { $0.beforeEnd(of: options.node) }
+        return answer.veto(accepting: work.command.risks).map {
+            .failed(.preconditionFailed, "the engine's own check refuses: \($0)")
+        }
+    }
+
+    private func askBroker(_ judge: (BrokerCheck) -> EngineCheck) async -> EngineCheck {
+        do throws(ErlangProblem) {
+            return judge(try await client.check())
+        } catch {
+            return switch error {
+            case .absent(let why), .starting(let why):
+                .unavailable("the broker does not run: \(why)")
+            // A broker that works answers also if the check hangs. One that hangs itself needs a restart.
+            case .silent(let why): .unavailable("the broker does not work: \(why)")
+            case .refused(let why), .unusable(let why), .failed(let why):
+                .refused("RabbitMQ's check has no result: \(why)")
+            }
+        }
+    }
+}
