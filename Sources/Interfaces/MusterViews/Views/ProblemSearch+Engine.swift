@@ -11,6 +11,9 @@ extension ProblemSearch {
             add("group \(group.text) has weaker proofs: \(missing.sentence)", .notice)
             found[found.count - 1].place = (group, missing.sentence)
         }
+        found += EngineGroupHealth.all(in: state).compactMap {
+            $0.problem(in: state, at: snapshot.now)
+        }
         var short: [ProtectedGroups] = []
         for (node, known) in state.nodes where state.tombstones[known.identity.store] == nil {
             if known.liveness == .up {
@@ -21,6 +24,7 @@ extension ProblemSearch {
             else { continue }
             add("\(node.text): \(words)", .notice)
         }
+        short.removeAll(where: \.belongsToEngine)
         if short.isEmpty { return }
         add(
             "too few copies of these protected groups keep up: \(short.named)", .notice
