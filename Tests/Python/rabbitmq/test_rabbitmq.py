@@ -16,7 +16,7 @@ import unittest
 
 import test_etcd
 from patience import wait_for
-from rabbit_cluster import PATH, PROGRAMS, RabbitCluster
+from rabbit_cluster import PATH, PROGRAMS, RabbitCluster, name_in_url
 from test_rabbit_unit import EXAMPLE, may_start
 
 # Nobody is removed because the machine is busy, and what has failed for that reason is soon tried again.
@@ -202,6 +202,17 @@ class Steps(unittest.TestCase):
         size = f'begin {MODULE}, proplists:get_value({{<<"/">>, <<"orders">>}}, Module:sizes([])) end'
         until("the size contains the messages", lambda: int(broker.evaluate(size)) > sum(map(len, self.TEXTS)) + 2000)
 
+    def asks_the_broker(self, muster, broker):
+        """RabbitMQ's own check works in this release. It objects to a queue with one member, whose name its tools cannot print."""
+        broker.declare(["одна"], size=1)
+        until("the queue is known", lambda: "одна" in muster.voters())
+        answer = muster.run("hold", broker.name, "--cluster", "mq", "--until-back").stdout
+        self.assertIn("the quorum queue одна will pause", answer)
+        self.assertIn("the classic queue classic will pause", answer)
+        self.requests(muster, "release", broker)
+        broker.ask(f"queues/%2F/{name_in_url('одна')}", method="DELETE")
+        until("its group is gone", lambda: "одна" not in muster.voters())
+
     def is_in_maintenance(self, muster, broker):
         """RabbitMQ's own drain stops the members of a broker. The advice is to end that, and not to restart the broker."""
         # The tool rabbitmq-upgrade calls these two functions, and needs seconds to start.
@@ -229,7 +240,7 @@ class Steps(unittest.TestCase):
 
         until("the dry run names the stream", lambda: "lose a copy when it is removed: stream;" in dry_run(victim))
         until("its other replicas count", lambda: "refused (protected" not in dry_run(victim))
-        self.assertNotIn("stream", dry_run(other) + muster.status())
+        self.assertNotRegex(dry_run(other) + muster.status(), "stream(?! coordinator)")
         self.assertNotIn("problem", muster.node(victim))
 
     def is_forgotten(self, muster, victim, rest):
@@ -265,15 +276,11 @@ class Steps(unittest.TestCase):
             wait_for(sentence, lambda sentence=sentence: sentence in said.read_text())
 
     def requests(self, muster, what, broker):
-        """Repeats a request that is refused, as it is while an agent is late."""
-        # It waits for a late answer, because a release that took effect cannot be repeated.
-        words = [what, broker.name, "--cluster", "mq", "--timeout", "5m"]
-        until(f"{what} is accepted", lambda: muster.run(*words, check=False).returncode == 0)
+        muster.run(what, broker.name, "--cluster", "mq", "--timeout", "5m")
 
     def begins_to_drain(self, muster, broker):
-        """Returns while the replicas move. A drain may be repeated."""
-        words = ["drain", broker.name, "--cluster", "mq", "--timeout", "1s", "-o", "json"]
-        until("the drain is accepted", lambda: json.loads(muster.run(*words, check=False).stdout)["outcome"] in ("accepted", "completed"))
+        """Returns while the replicas move."""
+        muster.request("drain", broker.name, cluster="mq")
 
     def names(self, muster, sentence):
         until(sentence, lambda: sentence in muster.status())
@@ -284,6 +291,7 @@ class ReleaseTests(Steps):
         with RabbitCluster(3) as cluster, Muster() as muster:
             first, second, third = cluster.brokers
             self.observes(muster, cluster)
+            self.asks_the_broker(muster, first)
             muster.run("configure", "--cluster", "mq", *POLICY, "--replicas", "3")
             self.knows_space_and_sizes(muster, first)
             fourth = self.joins(muster, cluster)
@@ -307,6 +315,7 @@ class BrokerTests(Steps):
             first, second, third = cluster.brokers
             self.is_refused(muster, first)
             said = self.observes(muster, cluster)
+            self.asks_the_broker(muster, first)
             self.hides(cluster.cookie, muster.agents[first.name].pid)
             self.warns(first, said[0])
             self.checks_each_condition(cluster)
@@ -322,7 +331,7 @@ class BrokerTests(Steps):
             self.is_in_maintenance(muster, third)
             self.is_cut_off_and_emptied(muster, cluster, fourth)
             self.is_reset_during_moves(muster, cluster, fourth)
-            self.leaves_the_stream_coordinator(first, fourth)
+            self.is_in_the_stream_coordinator(fourth)
             rest = [first, third, fourth]
             self.freezes_and_is_lost(muster, second, third, rest)
             self.is_reset_while_leaders_move(muster, third, rest)
@@ -504,10 +513,11 @@ class BrokerTests(Steps):
         muster.run("configure", "--cluster", "mq", "--placement", "act")
         self.has_new_members(muster, before, all_brokers)
 
-    def leaves_the_stream_coordinator(self, other, broker):
-        """RabbitMQ keeps a reset broker there as a stopped member. With a dead one too, no stream could be changed."""
-        leave = f"ra:remove_member({{rabbit_stream_coordinator, node()}}, {{rabbit_stream_coordinator, '{broker.name}'}})"
-        until("it has left", lambda: other.evaluate(f"case {leave} of {{ok, _, _}} -> true; Else -> Else =:= {{error, not_member}} end"))
+    def is_in_the_stream_coordinator(self, broker):
+        """RabbitMQ alone would keep a reset broker there as a stopped member. With a dead one too, no stream could be changed."""
+        member = "{rabbit_stream_coordinator, node()}"
+        until("its member works again", lambda: broker.evaluate(
+            f"case ra:members({member}, 1000) of {{ok, Members, _}} -> lists:member({member}, Members); _ -> false end"))
 
     def is_reset_and_alone(self, muster, broker, all_brokers):
         before = muster.groups()

@@ -201,6 +201,7 @@ def of_rabbitmq() -> list[Step]:
         Step("rabbitmq-identity", PYTHON + "rabbitmq/test_rabbit_identity.py {muster}", lanes=2, after=WITH_RELEASES),
         Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=2),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
+        Step("rabbitmq-stops", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_stops.py {muster}"), lanes=2),
         *versions.own_steps("rabbitmq"),
     ]
 
