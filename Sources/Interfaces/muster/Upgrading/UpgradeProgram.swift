@@ -40,6 +40,8 @@ final class UpgradeProgram: Sendable {
         let process = try start(node, state, call)
         running.store(process, ordering: .sequentiallyConsistent)
         defer { running.store(0, ordering: .sequentiallyConsistent) }
+        let tether = Tether(to: process)
+        defer { tether?.release() }
         let end = ContinuousClock.now + limit
         var watched = ContinuousClock.now
         var status: Int32 = 0
