@@ -42,15 +42,29 @@ struct UpgradeTests {
         return { (try? Data(contentsOf: folder.appending(path: "starts-n\($0)")).count) ?? 0 }
     }
 
+    private static func waitUntilWell(_ scene: Scene) async throws {
+        try await eventually("the cluster is well") { try await scene.muster("status").status == 0 }
+    }
+
+    @Test func `a dry run foresees the refusal of a permit`() async throws {
+        try await Scene.withManager { scene in
+            try await scene.withHeartbeats([1, 2, 3], without: []) {
+                try await Self.waitUntilWell(scene)
+                #expect(try await scene.muster("hold", "n2", "--until-back").status == 0)
+                let plan = try await scene.muster("upgrade", "n3", "--id", "v2", "--dry-run")
+                #expect(plan.status == 6 && plan.out.contains("quorumAfter"), "\(plan.out)")
+            }
+        }
+    }
+
     @Test func `a node that never restarts is not upgraded`() async throws {
         try await Scene.withManager { scene in
             try await scene.withHeartbeats([1, 2, 3], without: []) {
-                try await eventually("the upgrade says so") {
-                    let run = try await scene.muster(
-                        "upgrade", "n3", "--id", "v2", "--run", "/bin/true", "--timeout", "3s")
-                    try #require(run.status == 6, "\(run.out) \(run.err)")
-                    return run.out.contains("has not restarted within")
-                }
+                try await Self.waitUntilWell(scene)
+                let run = try await scene.muster(
+                    "upgrade", "n3", "--id", "v2", "--run", "/bin/true", "--timeout", "3s")
+                #expect(
+                    run.status == 6 && run.out.contains("has not restarted within"), "\(run.out)")
             }
         }
     }
@@ -60,8 +74,9 @@ struct UpgradeTests {
         try await Scene.withManager { scene in
             let starts = try Self.writeProgram(scene)
             try scene.write("", to: "broken")
-            let words = ["upgrade", "n3", "n2", "--id", "v2", "--run", "restart"]
+            let words = ["upgrade", "n3", "n2", "--id", "v2", "--run", "restart", "--settle", "0s"]
             try await scene.withHeartbeats([1, 2, 3], without: [], serverStart: starts) {
+                try await Self.waitUntilWell(scene)
                 for more in [[], ["--run", "restart"]] {
                     let plan = try await scene.muster.run(
                         ["upgrade", "--id", "v2", "--dry-run", "-o", "name"] + more)
@@ -91,7 +106,7 @@ struct UpgradeTests {
             let held = (nodes as? [[String: Any]])?.filter { $0["heldUntil"] != nil }
             #expect(held?.isEmpty == true, "no node is held")
             let why = try await scene.muster("why", "n3", "--all").out
-            #expect(why.contains("requests: release n3, \"upgrade v2\""), "\(why)")
+            #expect(why.contains("requests: finish the work on n3, \"upgrade v2\""), "\(why)")
         }
     }
 }

@@ -110,11 +110,21 @@ struct PermitTests {
         #expect(world.state.nodes[one]?.hold == nil)
     }
 
+    @Test mutating func `a stop at the very end of one permit does not use up the other`() {
+        #expect(world.askToStop(1, by: "bob") == nil)
+        #expect(world.ask(.holdUntilBack(node: one, lasting: .seconds(5))) == nil)
+        world.pass(seconds: 4)
+        world.restart(1)
+        #expect(staysHeld() == true)
+        world.restart(1)
+        #expect(staysHeld() == false)
+    }
+
     @Test mutating func `a lost disk ends it, so that the node is repaired`() {
         #expect(world.askToStop(1) == nil)
         world.state.nodes.update(one) { $0.identity.store = Identifier(high: 7, low: 7) }
         #expect(staysHeld() == false)
-        #expect(world.state.nodes[one]?.hasComeBack == false)
+        #expect(world.state.nodes[one]?.lastPermitEnd?.why == .diskLost)
     }
 
     @Test(arguments: [true, false])

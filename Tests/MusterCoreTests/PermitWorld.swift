@@ -89,10 +89,15 @@ struct PermitWorld {
     /// Each second, all agents report, and the manager decides what follows.
     mutating func pass(seconds: Int = 1) {
         for _ in 0..<seconds {
-            state.at = state.at + .seconds(1)
-            for node in state.nodes.keys where nodes[node]?.reports == true { report(node) }
+            hearAll()
             while state.subjects(heardOf: nil).contains(where: { !decide(.wake($0)).isEmpty }) {}
         }
+    }
+
+    /// Lets a second pass, after which all agents report. The manager does not look yet.
+    mutating func hearAll() {
+        state.at = state.at + .seconds(1)
+        for node in state.nodes.keys where nodes[node]?.reports == true { report(node) }
     }
 
     private mutating func report(_ name: NodeID) {

@@ -40,6 +40,20 @@ struct StopProofTests {
         #expect(world.askToStop(1) != nil)
     }
 
+    @Test mutating func `a voter whose permit has just ended has to report again`() {
+        #expect(world.askToStop(2) == nil)
+        // The request waits for the answer of its node, while the other one still reports.
+        world.evidence.groups.update(VotingGroup.group) { $0.view?.view.confirmed = false }
+        let id = world.send(.holdUntilBack(node: names[1], lasting: .seconds(60)), by: "bob")
+        world.hearAll()
+        world[2].isRunning = false
+        world.send(.release(node: names[2]))
+        world.decide(.wake(.request(id)))
+        #expect(world.outcome(of: id) == nil)
+        world.pass()
+        #expect(world.permits(of: 1).isEmpty && world.outcome(of: id) != nil)
+    }
+
     @Test mutating func `a voter that lags does not count, although the engine agrees`() {
         world[2].lag = 40
         #expect(world.askToStop(1)?.code == .quorumAfter)
@@ -159,6 +173,15 @@ struct StopProofTests {
         world.report(group("cache", kind: "stream", on: [1], in: storage), by: 1)
         #expect(world.askToStop(1)?.code == .protectedCopy)
         #expect(world.askToStop(1) { $0.overrides = [.protected] } == nil)
+    }
+
+    @Test mutating func `a stopped server has nothing in memory that it could lose`() {
+        world.state.policy = VotingGroup(count: 3, healthy: 7, desired: 3).state.policy
+        world.report(group("cache", kind: "stream", on: [1], in: .memory), by: 1)
+        world[1].isRunning = false
+        world.pass()
+        #expect(world.askToStop(1) == nil)
+        #expect(world.ask(.remove(node: names[1])) { $0.overrides = [.held] } == nil)
     }
 
     @Test mutating func `a refusal names everything, and the flag takes no majority`() throws {

@@ -11,6 +11,8 @@ struct ScriptRunner {
     private var requestCount = 0
     private var storeCount: UInt64 = 0
     private var onlyAt: MembershipVersion?
+    /// The validity of the next request: `valid=1s`.
+    private var validity: Duration?
     /// Whether all events up to now belong to the usual beginning.
     private var isBeginning = true
 
@@ -345,6 +347,9 @@ struct ScriptRunner {
         let id = words.first { $0.hasPrefix("id=") }.map { String($0.dropFirst(3)) }
         let version = words.first { $0.hasPrefix("version=") }.flatMap { UInt64($0.dropFirst(8)) }
         onlyAt = version.map { MembershipVersion($0) }
+        validity = try words.first { $0.hasPrefix("valid=") }.map {
+            try Self.duration(String($0.dropFirst(6)))
+        }
         if let action = try otherAction(words) { return ask(action, flags, id: id) }
         let node = NodeID(unchecked: words[1])
         switch words[0] {
@@ -421,9 +426,9 @@ struct ScriptRunner {
                 Request(
                     id: RequestID(unchecked: id ?? "r\(requestCount)"),
                     principal: Principal(unchecked: "ann"), reason: "script",
-                    validFor: .seconds(60), onlyAt: onlyAt, overrides: overrides,
+                    validFor: validity ?? .seconds(60), onlyAt: onlyAt, overrides: overrides,
                     action: action)))
-        onlyAt = nil
+        (onlyAt, validity) = (nil, nil)
     }
 
     // MARK: State

@@ -96,7 +96,7 @@ extension Sample {
     static let permitState: ClusterState = {
         var state = ClusterState(id: cluster, genesis: hash(1))
         var node = NodeState(upLeast, at: time(1))
-        (node.identity.node, node.hasComeBack) = (n1, true)
+        (node.identity.node, node.lastPermitEnd) = (n1, Permit.End(at: time(1), why: .back))
         node.permits = Permits()
         node.permits?.grant(permitGrant)
         state.nodes[n1] = node

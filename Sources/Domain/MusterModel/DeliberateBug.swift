@@ -40,6 +40,10 @@ package enum DeliberateBug: String, CaseIterable, Sendable {
     case reasonRecordedAgain
     /// A recorded refusal counts as a problem after its cause has ended.
     case problemOutlivesCause
+    /// A permit is granted on reports from before its request.
+    case permitOnOldReports
+    /// One stop uses up the permits of all owners.
+    case permitInherited
 
     #if MUSTER_DELIBERATE_BUGS
         /// Owned by the process, on any thread: set once, before any simulation starts.

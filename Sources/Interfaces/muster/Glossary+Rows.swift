@@ -91,6 +91,12 @@ extension Glossary {
         proposal | a request that automation has prepared and an operator may approve
         hold, pause | automation ignores one node; all automation of a cluster only observes. Both \
         expire
+        permit | one owner's permission to stop a node. The node counts as away until its last \
+        permit has ended (rule 7.11)
+        protected group | a group that the engine places itself, such as a stream. Muster does not \
+        change it, but checks it before a node stops or leaves
+        veto, vetoed | the refusal of a stop by the engine's own check. The agent asks that check \
+        in addition to Muster's proof
         agent | the process beside a node that publishes its facts and carries out commands
         command | a task for an agent, with an id, an executor, a deadline and requirements for \
         the leader's state

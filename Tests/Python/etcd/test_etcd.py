@@ -72,13 +72,7 @@ class Muster:
                                         "--every", "1", *more])
 
     def run(self, *arguments, check=True):
-        def answer():
-            done = subprocess.run([MUSTER, *arguments], capture_output=True, text=True, timeout=PATIENCE, env=self.environment)
-            # On a busy machine, the newest view of a group may be too old for a moment.
-            is_early = check and done.returncode != 0 and "refused (stale)" in done.stdout and "--id" not in arguments
-            return None if is_early else done
-
-        done = wait_for(f"a fresh view for {arguments}", answer)
+        done = subprocess.run([MUSTER, *arguments], capture_output=True, text=True, timeout=PATIENCE, env=self.environment)
         if check and done.returncode != 0:
             raise AssertionError(f"muster {' '.join(arguments)}: {done.returncode}\n{done.stdout}{done.stderr}{self.said()}")
         return done

@@ -157,11 +157,11 @@ class KeptTests(unittest.TestCase):
         def ask(name):
             return self.post(self.log.port, f"/api/v1/hold/{name}", {"until-back": True}, Authorization=f"Bearer {token}")[0]
 
-        wait_for("e1 may stop", lambda: ask("e1") == 200)
+        self.assertEqual(ask("e1"), 200)
         answers = self.events("requestRejected", "requestCompleted")
         self.assertEqual({ask("e2") for _ in range(20)}, {409})
-        wait_for("a repetition", lambda: ask("e1") == 200)
         self.assertEqual(self.events("requestRejected", "requestCompleted"), answers)
+        self.assertEqual(ask("e1"), 200, "a repetition")
         self.log.muster("release", "e1", *WAIT)
 
     def follow_the_recipes(self):

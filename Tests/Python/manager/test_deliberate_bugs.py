@@ -17,10 +17,10 @@ ROOT = pathlib.Path(__file__).resolve().parents[3]
 SCHEDULES = 2000
 
 
-def first_failure(program: pathlib.Path, bug: str, seed: int, schedules: int) -> Optional[tuple[int, str]]:
+def first_failure(program: pathlib.Path, kind: str, bug: str, seed: int, schedules: int) -> Optional[tuple[int, str]]:
     """The seed of the first schedule that fails, and the reason."""
     done = subprocess.run(
-        [program, "simulate", "--rough", "--first", "--jobs", "2", "--output", "json", "--seed", str(seed),
+        [program, "simulate", kind, "--first", "--jobs", "2", "--output", "json", "--seed", str(seed),
          "--schedules", str(schedules)],
         env={**os.environ, "MUSTER_DELIBERATE_BUG": bug}, stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=900)
     if done.returncode not in (0, 1) or not done.stdout:
@@ -31,10 +31,10 @@ def first_failure(program: pathlib.Path, bug: str, seed: int, schedules: int) ->
 
 def find(program: pathlib.Path, bug: str) -> Optional[tuple[int, str]]:
     """The first schedule that fails with the bug and succeeds without it."""
-    seed = 1
+    seed, kind = 1, "--stops" if bug.startswith("permit") else "--rough"
     while seed <= SCHEDULES:
-        found = first_failure(program, bug, seed, SCHEDULES + 1 - seed)
-        if found is None or first_failure(program, "", found[0], 1) is None:
+        found = first_failure(program, kind, bug, seed, SCHEDULES + 1 - seed)
+        if found is None or first_failure(program, kind, "", found[0], 1) is None:
             return found
         seed = found[0] + 1
     return None

@@ -116,8 +116,10 @@ def of_claims() -> list[Step]:
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("etcd-kept", PYTHON + "etcd/test_kept_etcd.py {muster}"),
         claim("etcd-keeper", PYTHON + "etcd/test_keeper.py {muster}"),
+        claim("etcd-permits", PYTHON + "etcd/test_permits.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(150)),
+        claim("simulation-stops", "{muster} simulate --stops --seed {seed} --schedules 40 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
@@ -156,6 +158,7 @@ def of_etcd() -> list[Step]:
     return [
         Step("etcd-systemd", PYTHON + "etcd/test_systemd_etcd.py {muster}"),
         Step("etcd-keeper-systemd", PYTHON + "etcd/test_systemd_keeper.py {muster}", after=WITH_RELEASES),
+        Step("etcd-reboots", PYTHON + "etcd/test_systemd_reboots.py {muster}"),
         Step("https-etcd", PYTHON + "etcd/test_served_etcd.py {muster}"),
         Step("etcd-servers", PYTHON + "etcd/test_etcd_servers.py {muster}"),
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),
@@ -224,6 +227,7 @@ def of_searches() -> list[Step]:
         search("simulation-placed", f"{simulation(10_000)} --placed", 3600),
         search("simulation-bad-nodes", f"{simulation(10_000)} --bad-nodes", 3600),
         search("simulation-weak", f"{simulation(10_000)} --weak", 3600),
+        search("simulation-many-stops", "{muster} simulate --stops --seed {seed} --schedules 20000 --jobs 2", 7200),
         search("simulation-rough", simulation(10_000, rough=True), 3600, judge=reach.rough),
         search("deliberate-bugs", PYTHON + "manager/test_deliberate_bugs.py {work}/bugs", 1800),
         search("generated-documents", PYTHON + "project/generate.py --seed {seed} {work}/generated {swift_test} "

@@ -66,7 +66,7 @@ extension ClusterState {
         new.returned = at
         new.roleIsSet = old.roleIsSet
         (new.ordinaryHold, new.permits) = (old.ordinaryHold, old.permits)
-        (new.hasComeBack, new.plannedStop) = (old.hasComeBack, old.plannedStop)
+        (new.lastPermitEnd, new.plannedStop) = (old.lastPermitEnd, old.plannedStop)
         new.isAdmitted = old.isAdmitted
         new.drained = old.drained
         new.flaps = old.flaps

@@ -48,7 +48,7 @@ extension NodeState {
 
     private mutating func applyToHolds(_ event: NodeEvent, at now: Timestamp) {
         switch event {
-        case .held(_, let interval): (ordinaryHold, hasComeBack) = (interval, false)
+        case .held(_, let interval): ordinaryHold = interval
         case .stopAllowed(_, _, let grant?):
             permits = permits ?? Permits()
             permits?.grant(grant)
@@ -58,11 +58,13 @@ extension NodeState {
         case .serverSeen(_, let run): permits?.run = run
         case .permitChanged(_, let permit, _): permits?.replace(permit.id, with: permit)
         case .released(_, let why, let id?):
-            hasComeBack = why == .back
+            lastPermitEnd = Permit.End(at: now, why: why)
             permits?.replace(id, with: nil)
+            if why != .back { permits?.noteDeparture(at: now) }
             if permits?.all.isEmpty == true { permits = nil }
         case .released(_, let why, nil):
             ordinaryHold = nil
+            permits?.noteDeparture(at: now)
             if why == .request { drained = nil }
         default: break
         }

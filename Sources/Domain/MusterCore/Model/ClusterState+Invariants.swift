@@ -61,7 +61,12 @@ extension ClusterState {
             if !change.isStalled { awaited += change.requests }
         }
         groups.eachValue { if let move = $0.move { awaited += move.change.requests } }
+        nodes.eachValue { known in
+            for permit in known.permits?.all ?? [] { awaited += permit.finish?.requests ?? [] }
+        }
+        found.expectOrder(waiting.map(\.request.id).sorted(), "waiting requests")
         for record in requests {
+            found.expect(waiting(record.id) == nil, "request \(record.id) is answered, and waits")
             let isAwaited = awaited.contains(record.id)
             found.expect(
                 (record.outcome == .accepted) == isAwaited,

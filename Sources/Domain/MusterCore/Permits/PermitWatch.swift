@@ -30,9 +30,9 @@ struct PermitWatch {
 
     /// What the server has done that the permits do not know yet; nil if nothing.
     var sighting: NodeEvent? {
-        guard let granted = permits.all.last?.interval.since else { return nil }
+        if permits.all.isEmpty { return nil }
         if let run = permits.run, run.store != known.identity.store { return .wentAway(node) }
-        switch sight.server(after: granted) {
+        switch sight.server(after: permits.watchedSince) {
         case .unknown: return nil
         case .stopped: return permits.run == nil ? nil : .wentAway(node)
         case .running(let run):
@@ -94,7 +94,7 @@ struct PermitWatch {
     /// owner's word.
     private func hasCaughtUp(for permit: Permit) -> Bool {
         let since = max(permit.lastStop ?? .zero, permit.finish?.at ?? .zero)
-        if cluster.protectedGroups(on: node).contains(where: { $0.behind.contains(node) }) {
+        if decider.protectedGroups(on: node).contains(where: { $0.behind.contains(node) }) {
             return false
         }
         return cluster.groups(of: node).allSatisfy { group in
@@ -123,8 +123,10 @@ extension ClusterState {
         let wanted = waiting.filter {
             $0.request.action.asksForPermit && $0.request.action.node == node
         }
-        let permits = nodes.look(node) { $0.permits?.all ?? [] } ?? []
-        let moments = wanted.map(\.since) + permits.map { $0.finish?.at ?? $0.interval.since }
+        let permits = nodes.look(node) { $0.permits } ?? nil
+        let moments =
+            wanted.map(\.since)
+            + (permits.map { [$0.watchedSince] + $0.all.compactMap(\.finish?.at) } ?? [])
         return moments.max().map { StopQuestion(asked: $0, needsCheck: !wanted.isEmpty) }
     }
 }

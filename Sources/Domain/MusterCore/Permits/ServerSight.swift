@@ -75,7 +75,7 @@ struct ServerSight {
             if !isSpare { return answer.server == .stopped ? .stopped : .unknown }
         } else if heard?.answersQuestions == true || isAway {
             return .unknown
-        } else if isStopped(after: moment) && !isSpare {
+        } else if decider.isStopped(known, after: moment) && !isSpare {
             return .stopped
         } else if observed(after: moment) == nil || isStopped && !isSpare {
             return .unknown
@@ -86,9 +86,12 @@ struct ServerSight {
     }
 
     /// Whether its agent says that none of its servers runs.
-    var isStopped: Bool { isStopped(after: .zero) }
+    var isStopped: Bool { decider.isStopped(known) }
+}
 
-    private func isStopped(after moment: Timestamp) -> Bool {
+extension Decider {
+    /// Whether the agent of the node has said after that moment that none of its servers runs.
+    func isStopped(_ known: NodeState, after moment: Timestamp = .zero) -> Bool {
         let isDown = known.problems.contains {
             $0.code == .serverDown && ($0.group == nil || known.groups.count <= 1)
                 && $0.since ?? moment >= moment
@@ -96,7 +99,8 @@ struct ServerSight {
         return isDown
             || !known.groups.isEmpty
                 && known.groups.allSatisfy {
-                    let own = GroupContext(decider, $0.group, mover: nil).recentOwnReport(of: node)
+                    let context = GroupContext(self, $0.group, mover: nil)
+                    let own = context.recentOwnReport(of: known.identity.node)
                     return own.map { $0.state == .stopped && $0.heard.appended > moment } ?? false
                 }
     }

@@ -28,6 +28,8 @@ struct StopProof {
     private var node: NodeID { known.identity.node }
     private var cluster: ClusterState { decider.cluster }
     private var asked: Timestamp { waiting?.since ?? decider.now }
+    /// The same for the node's own server, whose last stop may have been another owner's.
+    private var askedOfNode: Timestamp { max(asked, known.permits?.watchedSince ?? asked) }
     private var sight: ServerSight { ServerSight(decider, known) }
 
     /// The grant of the permit, if the node may stop.
@@ -38,12 +40,12 @@ struct StopProof {
         if !decider.isDryRun, case let silent = nodesWithoutNews(groups), !silent.isEmpty {
             throw Obstacle(.notReported(silent))
         }
-        let answer = decider.isDryRun ? nil : sight.answer(after: asked)
+        let answer = decider.isDryRun ? nil : sight.answer(after: askedOfNode)
         let check = answer?.check ?? .unavailable(whyUnchecked)
         let proved = groups.compactMap { $0.pause(without: node) } + protectedHarms
         try decider.refuse(refusal(for: proved, and: check))
 
-        var grant = PermitGrant(permit, run: sight.server(after: asked).run)
+        var grant = PermitGrant(permit, run: sight.server(after: askedOfNode).run)
         grant.permit.machineStart = answer?.machine.start
         grant.harms = proved.combined(with: check.harms)
         grant.unchecked = check.result == .unavailable ? check.detail : nil
@@ -86,17 +88,20 @@ struct StopProof {
 
     /// The nodes from which the proof still needs a report.
     private func nodesWithoutNews(_ groups: [GroupContext]) -> [NodeID] {
+        if DeliberateBug.permitOnOldReports.isOn { return [] }
         var silent = SortedMap<NodeID, Bool>()
-        if !sight.hasReported(after: asked) { silent[node] = true }
+        if !sight.hasReported(after: askedOfNode) { silent[node] = true }
         for group in groups {
             for voter in group.votersWithoutNews(after: asked, beside: node) {
                 silent[voter] = true
             }
         }
-        for holder in cluster.protectedGroups(on: node).flatMap(\.copies) where holder != node {
+        for holder in decider.protectedGroups(on: node).flatMap(\.copies) where holder != node {
             guard let other = cluster.nodes[holder], other.liveness == .up, !other.stopAnnounced
             else { continue }
-            if other.lastHeard(decider.evidence) <= asked { silent[holder] = true }
+            if other.lastHeard(decider.evidence) <= other.reportsCount(after: asked) {
+                silent[holder] = true
+            }
         }
         // A stop that other permits still have to count comes first.
         if silent.isEmpty, PermitWatch(decider, known).sighting != nil { return [node] }
@@ -113,8 +118,7 @@ struct StopProof {
     }
 
     private var whyUnchecked: String {
-        if decider.isDryRun { return "a dry run does not ask it" }
-        return sight.isAway ? "the agent of the node is away" : "the node offers no such check"
+        sight.isAway ? "the agent of the node is away" : "the node offers no such check"
     }
 
     /// One refusal that names what both have found.

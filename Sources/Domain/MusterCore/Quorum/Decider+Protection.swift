@@ -8,7 +8,7 @@ extension Decider {
         let node = change.node
         // A lost disk has no copy any more.
         guard nodes.look(node, { $0.identity.store == change.store }) ?? true else { return nil }
-        let affected = cluster.protectedGroups(on: node).filter { !$0.outlivesRemoval }
+        let affected = protectedGroups(on: node).filter { !$0.outlivesRemoval }
         // The engine has replaced the copies of a removed disk, unless they were the only ones.
         let isOut = tombstones[change.store] != nil
         let harms = affected.filter { !isOut || $0.copies + $0.behind == [node] }
@@ -44,15 +44,20 @@ extension Decider {
 
     /// What a restart of the node would do to protected groups.
     func harms(ofRestarting node: NodeID) -> [Harm] {
-        cluster.protectedGroups(on: node).filter { isShort($0, without: node, since: nil) }
+        protectedGroups(on: node).filter { isShort($0, without: node, since: nil) }
             .filter { $0.storage != .memory || $0.canSpareMember || !isDead(node) }
             .map { $0.harm(without: node, isRestart: true) }
+    }
+
+    /// The protected groups with a copy on the node. The agent of a stopped server keeps its last report.
+    func protectedGroups(on node: NodeID) -> [ProtectedGroups] {
+        cluster.protectedGroups(on: node) { isStopped($0) }
     }
 
     /// Whether its server does not run, so that it has nothing in memory and serves no copy.
     private func isDead(_ node: NodeID) -> Bool {
         guard let known = nodes[node] else { return false }
-        return known.isServerDown || known.liveness == .down && contact(with: node, limits) == nil
+        return isStopped(known) || known.liveness == .down && contact(with: node, limits) == nil
     }
 
     /// - Parameter since: when the node began to leave; nil: all others that leave come first.
@@ -81,14 +86,18 @@ extension Decider {
 
 extension ClusterState {
     /// The protected groups with a copy on the node, as it and the nodes of the cluster report them.
-    package func protectedGroups(on node: NodeID) -> [ProtectedGroups] {
+    ///
+    /// - Parameter isStopped: whether the server of a node is known to be stopped, so that its report is old.
+    package func protectedGroups(on node: NodeID, isStopped: (NodeState) -> Bool = { _ in false })
+        -> [ProtectedGroups]
+    {
         var reports: [(by: NodeID, isDown: Bool, groups: ProtectedGroups)] = []
         nodes.eachValue { known in
             guard let reported = known.inventory?.protected else { return }
             if known.identity.node != node, tombstones[known.identity.store] != nil { return }
             for each in reported where each.isOn(node) {
                 reports.append(
-                    (known.identity.node, known.liveness == .down || known.isServerDown, each))
+                    (known.identity.node, known.liveness == .down || isStopped(copy known), each))
             }
         }
         let recent = reports.filter { !$0.isDown }.map(\.groups)
@@ -111,12 +120,5 @@ extension ProtectedGroups {
     fileprivate func isLike(_ other: ProtectedGroups) -> Bool {
         if belongsToEngine || other.belongsToEngine { return names == other.names }
         return (copies + behind).sorted() == (other.copies + other.behind).sorted()
-    }
-}
-
-extension NodeState {
-    /// Whether its agent says that its server does not run. The agent's last inventory stays then.
-    fileprivate var isServerDown: Bool {
-        problems.contains { $0.code == .serverDown && ($0.group == nil || groups.count <= 1) }
     }
 }

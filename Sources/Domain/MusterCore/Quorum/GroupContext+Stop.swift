@@ -57,6 +57,7 @@ extension GroupContext {
         if observation.heard.appended <= moment { return [observation.leader.node] }
         let rest = healthyVoters.filter { $0 != node }
         let silent = rest.filter { voter in
+            let moment = nodes[voter]?.reportsCount(after: moment) ?? moment
             let own = recentOwnReport(of: voter)?.heard ?? evidence.node(voter)?.heard
             return own?.appended ?? .zero <= moment || lastContact(with: voter) ?? .zero <= moment
         }

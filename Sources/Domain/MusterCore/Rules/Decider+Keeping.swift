@@ -88,7 +88,7 @@ extension Decider {
         }
         if !events.isEmpty { return events + restartedDeadline(of: node) }
         // A script that releases its node at the end may come after its permit has ended by itself.
-        if known?.hasComeBack == true || known?.plannedStop != nil { return [] }
+        if known?.lastPermitEnd?.why == .back || known?.plannedStop != nil { return [] }
         throw Obstacle(.notHeld(node))
     }
 

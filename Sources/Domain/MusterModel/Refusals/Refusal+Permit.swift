@@ -48,7 +48,7 @@ extension Refusal {
 
     package static let bootUnknown = RefusalReason(.wrongPermit, text: "boot") {
         (_, node: NodeID) in
-        "no agent of \(node) told the boot of its machine when the permit was granted, so Muster cannot "
-            + "wait for a new one"
+        "no agent of \(node) told the start of its machine when the permit was granted, so Muster cannot "
+            + "wait for a reboot"
     }
 }

@@ -102,9 +102,9 @@ extension NodeState {
         _modify { yield &fields.own.value.ordinaryHold }
     }
 
-    package var hasComeBack: Bool {
-        get { fields.shared.value.hasComeBack }
-        _modify { yield &fields.own.value.hasComeBack }
+    package var lastPermitEnd: Permit.End? {
+        get { fields.shared.value.lastPermitEnd }
+        _modify { yield &fields.own.value.lastPermitEnd }
     }
 
     package var permits: Permits? {

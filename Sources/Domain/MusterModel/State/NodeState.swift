@@ -37,8 +37,8 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var ordinaryHold: Interval?
         /// Nil if it has none.
         @Boxed var permits: Permits?
-        /// Whether its last permit has ended because the node was back, and it was not held since.
-        var hasComeBack = false
+        /// Nil if none of its permits has ended yet.
+        @Boxed var lastPermitEnd: Permit.End?
         /// Only old data has it.
         @Boxed var plannedStop: PlannedStop?
         /// The flap score (rule 3.8).

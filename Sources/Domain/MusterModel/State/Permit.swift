@@ -47,6 +47,17 @@ package struct Permit: Hashable, Sendable {
         package static let settlingDefault = Duration.seconds(30)
     }
 
+    /// When and why a permit has ended. Its owner may have stopped the node up to that moment.
+    package struct End: Hashable, Sendable {
+        package var at: Timestamp
+        package var why: Event.ReleaseReason
+
+        package init(at: Timestamp, why: Event.ReleaseReason) {
+            self.at = at
+            self.why = why
+        }
+    }
+
     /// Why a permit was changed.
     package enum Amendment: String, CaseIterable, Hashable, Sendable {
         case finished

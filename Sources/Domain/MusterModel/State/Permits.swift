@@ -15,6 +15,8 @@ package struct Permits: Hashable, Sendable {
     package var all: [Permit] = []
     /// The run of the server whose end is the next stop; nil until the server is seen running.
     package var run: ServerRun?
+    /// Only observations from after this moment count: the last grant, or the last loss of `run`.
+    package var watchedSince = Timestamp.zero
 
     /// How many permits a node can have.
     package static let countMax = 64
@@ -34,7 +36,7 @@ package struct Permits: Hashable, Sendable {
             }
         }
         all.append(permit)
-        run = grant.run
+        (run, watchedSince) = (grant.run, permit.interval.since)
     }
 
     /// Notes the end of the server's run.
@@ -43,11 +45,22 @@ package struct Permits: Hashable, Sendable {
     package mutating func noteStop(at moment: Timestamp, isHeld: Bool) {
         let counts = !isHeld && !all.contains(where: \.endsByWord)
         for place in all.indices {
-            if counts && all[place].awaitsStop { all[place].stopsAwaited -= 1 }
+            if counts && all[place].awaitsStop {
+                all[place].stopsAwaited -=
+                    DeliberateBug.permitInherited.isOn ? all[place].stopsAwaited : 1
+            }
             all[place].lastStop = moment
             all[place].finish?.steadySince = nil
         }
         run = nil
+    }
+
+    /// Notes that somebody's hold or permit has ended before the node was seen back. A stop that is not
+    /// seen yet may be theirs, so the others wait for the end of a later run.
+    package mutating func noteDeparture(at moment: Timestamp) {
+        guard all.contains(where: \.awaitsStop) else { return }
+        (run, watchedSince) = (nil, moment)
+        for place in all.indices { all[place].finish?.steadySince = nil }
     }
 
     /// Replaces the permit with this id; nil ends it.
@@ -71,6 +84,11 @@ extension NodeState {
     /// Its ordinary hold and all its permits.
     package var holds: [Interval] {
         (ordinaryHold.map { [$0] } ?? []) + (permits?.all ?? []).map(\.interval)
+    }
+
+    /// The moment from which reports show whether it is there: the given one, or the end of its last permit.
+    package func reportsCount(after moment: Timestamp) -> Timestamp {
+        max(moment, lastPermitEnd?.at ?? moment)
     }
 
     /// Whether somebody may stop it.

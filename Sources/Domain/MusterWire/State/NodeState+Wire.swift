@@ -52,11 +52,13 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("space", &space, since: 5, "The space of its disk; absent if unknown.")
         try field(
             "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
+        try visitPermits(&field)
+    }
+
+    private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("plannedStop", &plannedStop, since: 5, "The stop that its last hold allows.")
         try field("permits", &permits, since: 6, "Its permits to stop; absent if it has none.")
-        try field(
-            "cameBack", &hasComeBack, since: 6, default: false,
-            "Whether its last permit has ended because it was back.")
+        try field("lastPermitEnd", &lastPermitEnd, since: 6, "The end of its last permit.")
     }
 
     /// What the node has reported itself.

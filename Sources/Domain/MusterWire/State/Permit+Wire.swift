@@ -36,12 +36,22 @@ extension Permit.Finish: WireObject {
     }
 }
 
+extension Permit.End: WireObject {
+    package static var zero: Self { Self(at: .zero, why: .back) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("at", &at, "When it has ended.")
+        try field("why", &why, "What has ended it.")
+    }
+}
+
 extension Permits: WireObject {
     package static var zero: Self { Self() }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("all", &all, "The permits, oldest first.")
         try field("run", &run, "The run whose end is the next stop; absent if none is seen.")
+        try field("watchedSince", &watchedSince, "Only observations from after this moment count.")
     }
 }
 

@@ -85,13 +85,10 @@ extension Messages {
         case .syncChanged(let node, let group, let status):
             "the copy of \(group.text) on \(node.text): \(sync(status))"
         case .held(let node, let interval): "\(node.text) is held \(words(interval))"
-        case .stopAllowed(let node, _, let grant):
-            grant.map(PermitWords(of: node).sentence)
-                ?? "\(node.text) may stop; its hold ends when it is back"
+        case .stopAllowed(let node, _, let grant): PermitWords(of: node).sentence(grant)
         case .wentAway(let node): "the server of \(node.text) has stopped, as its hold allows"
         case .serverSeen(let node, _): "the server of \(node.text) runs"
-        case .permitChanged(let node, let permit, let why):
-            PermitWords(of: node).sentence(permit, why)
+        case .permitChanged(let node, let new, let why): PermitWords(of: node).sentence(new, why)
         case .released(let node, let why, let permit): words(why, of: node, permit)
         case .forgotten(let node): "\(node.text) is forgotten"
         case .drained(let node, let principal, _):

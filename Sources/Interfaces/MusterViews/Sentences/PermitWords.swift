@@ -8,7 +8,10 @@ package struct PermitWords {
     package init(of node: NodeID) { self.node = node }
 
     /// What the owner of a new permit has to know.
-    func sentence(_ grant: PermitGrant) -> String {
+    ///
+    /// - Parameter grant: nil for the old form of a permit.
+    func sentence(_ grant: PermitGrant?) -> String {
+        guard let grant else { return "\(node.text) may stop; its hold ends when it is back" }
         let permit = grant.permit
         var parts = [
             "\(node.text) may stop: \(permit.interval.principal.text) has the permit \(permit.id.text), "
@@ -24,6 +27,13 @@ package struct PermitWords {
             grant.unchecked.map { "Muster's proof has decided alone, because \($0)" }
                 ?? "the engine's own check agrees")
         return parts.joined(separator: "; ")
+    }
+
+    /// What a dry run can say about a permit.
+    func forecast(_ grant: PermitGrant) -> String {
+        "Muster's proof would let \(node.text) stop"
+            + (grant.harms.isEmpty ? "" : "; " + grant.harms.sentence)
+            + "; a real request also waits for new reports, and asks the engine's own check"
     }
 
     func sentence(_ permit: Permit, _ why: Permit.Amendment) -> String {

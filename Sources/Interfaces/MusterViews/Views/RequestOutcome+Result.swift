@@ -139,6 +139,9 @@ extension RequestOutcome {
                         + "data, run `\(back)`",
                 ]
             }
+            if isDry, case .node(.stopAllowed(let node, _, let grant?)) = event {
+                return [PermitWords(of: node).forecast(grant)]
+            }
             guard case .cluster(.policyConfigured(let new)) = event else {
                 return [Messages.sentence(event)]
             }

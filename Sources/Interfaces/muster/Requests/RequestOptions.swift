@@ -53,7 +53,7 @@ enum RequestOptions {
         "settle", value: "TIME", .duration,
         "how long the node must stay healthy after the work", default: "30s")
     static let reboots = CommandOption(
-        flag: "reboots", summary: "the work reboots the machine: also wait for its new boot")
+        flag: "reboots", summary: "also wait until the machine of the node has rebooted")
 
     static func settling(_ call: Invocation) throws -> Duration {
         let settling = call.duration(settle.name) ?? Permit.Finish.settlingDefault

@@ -139,6 +139,19 @@ extension RemovalReasons {
 
     /// The request that a decision answers; nil if it answers none.
     func request(of decision: Decision) -> Request? {
+        if case .timer(.request(let id)) = decision.cause {
+            // The request has waited since the decision about its record.
+            let first = journal.decisions.last { earlier in
+                earlier.events.contains {
+                    if case .request(.waits(let waiting)) = $0 {
+                        waiting.request.id == id
+                    } else {
+                        false
+                    }
+                }
+            }
+            return first.flatMap(request(of:))
+        }
         guard case .input(let position, _, _) = decision.cause,
             case .request(let request) = journal.book[position]?.input?.content
         else { return nil }

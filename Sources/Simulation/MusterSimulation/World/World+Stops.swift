@@ -63,7 +63,10 @@ extension World {
         operators[index].job?.expiry = permit.interval.until
         let left = (permit.interval.until - logNow).milliseconds
         let isLate = dice.happens(perMille: 300) && left > 2
-        add(.stopper(index), in: isLate ? dice.time(1, left - 1) : .milliseconds(1))
+        add(
+            .stopper(index),
+            in: isLate
+                ? dice.time(dice.one(of: [1, max(1, left - 400)]), left - 1) : .milliseconds(1))
     }
 
     private func permit(of job: StoppingOperator.Job) -> Permit? {
@@ -181,7 +184,9 @@ extension World {
     {
         let isStoppedWithPermit = operators.contains { other in
             guard let work = other.job, case .stopped(_, true) = work.phase else { return false }
-            return nodes[work.node].identity.node == voter
+            // Another operator may have started it meanwhile.
+            let seat = nodes[work.node]
+            return seat.identity.node == voter && (!seat.isUp || !seat.stopped.isEmpty)
         }
         let lastWorked = outages.lastWorked[group]?[voter] ?? Self.dawn
         return !isStoppedWithPermit && lastWorked >= job.asked - unknowable

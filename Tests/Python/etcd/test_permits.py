@@ -1,0 +1,166 @@
+#!/usr/bin/env python3
+"""Tests permits to stop a node and `muster upgrade` with a real etcd. The judge is etcd: no two servers are down together.
+
+  test_permits.py MUSTER [-k NAME]      MUSTER is the built program
+"""
+import contextlib
+import os
+import pathlib
+import signal
+import sys
+import time
+import unittest
+
+import stoppable
+import test_etcd
+from agents import Members, Writer
+from patience import PATIENCE, wait_for
+from test_agents import Muster
+
+# The program of an upgrade. It hands its work to the test, and ends when the test says so.
+PROGRAM = """#!/bin/sh
+order=$(mktemp "$(dirname "$0")/order.$MUSTER_NODE.XXXXXX")
+trap 'rm "$order"; exit 1' TERM
+while [ -e "$order" ]; do sleep 0.1; done
+"""
+REFUSED = 6
+
+
+class PermitTests(unittest.TestCase):
+    def setUp(self):
+        self.etcd, self.muster = self.enterContext(Members(3)), self.enterContext(Muster())
+        self.muster.environment["MUSTER_CLUSTER"] = "kv"
+        self.servers = {server.name: server for server in self.etcd.servers}
+        for server in self.etcd.servers:
+            self.muster.beside(self.etcd, server)
+        self.muster.wait("kv", *(f"node/{name}=member" for name in self.servers), "group/etcd=healthy")
+        self.one, self.two = (name for name, server in self.servers.items() if server is not self.etcd.leader())
+        self.program = self.muster.folder / "patch"
+        self.program.write_text(PROGRAM)
+        self.program.chmod(0o755)
+
+    def stop(self, name):
+        others = [server.name for server in self.etcd.servers if not server.process]
+        self.assertEqual(others, [], f"{name} was allowed to stop")
+        self.servers[name].kill()
+
+    def start(self, name):
+        self.servers[name].start(self.etcd.servers, "new")
+
+    def restart(self, name):
+        self.stop(name)
+        self.start(name)
+
+    def hold(self, name, owner, *more, seconds=PATIENCE):
+        """The exit code of a request for a permit."""
+        return self.muster.run("hold", name, "--as", owner, "--timeout", f"{seconds}s", *more, check=False).returncode
+
+    def is_held(self, name):
+        return "heldUntil" in self.muster.ask("node", name)
+
+    def stops(self, name):
+        """How many stops of the node Muster has recorded."""
+        return len(self.muster.run("log", "--node", name, "--event", "nodeWentAway", "-o", "jsonl").stdout.splitlines())
+
+    def assert_stays_held(self, name):
+        """The node is healthy, and yet the other one may not stop."""
+        wait_for(f"{name} is healthy", self.servers[name].is_healthy)
+        # A permit that is used up ends within two observations.
+        self.assertEqual(self.hold(self.two, "carl", "--until-back", "--wait", seconds=6), REFUSED)
+
+    def upgrade(self, *words):
+        self.muster.start("upgrade", [test_etcd.MUSTER, "upgrade", "--id", "v2", "--run", self.program, *words])
+        return self.muster.processes[-1]
+
+    def orders(self):
+        return sorted(self.muster.folder.glob("order.*"))
+
+    def next_order(self, process):
+        """The file of the next program that runs, and its node."""
+        wait_for("a program runs", lambda: self.orders() or process.poll() is not None)
+        self.assertEqual(len(self.orders()), 1, self.muster.said())
+        return self.orders()[0], self.orders()[0].name.split(".")[1]
+
+    def test_a_restart_before_the_request_does_not_use_the_permit_up(self):
+        self.restart(self.one)
+        self.assertEqual(self.hold(self.one, "ann", "--until-back", "--wait"), 0)
+        self.assert_stays_held(self.one)
+        self.restart(self.one)
+        self.assertEqual(self.hold(self.two, "bob", "--until-back", "--wait"), 0)
+        self.assertTrue(self.servers[self.one].is_healthy())
+
+    def test_each_owner_has_a_stop_and_only_the_owner_finishes(self):
+        self.assertEqual(self.hold(self.one, "ann", "--until-finished", "--wait"), 0)
+        self.assertEqual(self.hold(self.one, "bob", "--until-back", "--wait"), 0)
+        self.restart(self.one)
+        self.assertEqual(self.muster.run("finish", self.one, "--as", "carl", check=False).returncode, REFUSED)
+        self.muster.run("finish", self.one, "--as", "ann", "--settle", "1s")
+        self.assert_stays_held(self.one)
+        self.restart(self.one)
+        wait_for("the last permit has ended", lambda: not self.is_held(self.one))
+        self.muster.run("verify", "--strict")
+
+    def test_an_upgrade_waits_for_a_reboot_that_begins_after_its_program(self):
+        with Writer(self.etcd) as writer:
+            process = self.upgrade(self.one, self.two, "--settle", "15s")
+            order, name = self.next_order(process)
+            self.restart(name)
+            wait_for("the package has restarted etcd", self.servers[name].is_healthy)
+            wait_for("Muster has seen that", lambda: self.stops(name) == 1)
+            order.unlink()
+            time.sleep(3)
+            self.assertEqual(self.orders(), [], "the next node began before the reboot")
+            self.stop(name)
+            wait_for("Muster has seen the reboot", lambda: self.stops(name) == 2 or self.orders())
+            self.start(name)
+            order, name = self.next_order(process)
+            self.assertEqual((name, self.is_held(self.one)), (self.two, False))
+        self.assertEqual(writer.missing(), [])
+
+    def test_a_second_run_gives_way_to_a_living_one_and_continues_a_dead_one(self):
+        first = self.upgrade("--settle", "0s")
+        order, name = self.next_order(first)
+        second = self.upgrade("--settle", "0s")
+        wait_for("the second run ends", lambda: second.poll() is not None or len(self.orders()) > 1)
+        self.assertEqual((second.poll(), self.orders()), (REFUSED, [order]))
+
+        first.kill()
+        wait_for("its program ends with it", lambda: not order.exists())
+        third = self.upgrade("--settle", "0s", "--as", "bob")
+        done = []
+        for _ in self.servers:
+            order, node = self.next_order(third)
+            self.assertTrue(all(server.is_healthy() for server in self.etcd.servers))
+            self.restart(node)
+            order.unlink()
+            done.append(node)
+        self.assertEqual(third.wait(PATIENCE), 0, self.muster.said())
+        self.assertEqual((done[0], sorted(done)), (name, sorted(self.servers)))
+        self.assertFalse(any(map(self.is_held, self.servers)))
+
+    def test_a_request_waits_for_the_election_and_for_a_new_manager(self):
+        self.muster.run("configure", "--voters-min", "1", "--trust-delay", "1s")
+        leader = self.etcd.leader()
+        # Without its agent, the next leader is unknown to Muster for as long as the test wants.
+        agents = [self.muster.agents[name] for name in (self.one, self.two)]
+        with contextlib.ExitStack() as stack:
+            for agent in agents:
+                os.kill(agent.pid, signal.SIGSTOP)
+                stack.callback(os.kill, agent.pid, signal.SIGCONT)
+            self.etcd.control("move-leader", self.member_id(self.one))
+            wait_for("the view is outdated", lambda: self.muster.run("remove", leader.name, "--dry-run", check=False).returncode)
+            self.muster.run("remove", leader.name, "--id", "early", "--valid-for", "10m", "--no-wait")
+            wait_for("a manager has read it", lambda: "early" in self.muster.run("log").stdout)
+            self.muster.processes[0].kill()
+        self.muster.start("manager", [test_etcd.MUSTER, "manager"])
+        self.muster.wait("kv", "request/early=ended", f"node/{leader.name}=removed")
+
+    def member_id(self, name):
+        return next(line.split(", ")[0] for line in self.etcd.control("member", "list").splitlines() if f", {name}, " in line)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()

@@ -1,0 +1,45 @@
+#!/usr/bin/env python3
+"""Tests that a permit outlasts the reboot of a machine with a real systemd. It needs root.
+
+  test_systemd_reboots.py MUSTER      MUSTER is the built program
+"""
+import pathlib
+import shutil
+import sys
+
+import stoppable
+import test_etcd
+from systemd_machines import UNITS, Machine
+from test_systemd_etcd import SystemdCase, on_cluster
+
+TIMED_OUT = 8
+
+
+class RebootTests(SystemdCase):
+    def machine(self, number: int = 0) -> Machine:
+        """The same with systemd-logind, which schedules shutdowns."""
+        machine = super().machine(number)
+        shutil.copy(UNITS / "systemd-logind.service", machine.folder / "units")
+        machine.run("systemctl daemon-reload; systemctl start systemd-logind")
+        return machine
+
+    def assert_ends_only_after_a_reboot(self, name: str, machine: Machine, work: str, *options: str) -> None:
+        self.muster.run("hold", name, "--cluster", "kv", "--until-finished", "--wait")
+        machine.run(work)
+        finish = ["finish", name, "--cluster", "kv", "--settle", "0s", "--id", f"finish-{name}", *options]
+        # Without the shutdown or the option, the permit ends within two observations.
+        self.assertEqual(self.muster.run(*finish, "--timeout", "15s", check=False).returncode, TIMED_OUT)
+        machine.reboot()
+        self.muster.run(*finish)
+
+    @on_cluster
+    def test_a_permit_waits_for_a_scheduled_shutdown_and_for_a_new_boot(self) -> None:
+        self.assert_ends_only_after_a_reboot("e1", self.old[0], "systemctl restart etcd; shutdown -r +60")
+        self.assert_ends_only_after_a_reboot("e2", self.old[1], "systemctl restart etcd", "--reboots")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()
