@@ -238,6 +238,9 @@ class StopTests(unittest.TestCase):
             self.first.evaluate("reply_queues ! stop")
             until("the reply queues are gone", lambda: {*self.muster.voters()} == {"orders", "invoices"})
 
+        # RabbitMQ's check objects to a queue while one of its replicas moves.
+        self.muster.run("configure", "--placement", "observe")
+        self.addCleanup(self.muster.run, "configure", "--placement", "act")
         self.first.evaluate(REPLY_QUEUES)
         self.addCleanup(ends)
         until("there are reply queues", lambda: sum(name.startswith("reply") for name in self.muster.voters()) > 5)

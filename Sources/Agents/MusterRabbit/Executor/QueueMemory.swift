@@ -11,6 +11,8 @@ struct QueueMemory: Sendable {
         var incarnation: GroupIncarnation?
         /// When each member last answered this leader.
         var answers: [NodeID: Duration] = [:]
+        /// Since when the member does not run, although its broker does; nil if it runs.
+        var stoppedSince: Duration?
     }
 
     /// The last report about each member that does not lead, and when it was made.
@@ -19,6 +21,11 @@ struct QueueMemory: Sendable {
     /// How often a member that does not lead is reported without a change. What its leader says about
     /// it is enough for every decision.
     private static let repetition = Duration.seconds(30)
+
+    /// How long a member that has stopped is not reported. RabbitMQ stops the members of a queue before it
+    /// deletes the queue, which would look like the loss of its majority. If a member has failed instead,
+    /// its leader and RabbitMQ's own check notice that meanwhile.
+    private static let deletion = Duration.seconds(5)
 
     /// The queues with a member on this broker.
     var groups: [GroupID] { entries.keys.sorted() }
@@ -44,6 +51,7 @@ struct QueueMemory: Sendable {
             } else {
                 entry.answers = [:]
             }
+            entry.stoppedSince = queue.state == .stopped ? entry.stoppedSince ?? now : nil
             next[group] = entry
         }
         entries = next
@@ -57,6 +65,7 @@ struct QueueMemory: Sendable {
     ) -> GroupReport? {
         let group = queue.name.group
         let answers = entries[group]?.answers ?? [:]
+        if let since = entries[group]?.stoppedSince, now - since < Self.deletion { return nil }
         guard let view = queue.view else {
             guard isNews(group, queue.state, queue.term, now) else { return nil }
             return GroupReport(
