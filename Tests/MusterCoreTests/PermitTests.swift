@@ -81,6 +81,21 @@ struct PermitTests {
         #expect(staysHeld() == false)
     }
 
+    @Test mutating func `two shells of one user are two owners`() {
+        for session: UInt32 in [1, 1, 2] {
+            var sender = Request.Sender(account: "root", machine: "m1", isAuthenticated: false)
+            sender.session = session
+            #expect(world.askToStop(1, by: "root") { $0.sender = sender } == nil)
+        }
+        #expect(world.permits(of: 1).map(\.sender?.session) == [1, 2])
+    }
+
+    @Test mutating func `a permit can be released before it is granted`() {
+        let id = world.send(.holdUntilBack(node: one, lasting: .seconds(60)))
+        #expect(world.ask(.release(node: one)) { $0.permit = id } == nil)
+        #expect(staysHeld() == false)
+    }
+
     @Test mutating func `the stop of an owner who has left does not use up the other's permit`() {
         for owner in ["ann", "bob"] { #expect(world.askToStop(1, by: owner) == nil) }
         world.restart(1)

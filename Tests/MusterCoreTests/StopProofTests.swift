@@ -42,9 +42,10 @@ struct StopProofTests {
 
     @Test mutating func `a voter whose permit has just ended has to report again`() {
         #expect(world.askToStop(2) == nil)
-        // The request waits for the answer of its node, while the other one still reports.
+        // The request waits for a confirmed view, while the other node still reports.
         world.evidence.groups.update(VotingGroup.group) { $0.view?.view.confirmed = false }
         let id = world.send(.holdUntilBack(node: names[1], lasting: .seconds(60)), by: "bob")
+        world.evidence.groups.update(VotingGroup.group) { $0.view?.view.confirmed = true }
         world.hearAll()
         world[2].isRunning = false
         world.send(.release(node: names[2]))

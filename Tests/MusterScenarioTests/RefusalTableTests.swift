@@ -51,7 +51,9 @@ import Testing
         case .failed(let refusal): return "failed, \(refusal.code.rawValue): \(refusal.sentence)"
         case .accepted: return "accepted"
         case .completed: return "completed"
-        case nil: return "no answer"
+        case nil:
+            let lack = runner.world.state.waiting(RequestID(unchecked: "asked"))?.refusal
+            return lack.map { "waits, \($0.code.rawValue): \($0.sentence)" } ?? "no answer"
         }
     }
 
@@ -262,15 +264,15 @@ import Testing
         ),
         (
             "remove n4", calm + "\nholdup n1\nrequest remove n3",
-            "changeInFlight: another change of g1 is in progress (removeMember n3, 0 ms)"
+            "waits, changeInFlight: another change of g1 is in progress (removeMember n3, 0 ms)"
         ),
         (
             "remove n3", calm + "\nholdup n1\nrequest remove n4\nwait 1s",
-            "changeInFlight: another change of g1 is in progress (removeMember n4, 1 s)"
+            "waits, changeInFlight: another change of g1 is in progress (removeMember n4, 1 s)"
         ),
         (
             "demote n3", calm + "\nholdup n1\nrequest remove n4\nwait 1s",
-            "changeInFlight: another change of g1 is in progress (removeMember n4, 1 s)"
+            "waits, changeInFlight: another change of g1 is in progress (removeMember n4, 1 s)"
         ),
         (
             "remove n4", calm + "\nholdup n1\nrequest remove n4 id=first",
@@ -306,7 +308,7 @@ import Testing
         ),
         (
             "approve first", proposed + "\nviews none\nwait 8s",
-            "stale: the newest view of g1 is 8 s old (limit 5 s)"
+            "waits, stale: the newest view of g1 is 8 s old (limit 5 s)"
         ),
     ]
 

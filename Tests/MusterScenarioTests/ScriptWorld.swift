@@ -30,7 +30,7 @@ struct ScriptWorld {
     /// A request that is considered after the given number of decisions. `age` is the time since it
     /// was written.
     var interruption: (after: UInt64, action: Request.Action, age: Duration)?
-    /// The time of the interruption.
+    /// When the interruption was decided. That is later than its request if it has waited for evidence.
     private(set) var interrupted: Timestamp?
     /// All commands with their issue times.
     var issued: [(at: Timestamp, command: Command)] = []
@@ -145,6 +145,9 @@ struct ScriptWorld {
         output += state.checkInvariants().map { "BROKEN: \($0)" }
         for event in events {
             output.append("+\(EventNotation.seconds(now - start)) \(EventNotation.line(event))")
+            if case .request(.waitEnded(let id, _)) = event, id.text == "interruption" {
+                interrupted = now
+            }
         }
         for (_, command) in decision.commands(at: state.head.sequence, hash: hash) {
             issued.append((now, command))

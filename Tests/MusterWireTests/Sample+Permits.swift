@@ -24,6 +24,8 @@ extension Sample {
     static let permit: Permit = {
         var permit = Permit(id: RequestID(unchecked: "r-1"), interval: interval, ending: .finished)
         (permit.granted, permit.stopsAwaited) = (SequenceNumber(9), 1)
+        permit.sender = Request.Sender(account: "root", machine: "m1", isAuthenticated: false)
+        permit.sender?.session = 412
         (permit.lastStop, permit.machineStart) = (time(2), 8)
         permit.finish = Permit.Finish(
             requests: [RequestID(unchecked: "r-2")], at: time(3), settling: .seconds(30),
@@ -47,7 +49,7 @@ extension Sample {
 
     static let waitingRequest: WaitingRequest = {
         var request = permitRequest(.holdUntilFinished(node: n1, lasting: .seconds(900)))
-        (request.sender, request.permit) = (nil, nil)
+        (request.sender, request.permit) = (permit.sender, nil)
         var refusal = Refusal.notReported([n1])
         refusal.besides = [harm].sentence
         var waiting = WaitingRequest(

@@ -117,9 +117,11 @@ class PermitTests(unittest.TestCase):
             self.assertEqual((name, self.is_held(self.one)), (self.two, False))
         self.assertEqual(writer.missing(), [])
 
-    def test_a_second_run_gives_way_to_a_living_one_and_continues_a_dead_one(self):
+    def test_a_second_run_gives_way_to_a_suspended_one_and_continues_a_dead_one(self):
         first = self.upgrade("--settle", "0s")
         order, name = self.next_order(first)
+        first.send_signal(signal.SIGSTOP)
+        self.addCleanup(first.kill)
         second = self.upgrade("--settle", "0s")
         wait_for("the second run ends", lambda: second.poll() is not None or len(self.orders()) > 1)
         self.assertEqual((second.poll(), self.orders()), (REFUSED, [order]))

@@ -11,6 +11,7 @@ import pathlib
 import re
 import signal
 import sys
+import time
 import unittest
 
 import test_etcd
@@ -218,6 +219,17 @@ class StopTests(unittest.TestCase):
         with self.stopped(broker):
             self.assertNotIn("refused (protectedCopy", self.muster.run("remove", broker.name, "--dry-run", check=False).stdout)
         self.assertNotIn("cache", [each["name"] for each in self.first.ask("queues?disable_stats=true&columns=name")])
+
+    def test_status_keeps_naming_a_queue_whose_only_member_does_not_run(self):
+        self.declares(self.first, "one", arguments={"x-queue-type": "quorum", "x-quorum-initial-group-size": 1})
+        until("Muster knows the queue", lambda: "one" in self.muster.groups())
+        member = f"amqqueue:get_pid({record('one')})"
+        self.first.evaluate(f"ra:stop_server(quorum_queues, {member})")
+        self.addCleanup(self.first.evaluate, f"ra:restart_server(quorum_queues, {member})")
+        until("status names the queue", lambda: "group one has lost its majority" in self.muster.status())
+        # Longer than a report counts.
+        time.sleep(12)
+        self.assertIn("group one has lost its majority", self.muster.status())
 
     # What does not close the gate
 

@@ -20,6 +20,8 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
           "|CommandTests[.](Simulating|SimulatedLog|Dev)Tests'")
 # The suites that take longest, in this order. Each of the others takes seconds.
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
+# Schedules of `simulate --stops` that have found faults.
+STOP_SEEDS = "329,533,859,1156,850000372,850001130,850001906"
 SIMULATED = "MusterSimulationTests"
 
 
@@ -119,7 +121,7 @@ def of_claims() -> list[Step]:
         claim("etcd-permits", PYTHON + "etcd/test_permits.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(150)),
-        claim("simulation-stops", "{muster} simulate --stops --seed {seed} --schedules 40 --jobs 2"),
+        claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),

@@ -65,7 +65,8 @@ extension BrokerSight {
         return stopped.prefix(1).map { first in
             NodeProblem(
                 .other, group: first.name.group,
-                "the members of \(counted(stopped.count, "queue")) do not run on this broker",
+                "the members of \(counted(stopped.count, "queue")) do not run on this broker; the "
+                    + "first is \(first.name.group)",
                 advice: "restart the broker, or delete a queue whose deletion was interrupted")
         }
     }

@@ -67,7 +67,10 @@ struct QueueMemory: Sendable {
         let answers = entries[group]?.answers ?? [:]
         if let since = entries[group]?.stoppedSince, now - since < Self.deletion { return nil }
         guard let view = queue.view else {
-            guard isNews(group, queue.state, queue.term, now) else { return nil }
+            // A stopped member may have no leader that speaks for it, and an old report proves nothing.
+            guard isNews(group, queue.state, queue.term, now) || queue.state == .stopped else {
+                return nil
+            }
             return GroupReport(
                 group: group, state: queue.state, term: queue.term, leader: nil,
                 applied: queue.applied, view: nil, incarnation: queue.incarnation)

@@ -21,7 +21,7 @@ struct PermitRequest {
     func grant(until ending: Permit.Ending, for length: Duration) throws(Obstacle) -> [Event] {
         var permit = Permit(
             id: request.id, interval: try decider.interval(length, request), ending: ending)
-        permit.granted = decider.cluster.head.sequence.next
+        (permit.granted, permit.sender) = (decider.cluster.head.sequence.next, request.sender)
         let earlier = ending == .back ? permits.first(where: isRepeated) : nil
         if earlier == nil, permits.count >= Permits.countMax {
             try decider.refuse(decider.holding(of: node))
@@ -33,11 +33,12 @@ struct PermitRequest {
     }
 
     /// Whether the request only asks again for the stop that this permit allows. Programs repeat a
-    /// request whose answer they have lost, and then stop the node once.
+    /// request whose answer they have lost, and then stop the node once. Two people who are both root
+    /// differ by their sessions.
     private func isRepeated(_ permit: Permit) -> Bool {
         permit.awaitsStop && permit.lastStop == nil
             && permit.interval.principal == request.principal
-            && permit.interval.reason == request.reason
+            && permit.interval.reason == request.reason && permit.sender == request.sender
     }
 
     /// Notes that the owner has finished. The request is answered when the permit ends.
@@ -61,8 +62,14 @@ struct PermitRequest {
         return [.node(.permitChanged(node, permit, why: .extended))]
     }
 
-    /// Ends the permit that the request names, whoever owns it. A permit that has ended needs nothing.
+    /// Ends the permit that the request names, whoever owns it, or takes the request for it back. A permit
+    /// that has ended needs nothing.
     func release(_ id: RequestID) throws(Obstacle) -> [Event] {
+        if let waiting = decider.cluster.waiting(id), waiting.request.action.asksForPermit,
+            waiting.request.action.node == node
+        {
+            return waiting.refused(.supersededBy(node, request.id.text)).all
+        }
         guard let permit = known.permits?[id] else {
             let wasGranted = decider.cluster.requests.contains { $0.id == id }
             if wasGranted { return [] }

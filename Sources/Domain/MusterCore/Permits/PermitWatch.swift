@@ -123,10 +123,9 @@ extension ClusterState {
         let wanted = waiting.filter {
             $0.request.action.asksForPermit && $0.request.action.node == node
         }
-        let permits = nodes.look(node) { $0.permits } ?? nil
-        let moments =
-            wanted.map(\.since)
-            + (permits.map { [$0.watchedSince] + $0.all.compactMap(\.finish?.at) } ?? [])
+        guard let known = nodes[node] else { return nil }
+        let watched = known.permits.map { [$0.watchedSince] + $0.all.compactMap(\.finish?.at) }
+        let moments = wanted.map { known.reportsCount(after: $0.since) } + (watched ?? [])
         return moments.max().map { StopQuestion(asked: $0, needsCheck: !wanted.isEmpty) }
     }
 }

@@ -29,12 +29,14 @@ struct StopProof {
     private var cluster: ClusterState { decider.cluster }
     private var asked: Timestamp { waiting?.since ?? decider.now }
     /// The same for the node's own server, whose last stop may have been another owner's.
-    private var askedOfNode: Timestamp { max(asked, known.permits?.watchedSince ?? asked) }
+    private var askedOfNode: Timestamp {
+        max(known.reportsCount(after: asked), known.permits?.watchedSince ?? asked)
+    }
     private var sight: ServerSight { ServerSight(decider, known) }
 
     /// The grant of the permit, if the node may stop.
     func grant(_ permit: Permit) throws(Obstacle) -> PermitGrant {
-        let groups = cluster.groups(of: node).map { GroupContext(decider, $0, mover: node) }
+        let groups = groupsOfNode.map { GroupContext(decider, $0, mover: node) }
             .filter { !$0.isTooYoung(for: waiting) }
         try decider.refuse(unknownVotes ?? refusal(by: groups))
         if !decider.isDryRun, case let silent = nodesWithoutNews(groups), !silent.isEmpty {
@@ -42,7 +44,7 @@ struct StopProof {
         }
         let answer = decider.isDryRun ? nil : sight.answer(after: askedOfNode)
         let check = answer?.check ?? .unavailable(whyUnchecked)
-        let proved = groups.compactMap { $0.pause(without: node) } + protectedHarms
+        let proved = pauses(of: groups, besides: check) + protectedHarms
         try decider.refuse(refusal(for: proved, and: check))
 
         var grant = PermitGrant(permit, run: sight.server(after: askedOfNode).run)
@@ -53,6 +55,12 @@ struct StopProof {
     }
 
     // MARK: Muster's own groups
+
+    /// The groups that have the node, and those to which a change is adding it.
+    private var groupsOfNode: [GroupID] {
+        let coming = cluster.seats.all.filter { $0.node == node }.compactMap(\.group)
+        return cluster.groups(of: node) + coming.filter { cluster.groups[$0]?.has(node) == false }
+    }
 
     /// The refusal if the node may vote in a group whose members nobody has reported, as in a new log.
     private var unknownVotes: Refusal? {
@@ -82,6 +90,14 @@ struct StopProof {
             (others.isEmpty ? [] : [Harm(.majority, kind: "group", names: others)]) + protectedHarms
         if !harms.isEmpty { first.besides = harms.sentence }
         return first
+    }
+
+    /// The groups that pause, apart from those that the engine names itself, in its own words.
+    private func pauses(of groups: [GroupContext], besides check: EngineCheck) -> [Harm] {
+        let named = Set(check.harms.filter { $0.effect == .pause }.flatMap(\.names))
+        return groups.compactMap { $0.pause(without: node) }.filter {
+            named.isDisjoint(with: $0.names)
+        }
     }
 
     // MARK: Reports after the request

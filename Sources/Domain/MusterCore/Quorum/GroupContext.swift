@@ -138,7 +138,9 @@ final class GroupContext {
             && !seat.step.hasFailed
             && !register.has(seat.node)
             && decider.capabilities(of: group, for: seat.node).votesOnStart
-            && seat.step.blocked == nil
+            // A hold does not keep a server that runs from adding itself.
+            && (seat.step.blocked == nil
+                || seat.step.name == .learner && seat.step.blocked?.code == .held)
     }
 
     /// What the engine cannot tell.

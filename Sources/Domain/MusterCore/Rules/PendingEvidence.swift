@@ -18,7 +18,7 @@ struct PendingEvidence {
         case .notReported: true
         case .changeNotPermitted where refusal.isOfReconciliation: false
         case .stale, .unconfirmed, .noLeader, .newTerm, .changeNotPermitted, .closed,
-            .changeInFlight:
+            .changeInFlight, .inDoubt:
             mayReport(refusal.group)
         case .quorumNow, .quorumAfter, .criticalNewcomer, .allVotersNeeded, .notHealthy,
             .noTransferTarget, .othersUnhealthy:
@@ -74,8 +74,8 @@ struct PendingEvidence {
         var waiting = WaitingRequest(
             request, correlation: decider.correlation, since: decider.now, until: end,
             refusal: refusal)
-        // The decision contains the record of the request, with its sender.
-        (waiting.request.sender, waiting.request.permit) = (nil, nil)
+        // No request that can wait is about a permit.
+        waiting.request.permit = nil
         waiting.sequence = cluster.head.sequence.next
         if request.action.holdsNode, let node = request.action.node {
             let unreported = cluster.unreportedGroups(of: node)

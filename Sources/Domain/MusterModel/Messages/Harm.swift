@@ -93,7 +93,7 @@ extension Harm {
         return switch effect {
         case .majority: "\(subject) would lose \(their) majority"
         case .shortage: "\(subject) \(have) too few working copies"
-        case .loss: "\(subject) cannot do without \(their) copy on this node"
+        case .loss: "\(subject) would lose \(their) data on this node"
         case .pause: "\(subject) will pause during the stop, and lose nothing"
         }
     }

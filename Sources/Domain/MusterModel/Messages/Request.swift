@@ -24,6 +24,8 @@ package struct Request: Hashable, Sendable {
         package var machine: String
         /// Whether the process has checked that the principal asks. Otherwise the name is claimed.
         package var isAuthenticated: Bool
+        /// Its session, which tells two shells of one user apart; nil if it does not say.
+        package var session: UInt32?
 
         package init(account: String, machine: String, isAuthenticated: Bool) {
             self.account = account

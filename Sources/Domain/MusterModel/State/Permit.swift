@@ -5,6 +5,8 @@ package struct Permit: Hashable, Sendable {
     /// When it was granted, when it expires, and its owner.
     package var interval: Interval
     package var ending: Ending
+    /// The process that asked for it; nil if the request did not say.
+    package var sender: Request.Sender?
     /// The decision that granted it.
     package var granted = SequenceNumber(0)
     /// How many more stops of the server use it up. `Permits` explains the count.

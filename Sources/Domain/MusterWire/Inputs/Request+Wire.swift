@@ -44,6 +44,8 @@ extension Request.Sender: WireObject {
         try field(
             "authenticated", &isAuthenticated, default: false,
             "Whether it has checked that the principal asks.")
+        try field(
+            "session", &session, since: 6, "Its session, which tells two shells of one user apart.")
     }
 }
 

@@ -10,6 +10,7 @@ extension Permit: WireObject {
         try field(
             "ending", &ending,
             "Whether it ends when the node is back, or when its owner has finished.")
+        try field("sender", &sender, "The process that asked for it.")
         try field("granted", &granted, "The seq of the decision that granted it.")
         try field("stopsAwaited", &stopsAwaited, default: 0, "How many more stops use it up.")
         try field(

@@ -14,6 +14,7 @@ extension WaitingRequest: WireObject {
         try field("overrides", &request.overrides, default: [], "The policies to override.")
         try field("riskedGroups", &request.riskedGroups, default: [], "The groups that it risks.")
         try field("action", &request.action, "What it asks for.")
+        try field("sender", &request.sender, "The process that wrote it to the log.")
         try field("correlation", &correlation, default: "", "The correlation of its record.")
         try field("since", &since, "When it began to wait.")
         try field("until", &until, "The end of its validity.")

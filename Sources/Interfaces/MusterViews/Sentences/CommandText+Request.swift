@@ -5,12 +5,15 @@ package import MusterModel
 extension CommandText {
     /// - Parameters:
     ///   - overrides: the policies that the request overrides. They need a reason.
+    ///   - principal: the name under which the request is sent; nil: that of the user.
     ///   - cluster: nil: the log contains only one.
     package init(
-        _ action: Request.Action, overrides: [Request.Override] = [], of cluster: ClusterID?
+        _ action: Request.Action, overrides: [Request.Override] = [],
+        as principal: Principal? = nil, of cluster: ClusterID?
     ) {
         let (command, arguments, options) = Self.words(action)
-        let text = Self(command, arguments: arguments, options: options, of: cluster)
+        let name = principal.map { ["--as", $0.text] } ?? []
+        let text = Self(command, arguments: arguments, options: options + name, of: cluster)
         self = text.overriding(overrides.compactMap(\.flag))
     }
 
@@ -99,9 +102,11 @@ extension Request.Override {
 extension Messages {
     /// The requests that help with a refusal, as the end of a sentence: `; to retry it, run …`.
     /// Empty if none helps.
-    package static func help(_ advice: [Advice], in cluster: ClusterID?) -> String {
+    package static func help(
+        _ advice: [Advice], as principal: Principal? = nil, in cluster: ClusterID?
+    ) -> String {
         advice.map {
-            let line = CommandText($0.action, overrides: $0.overrides, of: cluster)
+            let line = CommandText($0.action, overrides: $0.overrides, as: principal, of: cluster)
             return "; to \($0.purpose), run `\(line)`"
         }.joined()
     }

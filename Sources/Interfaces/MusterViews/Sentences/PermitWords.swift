@@ -108,10 +108,14 @@ extension Messages {
         }
         let permits = state.nodes.flatMap { node, known -> [String] in
             guard refusal.group.map({ state.isVoter(node, in: $0) }) ?? true else { return [] }
-            let words = PermitWords(of: node)
-            return (known.permits?.all ?? []).map {
-                "\(node.text) counts as away: " + words.standing($0)
+            let hold = known.ordinaryHold.map {
+                "\($0.principal.text) holds it until \(moment($0.until))"
+                    + ($0.reason.isEmpty ? "" : " (\($0.reason))")
             }
+            let causes =
+                (hold.map { [$0] } ?? [])
+                + (known.permits?.all ?? []).map(PermitWords(of: node).standing)
+            return causes.map { "\(node.text) counts as away: \($0)" }
         }
         return permits.isEmpty ? nil : permits.prefix(5).joined(separator: "; ")
     }

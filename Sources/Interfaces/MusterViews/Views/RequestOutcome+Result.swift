@@ -117,9 +117,20 @@ extension RequestOutcome {
         var resultValue: ResultValue? { .array(values) }
     }
 
+    /// The name that `--as` has given to a request for a permit. Without it, an advised command would ask
+    /// for another owner.
+    private var claimedOwner: Principal? {
+        switch request.action {
+        case .holdUntilBack, .holdUntilFinished:
+            guard let sender = request.sender, !sender.isAuthenticated else { return nil }
+            return sender.account == request.principal.text ? nil : request.principal
+        default: return nil
+        }
+    }
+
     /// What to do instead, or before the request is sent again.
     private var instead: String? {
-        let help = Messages.help(advice, in: namesCluster ? cluster : nil)
+        let help = Messages.help(advice, as: claimedOwner, in: namesCluster ? cluster : nil)
         let first =
             isDry && awaited != nil
             ? "this usually ends within seconds, and a request would wait for that"

@@ -1,3 +1,4 @@
+import Glibc
 import MusterAPI
 import MusterCommandLine
 import MusterCore
@@ -151,6 +152,9 @@ struct RequestRun {
         var request = request
         // A server runs a request only for the owner of a token.
         request.sender = .here(isAuthenticated: SharedLog.current != nil)
+        if request.action.asksForPermit, SharedLog.current == nil {
+            request.sender?.session = UInt32(exactly: getsid(0))
+        }
         let message = InputMessage(state.id, .request(request))
         var record = message.outgoing(
             EventOrigin(

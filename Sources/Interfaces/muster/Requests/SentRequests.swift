@@ -32,7 +32,13 @@ final class SentRequests: Sendable {
     ///
     /// - Parameter cluster: the cluster that commands have to name; nil: none.
     func begin(_ request: Request, of cluster: ClusterID?) {
-        requests.withLock { $0.append(Entry(request: request, cluster: cluster)) }
+        requests.withLock { entries in
+            // A command asks for a permit again only after a refusal.
+            entries.removeAll {
+                request.action.asksForPermit && $0.request.action == request.action
+            }
+            entries.append(Entry(request: request, cluster: cluster))
+        }
     }
 
     func confirm(_ id: RequestID) {
@@ -62,6 +68,13 @@ final class SentRequests: Sendable {
                 \(Messages.asked(request.action)): the request was sent and continues
                   follow it: \(wait.description)
                 """
+            if request.action.asksForPermit, let node = request.action.node {
+                let release = CommandText(
+                    "release", arguments: [node.text], options: ["--permit", request.id.text],
+                    of: cluster)
+                return follow
+                    + "\n  if you will not stop the node, take it back: \(release.description)"
+            }
             guard request.action.beginsChange, let node = request.action.node else { return follow }
             return follow
                 + "\n  cancel it: \(CommandText(.cancel(node: node), of: cluster).description)"

@@ -3,6 +3,7 @@ import MusterCore
 import MusterModel
 import MusterRuntime
 import MusterViews
+import Synchronization
 
 /// Upgrades the nodes of a cluster one after another.
 ///
@@ -52,15 +53,31 @@ struct ClusterUpgrade {
 
     private func upgrade(_ node: NodeID) async -> NodeUpgrade {
         do {
-            let look = try await journal.look()
+            let look = try await clearLook()
             guard let program else { return try foresee(node, look) }
             try check(node, look)
+            program.node.withLock { $0 = node }
             try await NodeRestart(node: node, journal: journal, limits: limits).run(program)
             return NodeUpgrade(node: node, outcome: .done, sentence: "is upgraded")
         } catch {
             let sentence = (program == nil ? "would fail: " : "") + "\(error)"
             return NodeUpgrade(node: node, outcome: .failed, sentence: sentence)
         }
+    }
+
+    /// The state with the newest reports. It waits for up to a lease while the health of a group is
+    /// unknown, as it is for a moment after an election, or while a queue is deleted.
+    private func clearLook() async throws -> ClusterSnapshot {
+        let begin = ContinuousClock.now
+        while true {
+            let look = try await journal.look()
+            guard problems(in: look).isUnknown, .now - begin < look.state.lease else { return look }
+            try await Task.sleep(for: .milliseconds(500))
+        }
+    }
+
+    private func problems(in look: ClusterSnapshot) -> ClusterProblems {
+        ClusterProblems(of: look.state, look.evidence ?? Evidence(), now: look.now, isAlone: false)
     }
 
     /// What would happen if it were the node's turn now.
@@ -87,8 +104,7 @@ struct ClusterUpgrade {
         }
         // An earlier run has stopped here, so the node may be the problem that the program mends.
         guard holds.isEmpty else { return }
-        let found = ClusterProblems(
-            of: look.state, look.evidence ?? Evidence(), now: look.now, isAlone: false)
+        let found = problems(in: look)
         if let trouble = found.problems.first(where: { $0.weight == .trouble || $0.isPlanned }) {
             throw Obstacle("is not started, because the cluster has a problem: \(trouble.sentence)")
         }

@@ -5,15 +5,14 @@ import MusterViews
 
 /// The upgrade of one node: gets a permit, runs the program, and says when that has finished.
 ///
-/// Each run of an upgrade has its own permit. A run that finds an older permit of the same upgrade cannot
-/// know whether its run is dead. So a living run extends its permit whenever it sees a newer one. The
-/// newer run gives way if that happens, and otherwise releases the older permit and continues.
+/// Each run of an upgrade has its own permit. It releases that of an earlier run only if the journal says
+/// that this run has ended. Silence would not prove that: a run may be suspended or cut off from the log,
+/// while its program goes on.
 final class NodeRestart {
     private let node: NodeID
     private let journal: UpgradeJournal
     private let limits: Limits
-    /// The permits of later runs that have got a sign of life.
-    private var answered: Set<RequestID> = []
+    private let tether: Tether?
     /// Whether the server was not running when the permit was granted.
     private var wasDown = false
 
@@ -24,14 +23,13 @@ final class NodeRestart {
         let settling: Duration
         let needsBoot: Bool
 
-        /// It leaves room to extend the permit.
         var permit: Duration {
-            min(step * 2 + settling + NodeRestart.signLimit * 2, Interval.lengthMax - .seconds(600))
+            min(step * 2 + settling + NodeRestart.endLimit * 2, Interval.lengthMax)
         }
     }
 
-    /// How long a living run may take for its sign of life.
-    private static let signLimit = Duration.seconds(15)
+    /// How long the end of a run that was just killed may take to be recorded.
+    private static let endLimit = Duration.seconds(15)
     /// How long after the program a restart may begin. `shutdown -r` waits for a minute.
     private static let restartLimit = Duration.seconds(120)
 
@@ -41,11 +39,13 @@ final class NodeRestart {
         self.node = node
         self.journal = journal
         self.limits = limits
+        tether = Tether(journal.call)
     }
 
     /// - Throws: the reason why the node is not upgraded. Its permit then stays, because nobody knows
     ///   what the program has ordered.
     func run(_ program: UpgradeProgram) async throws {
+        defer { tether?.release() }
         let permit = try await getPermit()
         do {
             try await takeOver(with: permit)
@@ -59,14 +59,26 @@ final class NodeRestart {
             try? await release(permit)
             throw error
         }
+        do {
+            try await restart(by: program, with: permit)
+        } catch {
+            // If this fails too, the next run tells how to release the permit.
+            try? await journal.recordEnd(of: permit, on: node)
+            throw error
+        }
+        say("is upgraded")
+    }
+
+    private func restart(by program: UpgradeProgram, with permit: RequestID) async throws {
+        let state = try await journal.state()
+        _ = try standing(permit, state)
         say("\(program.path) restarts the node")
-        try await program.run(node, try await journal.state(), journal.call, limit: limits.step) {
+        try await program.run(node, state, journal.call, limit: limits.step, tether: tether) {
             // The permit also stands while the log cannot be read.
-            if let state = try? await journal.state() { _ = try await keep(permit, state) }
+            if let state = try? await journal.state() { _ = try standing(permit, state) }
         }
         try await waitForStop(permit)
         try await finish(permit)
-        say("is upgraded")
     }
 
     // MARK: The permit
@@ -78,62 +90,48 @@ final class NodeRestart {
             try await journal.ask(.release(node: node))
         }
         let request = journal.request(.holdUntilFinished(node: node, lasting: limits.permit))
+        tether?.note(request.id, of: node)
         let run = RequestRun(call: journal.call, request: request, limit: request.validFor)
         let outcome = try await StopGate(run: run, patience: min(limits.step, .seconds(60)))
             .outcome()
         if outcome.exitCode != .ok { throw Obstacle(outcome.sentence) }
+        tether?.note(outcome.request.id, of: node)
         say("is held")
         wasDown = outcome.grant?.run == nil
         if let harms = outcome.grant?.harms, !harms.isEmpty { say(harms.sentence) }
         return outcome.request.id
     }
 
-    /// Releases the permits of earlier runs that give no sign of life.
+    /// Releases the permits of earlier runs that have ended.
     ///
-    /// - Throws: an `Obstacle` if one of these runs is alive.
+    /// - Throws: an `Obstacle` if one of these runs may still work.
     private func takeOver(with permit: RequestID) async throws {
-        func older(_ state: ClusterState) -> [Permit] {
-            Array(journal.permits(of: node, state).prefix { $0.id != permit })
-        }
-        var earlier = older(try await journal.state())
-        if earlier.isEmpty { return }
-        say("another run of this upgrade has a permit; waiting for a sign of its life")
-        let end = ContinuousClock.now + Self.signLimit
-        while !earlier.isEmpty, .now < end {
+        let end = ContinuousClock.now + Self.endLimit
+        while true {
             let state = try await journal.state()
-            _ = try await keep(permit, state)
-            if journal.outcome(of: Self.signOfLife(to: permit), state) != nil {
-                throw Obstacle("another run of this upgrade works on it; let that one go on")
+            let earlier = journal.permits(of: node, state).prefix { $0.id != permit }
+            guard let open = earlier.first(where: { !journal.hasEnded($0, state) }) else {
+                for other in earlier {
+                    say("an earlier run has ended here, so its permit \(other.id.text) is released")
+                    try await release(other.id)
+                }
+                return
             }
-            earlier = older(state)
+            if .now >= end {
+                let machine = open.sender.map { " on \($0.machine)" } ?? ""
+                throw Obstacle(
+                    "a run of this upgrade by \(open.interval.principal.text)\(machine) may still work "
+                        + "on it. If you have made sure that this run and its program have ended, run "
+                        + "`\(PermitWords(of: node).release(open, of: state.id))`")
+            }
             try await Task.sleep(for: .milliseconds(500))
         }
-        for other in earlier {
-            say("that run has ended, so its permit \(other.id.text) is released")
-            try await release(other.id)
-        }
     }
 
-    /// The id of the request by which an earlier run answers the permit of a later one.
-    private static func signOfLife(to permit: RequestID) -> RequestID {
-        RequestID(unchecked: "alive-" + permit.text)
-    }
-
-    /// Returns the permit of this run, and tells later runs that this one is alive.
-    ///
-    /// - Throws: an `Obstacle` if the permit has ended.
-    private func keep(_ id: RequestID, _ state: ClusterState) async throws -> Permit {
-        let permits = journal.permits(of: node, state).drop { $0.id != id }
-        guard let own = permits.first else {
+    /// - Throws: an `Obstacle` if the permit of this run has ended.
+    private func standing(_ id: RequestID, _ state: ClusterState) throws -> Permit {
+        guard let own = state.nodes[node]?.permits?[id] else {
             throw Obstacle("its permit has expired or was released before the node was back")
-        }
-        for later in permits.dropFirst() where !answered.contains(later.id) {
-            var sign = journal.request(.extend(node: node, by: .seconds(1)), about: id)
-            sign.id = Self.signOfLife(to: later.id)
-            // It is sent again at the next look.
-            let sent = try? await RequestRun(call: journal.call, request: sign, limit: nil)
-                .outcome()
-            if sent != nil { answered.insert(later.id) }
         }
         return own
     }
@@ -151,7 +149,7 @@ final class NodeRestart {
         let end = ContinuousClock.now + patience
         while true {
             let state = try await journal.state()
-            let permit = try await keep(id, state)
+            let permit = try standing(id, state)
             let known = state.nodes[node]
             let isAway = known?.liveness != .up || known?.stopAnnounced == true
             // A server that was down at the grant has no stop, and only has to start.
@@ -180,7 +178,7 @@ final class NodeRestart {
             case .rejected(let refusal), .failed(let refusal): throw Obstacle(refusal.sentence)
             case .accepted, nil: break
             }
-            let permit = try await keep(id, state)
+            let permit = try standing(id, state)
             if .now >= end {
                 throw Obstacle(
                     "is not back within \(Messages.length(patience)); "

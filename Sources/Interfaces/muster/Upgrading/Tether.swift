@@ -1,26 +1,48 @@
 import Glibc
+import MusterCommandLine
+import MusterModel
 import MusterRuntime
 
-/// Ends a process group if this process dies, also by `kill -9`.
+/// Cleans up if this process dies during the upgrade of a node, also by `kill -9`.
 ///
-/// Another run of an upgrade takes over from one that is dead. The program of the dead run must not go on
-/// then, and restart its node after that run has left it. So a shell waits on a socket from this process,
-/// and signals the group if the socket closes without a line.
+/// A shell waits on a socket from this process. If the socket closes before `release`, the shell ends the
+/// program of the upgrade. Then it starts the same command line once more, with `variable` set. That
+/// process only records that this run has ended, so that another run may continue.
 struct Tether {
+    /// Its value is the node and the permit of the run that has ended, with a slash between them.
+    static let variable = "MUSTER_UPGRADE_ENDED"
+
     private let shell: pid_t
     private let socket: Int32
 
-    /// Nil if the shell cannot be started.
-    init?(to group: pid_t) {
+    private static let script = """
+        group=
+        while read -r word value; do
+            case $word in group) group=$value ;; permit) export \(variable)="$value" ;; *) exit ;; esac
+        done
+        if [ -n "$group" ] && kill -s TERM -- "-$group"; then
+            for _ in 1 2 3 4 5; do kill -s 0 -- "-$group" && sleep 1; done
+            kill -s KILL -- "-$group"
+        fi
+        [ -z "$\(variable)" ] || exec "$@"
+        """
+
+    /// Nil if the shell cannot be started. A person then has to release the permit of a run that dies.
+    init?(_ call: Invocation) {
         var ends: [Int32] = [0, 0]
-        guard
-            socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0
+        let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
+        // The upgrade also works without the shell.
+        guard let program = try? RealPath.of("/proc/self/exe"),
+            socketpair(AF_UNIX, kind, 0, &ends) == 0
         else { return nil }
-        defer { close(ends[0]) }
-        let words = ["/bin/sh", "-c", #"read -r line || kill -s TERM -- "-$0""#, "\(group)"]
-        // The program also works without this protection.
+        let nothing = open("/dev/null", O_WRONLY | O_CLOEXEC)
+        defer { for file in [ends[0], nothing] { close(file) } }
+        let words =
+            ["/bin/sh", "-c", Self.script, "sh", program] + CommandLine.arguments.dropFirst()
+        // As above.
         let started = try? ChildProcess.start(
-            words, environment: [], streams: (ends[0], ends[0], ends[0]), in: .group)
+            words, environment: call.context.environment.map { "\($0)=\($1)" },
+            streams: (ends[0], nothing, nothing), in: .session)
         guard let started else {
             close(ends[1])
             return nil
@@ -28,10 +50,20 @@ struct Tether {
         (shell, socket) = (started, ends[1])
     }
 
-    /// Lets the group go on.
+    /// Tells the permit that this run has, or is asking for.
+    func note(_ permit: RequestID, of node: NodeID) { say("permit \(node.text)/\(permit.text)") }
+
+    /// Tells the process group of the program; nil when it has ended.
+    func note(group: pid_t?) { say("group " + (group.map(String.init) ?? "")) }
+
+    /// Ends the shell without an effect.
     func release() {
-        _ = send(socket, "\n", 1, Int32(MSG_NOSIGNAL))
+        say("done")
         close(socket)
         waitpid(shell, nil, 0)
+    }
+
+    private func say(_ line: String) {
+        _ = send(socket, line + "\n", line.utf8.count + 1, Int32(MSG_NOSIGNAL))
     }
 }

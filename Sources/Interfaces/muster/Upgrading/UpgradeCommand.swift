@@ -19,7 +19,7 @@ enum UpgradeCommand {
 
             The command ends with exit code 6 at the first problem. When the problem is solved, \
             repeat the same command. It continues where it stopped, because --id identifies the \
-            upgraded nodes. If a run with the same --id is still working, the later run ends with 6.
+            upgraded nodes. If a run with the same --id is not known to have ended, the later run ends with 6.
             """,
         examples: [
             .init("upgrade --id v3.5 --run ./restart-node", "upgrade the whole cluster"),
@@ -64,6 +64,14 @@ enum UpgradeCommand {
             needsBoot: call.flag(RequestOptions.reboots.name))
         let journal = UpgradeJournal(
             call: call, id: id, principal: try RequestOptions.principal(call))
+        if let ended = call.context.environment[Tether.variable]?.split(separator: "/"),
+            ended.count == 2
+        {
+            try await journal.recordEnd(
+                of: try call.name(String(ended[1]), "permit"),
+                on: try call.name(String(ended[0]), "node"))
+            return .ok
+        }
         let upgrade = ClusterUpgrade(
             journal: journal, program: isDry ? nil : program, limits: limits)
         let rows = try await upgrade.run(RequestCommands.nodes(call))

@@ -40,6 +40,24 @@ struct UpgradeJournal {
         }
     }
 
+    /// Records that the run with this permit has ended, and its program with it. The permit stays, because
+    /// nobody knows what the program has ordered. Only the id of the request matters.
+    func recordEnd(of permit: RequestID, on node: NodeID) async throws {
+        var request = request(.extend(node: node, by: .seconds(1)), about: permit)
+        request.id = Self.endRequest(permit)
+        _ = try await RequestRun(call: call, request: request, limit: nil).outcome()
+    }
+
+    /// Whether the run with this permit is known to have ended. Earlier versions of the command do not
+    /// say that, and their permits end by themselves.
+    func hasEnded(_ permit: Permit, _ state: ClusterState) -> Bool {
+        permit.ending == .back || outcome(of: Self.endRequest(permit.id), state) != nil
+    }
+
+    private static func endRequest(_ permit: RequestID) -> RequestID {
+        RequestID(unchecked: "upgrade-ended-" + permit.text)
+    }
+
     /// Nil if the request is not decided.
     func outcome(of request: RequestID, _ state: ClusterState) -> RequestRecord.Outcome? {
         state.requests.first { $0.id == request }?.outcome

@@ -10,6 +10,8 @@ final class UpgradeProgram: Sendable {
     let path: String
     /// The process group of the running program; 0 if none is running.
     private let running = Atomic<Int32>(0)
+    /// The node whose upgrade has begun last; nil before the first.
+    let node = Mutex<NodeID?>(nil)
 
     /// - Throws: an error if the program cannot be run.
     init(_ path: String) throws(CommandError) {
@@ -25,7 +27,11 @@ final class UpgradeProgram: Sendable {
         call.endOnSignal { [self] in
             let group = running.load(ordering: .sequentiallyConsistent)
             if group > 0 { kill(-group, SIGTERM) }
-            return "stopped; the same command continues here; until then, the node keeps its permit"
+            guard let node = node.withLock({ $0 }) else { return "stopped before the first node" }
+            return """
+                stopped at \(node.text), which may keep its permit; the same command continues there. To \
+                give the upgrade up instead, run `\(CommandText("release", node.text, of: nil).description)`
+                """
         }
     }
 
@@ -35,13 +41,13 @@ final class UpgradeProgram: Sendable {
     /// - Throws: `ClusterUpgrade.Obstacle` if the program fails or takes too long.
     func run(
         _ node: NodeID, _ state: ClusterState, _ call: Invocation, limit: Duration,
-        watch: () async throws -> Void
+        tether: Tether?, watch: () async throws -> Void
     ) async throws {
         let process = try start(node, state, call)
         running.store(process, ordering: .sequentiallyConsistent)
         defer { running.store(0, ordering: .sequentiallyConsistent) }
-        let tether = Tether(to: process)
-        defer { tether?.release() }
+        tether?.note(group: process)
+        defer { tether?.note(group: nil) }
         let end = ContinuousClock.now + limit
         var watched = ContinuousClock.now
         var status: Int32 = 0

@@ -178,7 +178,7 @@ extension World {
         }
     }
 
-    /// Whether the voter is away because of a fault that began too late for the proof of the permit.
+    /// Whether the voter is away because of a fault that the proof of the permit could not see.
     private func hasFailedUnseen(_ voter: NodeID, in group: GroupID, _ job: StoppingOperator.Job)
         -> Bool
     {
@@ -189,6 +189,10 @@ extension World {
             return seat.identity.node == voter && (!seat.isUp || !seat.stopped.isEmpty)
         }
         let lastWorked = outages.lastWorked[group]?[voter] ?? Self.dawn
-        return !isStoppedWithPermit && lastWorked >= job.asked - unknowable
+        // An agent that watches another node's server reports its own as working, and a leader counts
+        // its election as a contact with every member.
+        let lastMisreported = place(of: voter).flatMap { nodes[$0].mistakes.stray?.until }
+        return !isStoppedWithPermit
+            && max(lastWorked, lastMisreported ?? Self.dawn) >= job.asked - unknowable
     }
 }
