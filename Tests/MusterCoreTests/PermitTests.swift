@@ -25,6 +25,19 @@ struct PermitTests {
 
     // MARK: Until back
 
+    @Test mutating func `an answer that arrives late does not count as a stop`() {
+        world[1].isRunning = false
+        world.pass()
+        #expect(world.askToStop(1) == nil)
+        let question = world.state.question(for: one)?.asked
+        world[1].isRunning = true
+        world.pass()
+        (world[1].isRunning, world[1].earlierQuestion) = (false, question)
+        world.pass()
+        (world[1].isRunning, world[1].earlierQuestion) = (true, nil)
+        #expect(staysHeld())
+    }
+
     @Test(arguments: [true, false])
     mutating func `it ends when the server has restarted and caught up`(_ answers: Bool) {
         world[1].answersQuestions = answers

@@ -16,6 +16,8 @@ struct PermitWorld {
         /// Whether its agent sends anything.
         var reports = true
         var answersQuestions = true
+        /// The question that its answers are for, if they are late; nil: the present one.
+        var earlierQuestion: Timestamp?
         var serverStart: UInt64? = 1
         var machine = StopAnswer.Machine(start: 1)
         var check = EngineCheck.answered()
@@ -118,7 +120,8 @@ struct PermitWorld {
         heartbeat.answersQuestions = node.answersQuestions
         if node.answersQuestions, let question = state.question(for: name) {
             var answer = StopAnswer(
-                to: question.asked, server: node.isRunning ? .running : .stopped)
+                to: node.earlierQuestion ?? question.asked,
+                server: node.isRunning ? .running : .stopped)
             (answer.serverStart, answer.machine) = (heartbeat.serverStart, node.machine)
             answer.check = question.needsCheck ? node.check : nil
             heartbeat.answer = answer

@@ -55,7 +55,10 @@ extension NodeState {
         case .wentAway:
             let isHeld = ordinaryHold != nil
             permits?.noteStop(at: now, isHeld: isHeld)
-        case .serverSeen(_, let run): permits?.run = run
+        case .serverSeen(_, let run):
+            // An answer from before this run may still arrive, and must not look like its end.
+            permits?.run = run
+            permits?.watchedSince = now
         case .permitChanged(_, let permit, _): permits?.replace(permit.id, with: permit)
         case .released(_, let why, let id?):
             lastPermitEnd = Permit.End(at: now, why: why)

@@ -90,7 +90,7 @@ package struct PermitWords {
                 ? "is healthy" : "has been healthy for \(Messages.length(finish.settling))"
             return "when \(boot)the node \(health)"
         }
-        if permit.ending == .finished { return "after `muster finish`" }
+        if permit.ending == .finished { return "after its owner has finished" }
         if permit.stopsAwaited > 1 {
             return
                 "when the node has restarted \(permit.stopsAwaited) times, once for each owner of a permit"

@@ -21,8 +21,8 @@ extension RequestCommands {
             Muster moves the node's leaderships away. This needs no policy.
 
             A permit --until-back is for one stop, and ends when the node has caught up after it. \
-            If your work may restart the node more than once, use --until-finished, and run `muster \
-            finish` at the end. Both expire after --for.
+            If your work may restart the node more than once, use --until-finished, and end \
+            it with the command finish. Both expire after --for.
             """,
         examples: [
             .init("hold n3 --for 30m --reason \"new disk\"", "protect n3 for half an hour"),
@@ -58,7 +58,7 @@ extension RequestCommands {
     static let finish = command(
         "finish", "say that your work on a node is finished, and wait until it is healthy",
         discussion: """
-            This ends your permit from `muster hold`, but not at once. The node must first be seen \
+            This ends the permit that you got with hold, but not at once. The node must first be seen \
             healthy, and stay so for --settle without a restart. A shutdown that systemd has \
             scheduled is waited for, too. Exit code 0 means that the permit has ended in this way. \
             The command waits for an hour, or for --timeout.

@@ -20,7 +20,7 @@ struct StopGate {
     )
     static let untilFinished = CommandOption(
         flag: "until-finished",
-        summary: "ask for a permit to stop the node any number of times; `muster finish` ends it")
+        summary: "ask for a permit to stop the node any number of times, until you finish it")
     static let wait = CommandOption(
         flag: "wait",
         summary: "with a permit: ask until the node may stop, for an hour or for --timeout")
