@@ -15,7 +15,7 @@ package struct Permits: Hashable, Sendable {
     package var all: [Permit] = []
     /// The run of the server whose end is the next stop; nil until the server is seen running.
     package var run: ServerRun?
-    /// Only observations from after this moment count: the last grant, or the last loss of `run`.
+    /// Only observations from after this moment count: the last grant, or the last change of `run`.
     package var watchedSince = Timestamp.zero
 
     /// How many permits a node can have.
