@@ -94,9 +94,9 @@ struct StopProof {
 
     /// The groups that pause, apart from those that the engine names itself, in its own words.
     private func pauses(of groups: [GroupContext], besides check: EngineCheck) -> [Harm] {
-        let named = Set(check.harms.filter { $0.effect == .pause }.flatMap(\.names))
+        let named = check.harms.filter { $0.effect == .pause }.flatMap(\.names)
         return groups.compactMap { $0.pause(without: node) }.filter {
-            named.isDisjoint(with: $0.names)
+            !$0.names.contains(where: named.contains)
         }
     }
 
