@@ -21,7 +21,7 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 # The suites that take longest, in this order. Each of the others takes seconds.
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
-STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906"
+STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960"
 SIMULATED = "MusterSimulationTests"
 
 

@@ -12,7 +12,8 @@ extension Decider {
         case .ofNode(let change):
             whyNeedless(change, own) ?? (change.isStalled ? whyNotAgain(change) : nil)
         case .move(let move, let group):
-            whyImpossible(move, in: group, own) ?? whyNeedless(move, in: group, own)
+            awaitsVote(own, in: group)
+                ? nil : whyImpossible(move, in: group, own) ?? whyNeedless(move, in: group, own)
         }
     }
 
@@ -66,6 +67,17 @@ extension Decider {
 
     /// Each step of a move asks about its few nodes. `placement` would look at all nodes and moves.
     private func host(_ node: NodeID) -> Placement.Host? { cluster.host(node, limits, at: now) }
+
+    /// Rule 6.15: whether the move has started a server that may become a voter at any moment. Only its
+    /// seat says so to other changes and to permits, so the move has to stand.
+    func awaitsVote(_ own: [Seat], in group: GroupID) -> Bool {
+        own.contains { seat in
+            seat.step.name == .learner && capabilities(of: group, for: seat.node).votesOnStart
+                && nodes.look(seat.node) { $0.liveness == .up && $0.identity.store == seat.store }
+                    == true
+                && GroupContext(self, group, mover: nil).isAddingItself(seat)
+        }
+    }
 
     /// Why a move cannot succeed, whoever has asked for it.
     private func whyImpossible(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {
