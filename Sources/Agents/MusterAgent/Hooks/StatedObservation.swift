@@ -71,13 +71,14 @@ struct StatedObservation {
             seen.groups.append(group.report)
         }
         seen.protected = protected?.map { group in
-            let members = named(group.members).map(\.seen)
+            let members = named(group.members)
             var found = ProtectedGroups(
-                group.name, copies: members.filter { $0.isCurrent != false }.map(\.member.node),
-                behind: members.filter { $0.isCurrent == false }.map(\.member.node),
+                group.name, copies: members.filter(group.counts).map(\.seen.member.node),
+                behind: members.filter { !group.counts($0) }.map(\.seen.member.node),
                 needed: group.needed.map { max(1, $0) })
             (found.kind, found.storage) = (group.kind.cut(toBytes: 100), group.storage)
             found.belongsToEngine = group.belongsToEngine
+            (found.wanted, found.isProved) = (group.wanted, group.isProved)
             return found
         }
         return seen

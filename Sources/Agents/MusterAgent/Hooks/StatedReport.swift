@@ -124,6 +124,11 @@ struct StatedProtection: WireObject {
     var kind = ""
     var storage: ProtectedGroups.Storage?
     var belongsToEngine = false
+    var wanted: UInt32?
+    var isProved = false
+
+    /// Whether a member's copy counts. A hook that proves its copies has to say so of each.
+    func counts(_ member: StatedMember) -> Bool { member.seen.isCurrent ?? !isProved }
 
     static var zero: Self { Self() }
 
@@ -135,5 +140,7 @@ struct StatedProtection: WireObject {
         try field("storage", &storage, "Where the copies are kept.")
         try field(
             "belongsToEngine", &belongsToEngine, default: false, "Whether the engine needs it.")
+        try field("wanted", &wanted, "How many copies its settings ask for.")
+        try field("proved", &isProved, default: false, "Whether `current` rests on a position.")
     }
 }

@@ -92,6 +92,7 @@ struct InventoryWatch: Sendable {
         var last = joined(rest)
         last.copies = Set(rest.flatMap { $0.copies + $0.behind }).sorted()
         (last.kind, last.storage, last.belongsToEngine) = ("", nil, false)
+        (last.wanted, last.isProved) = (nil, rest.allSatisfy(\.isProved))
         (last.behind, last.needed) = ([], UInt32(clamping: last.copies.count - weakest.spare))
         return fitting + [last]
     }
@@ -115,6 +116,7 @@ extension ProtectedGroups {
     /// Whether it forbids everything that the other one does.
     fileprivate func covers(_ other: ProtectedGroups) -> Bool {
         (kind, storage, outlivesRemoval) == (other.kind, other.storage, other.outlivesRemoval)
+            && wanted == other.wanted
             && needed >= other.needed && copies.allSatisfy(other.copies.contains)
             && (other.copies + other.behind).allSatisfy(isOn)
     }

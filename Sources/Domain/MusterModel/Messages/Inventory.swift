@@ -38,6 +38,11 @@ package struct ProtectedGroups: Hashable, Sendable {
     package var storage: Storage?
     /// Whether the engine itself needs the group, as it needs the one with its metadata.
     package var belongsToEngine = false
+    /// How many copies the engine's settings ask for; nil if the engine does not say.
+    package var wanted: UInt32?
+    /// Whether each of `copies` has reached a position that the group had. Otherwise a copy may count
+    /// only because nothing speaks against it.
+    package var isProved = false
 
     /// Where a server keeps its copy.
     package enum Storage: String, CaseIterable, Hashable, Sendable {

@@ -40,5 +40,9 @@ extension ProtectedGroups: WireObject {
         try field(
             "belongsToEngine", &belongsToEngine, since: 6, default: false,
             "Whether the engine itself needs the group, as it needs the one with its metadata.")
+        try field("wanted", &wanted, since: 7, "How many copies the engine's settings ask for.")
+        try field(
+            "proved", &isProved, since: 7, default: false,
+            "Whether each of `copies` has reached a position that the group had.")
     }
 }
