@@ -210,6 +210,19 @@ class StopTests(unittest.TestCase):
             self.assertTrue(until("the quorum queue works", lambda: self.first.publish("orders", "meanwhile")))
         self.assertEqual(self.first.messages("jobs"), ["kept"])
 
+    def test_a_durable_classic_queue_with_a_transient_message_is_a_loss(self):
+        broker = self.brokers[1]
+        self.declares(broker, "mixed")
+        self.knows(broker, "mixed")
+        self.assert_allowed(self.asks_to_stop(broker), "the classic queue mixed will pause")
+        self.muster.run("release", broker.name)
+        self.assertTrue(broker.publish("mixed", "kept") and broker.publish("mixed", "dropped", is_persistent=False))
+        self.assert_refused(self.asks_to_stop(broker), "the transient-message queue mixed would lose its data", "--risk-protected")
+        self.assert_allowed(self.asks_to_stop(broker, "--risk-protected"), "the transient-message queue mixed")
+        with self.stopped(broker):
+            self.assertTrue(until("the quorum queue works", lambda: self.first.publish("orders", "meanwhile")))
+        self.assertEqual(self.first.messages("mixed"), ["kept"])
+
     def test_a_queue_in_memory_is_a_loss_as_long_as_its_broker_runs(self):
         broker = self.brokers[2]
         self.declares(broker, "cache", durable=False)

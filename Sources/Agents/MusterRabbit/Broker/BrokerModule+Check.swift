@@ -19,8 +19,24 @@ extension BrokerModule {
               true -> lasting_objections(Brokers);
               false -> []
             end,
-            {Brokers, Running, own_groups(Brokers), Objections, classics(queues())}
+            {Brokers, Running, own_groups(Brokers), Objections, checked_classics()}
           catch _:Why -> {failed, unicode:characters_to_binary(io_lib:format("~0tP", [Why, 20]))}
+          end.
+
+        %% A restart drops the transient messages of a durable queue, unless a mirror has them.
+        checked_classics() ->
+          Queues = classic_queues(queues()),
+          [case {classic(Q), mirrors(Q)} of
+            {{durable, VHost, Name, Nodes}, []} when not IsPersistent -> {volatile, VHost, Name, Nodes};
+            {Classic, _} -> Classic
+          end || {Q, IsPersistent} <- lists:zip(Queues, each(fun is_persistent/1, Queues))].
+
+        %% Whether all its messages are. A queue that does not run has no numbers, and nothing to drop.
+        is_persistent(Q) ->
+          Ask = fun() -> rabbit_amqqueue:info(Q, [messages, messages_persistent]) end,
+          case within(3000, unknown, Ask) of
+            [{messages, All}, {messages_persistent, Persistent}] -> All =< Persistent;
+            _ -> not is_process_alive(amqqueue:get_pid(Q))
           end.
 
         %% The brokers that run and work together with this one. A connection outlives a partition of

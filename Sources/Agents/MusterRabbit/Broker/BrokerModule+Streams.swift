@@ -26,8 +26,8 @@ extension BrokerModule {
 
         %% The classic queues on this broker. An exclusive queue ends with its connection anyway, and so
         %% does one that is neither durable nor kept without consumers: clients use both for replies.
-        classics(All) ->
-          [classic(Q) || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue, needs(Q, node()),
+        classic_queues(All) ->
+          [Q || Q <- All, amqqueue:get_type(Q) =:= rabbit_classic_queue, needs(Q, node()),
             amqqueue:get_exclusive_owner(Q) =:= none,
             amqqueue:is_durable(Q) orelse not amqqueue:is_auto_delete(Q)].
 

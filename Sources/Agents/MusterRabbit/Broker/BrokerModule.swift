@@ -52,8 +52,8 @@ package enum BrokerModule {
             has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
             nodes(), partitions(), records(Globals), alarms(),
             [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
-            is_in_maintenance(node()), [stream(Q) || Q <- All, is_stream(Q)], classics(All),
-            own_groups(nodes_known())}.
+            is_in_maintenance(node()), [stream(Q) || Q <- All, is_stream(Q)],
+            [classic(Q) || Q <- classic_queues(All)], own_groups(nodes_known())}.
 
         %% Without these functions, a queue would only seem to have no majority, or to refuse each change.
         check_release() ->

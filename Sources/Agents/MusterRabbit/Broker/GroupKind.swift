@@ -11,8 +11,12 @@ struct GroupKind: Hashable, Sendable {
     static let classicQueue = GroupKind(words: "classic queue")
     /// A classic queue that does not survive a restart of its broker.
     static let nonDurableQueue = GroupKind(words: "non-durable queue")
+    /// A durable classic queue that has messages which a restart drops. Only the check tells it apart.
+    static let transientMessageQueue = GroupKind(words: "transient-message queue")
 
-    var storage: ProtectedGroups.Storage { self == .nonDurableQueue ? .memory : .disk }
+    var storage: ProtectedGroups.Storage {
+        self == .nonDurableQueue || self == .transientMessageQueue ? .memory : .disk
+    }
 
     /// A protected group of this kind.
     ///
@@ -39,6 +43,7 @@ extension GroupKind {
         case "stream": self = .stream
         case "durable": self = .classicQueue
         case "transient": self = .nonDurableQueue
+        case "volatile": self = .transientMessageQueue
         case let other: self.init(words: other)
         }
     }
