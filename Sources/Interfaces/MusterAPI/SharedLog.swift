@@ -20,6 +20,9 @@ package actor SharedLog {
     /// The credential that the server has checked for that request; nil if it serves no log.
     @TaskLocal package static var credential: String?
 
+    /// The session of the caller, if it is a part of the server itself. Clients of the API have none.
+    @TaskLocal package static var session: UInt32?
+
     /// Whether the projection is up to date.
     package enum Condition: Sendable {
         case loading(done: UInt64, total: UInt64)

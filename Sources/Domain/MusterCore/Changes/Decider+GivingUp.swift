@@ -42,6 +42,7 @@ extension Decider {
             if nodes[node]?.removal == nil { throw Obstacle(nothingPending(of: node)) }
             return Events(kept)
         }
+        try refuse(pendingVote(inChangeOf: node))
         let (own, reason) = (seats.of(.change(node)), Refusal.supersededBy(node, request.id.text))
         // While the node stays silent, no other removal or replacement starts.
         let after = nodes[node]?.liveness == .down && change.kind != .join ? [kept] : []

@@ -10,11 +10,30 @@ extension Decider {
     func whyMoot(_ intent: Intent, _ own: [Seat]) -> Refusal? {
         switch intent {
         case .ofNode(let change):
-            whyNeedless(change, own) ?? (change.isStalled ? whyNotAgain(change) : nil)
+            own.contains(where: awaitsVote)
+                ? nil : whyNeedless(change, own) ?? (change.isStalled ? whyNotAgain(change) : nil)
         case .move(let move, let group):
-            awaitsVote(own, in: group)
+            own.contains(where: awaitsVote)
                 ? nil : whyImpossible(move, in: group, own) ?? whyNeedless(move, in: group, own)
         }
+    }
+
+    /// Rule 6.15: whether the seat has started a server that may become a voter at any moment. Only the
+    /// seat says so to other changes and to permits, so its intent has to stand.
+    func awaitsVote(_ seat: Seat) -> Bool {
+        guard let group = seat.group, seat.step.name == .learner || seat.step.hasCommand else {
+            return false
+        }
+        return capabilities(of: group, for: seat.node).votesOnStart
+            && nodes.look(seat.node) { $0.liveness == .up && $0.identity.store == seat.store }
+                == true
+            && GroupContext(self, group, mover: nil).isAddingItself(seat)
+    }
+
+    /// The refusal to end the change of a node while such a server is on its way; nil if none is.
+    func pendingVote(inChangeOf node: NodeID) -> Refusal? {
+        let group = seats.of(.change(node)).first(where: awaitsVote)?.group
+        return group.flatMap { GroupContext(self, $0, mover: nil).busy }
     }
 
     // MARK: Nodes
@@ -67,17 +86,6 @@ extension Decider {
 
     /// Each step of a move asks about its few nodes. `placement` would look at all nodes and moves.
     private func host(_ node: NodeID) -> Placement.Host? { cluster.host(node, limits, at: now) }
-
-    /// Rule 6.15: whether the move has started a server that may become a voter at any moment. Only its
-    /// seat says so to other changes and to permits, so the move has to stand.
-    func awaitsVote(_ own: [Seat], in group: GroupID) -> Bool {
-        own.contains { seat in
-            seat.step.name == .learner && capabilities(of: group, for: seat.node).votesOnStart
-                && nodes.look(seat.node) { $0.liveness == .up && $0.identity.store == seat.store }
-                    == true
-                && GroupContext(self, group, mover: nil).isAddingItself(seat)
-        }
-    }
 
     /// Why a move cannot succeed, whoever has asked for it.
     private func whyImpossible(_ move: Move, in group: GroupID, _ own: [Seat]) -> Refusal? {

@@ -12,6 +12,7 @@ extension Decider {
         of node: NodeID, _ reason: Change.Reason, _ request: Request? = nil,
         after earlier: Change? = nil
     ) throws(Obstacle) -> Verdict {
+        try refuse(pendingVote(inChangeOf: node))
         var change = newChange(
             reason == .leave ? .leave : .remove, node, storeToRemove(node, changes[node]),
             nodes[node]?.role ?? .voter, reason, request)

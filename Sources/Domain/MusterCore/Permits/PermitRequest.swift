@@ -33,10 +33,10 @@ struct PermitRequest {
     }
 
     /// Whether the request only asks again for the stop that this permit allows. Programs repeat a
-    /// request whose answer they have lost, and then stop the node once. Two people who are both root
-    /// differ by their sessions.
+    /// request whose answer they have lost, and then stop the node once. Only the session tells two
+    /// programs with one name apart, so a request without one never renews.
     private func isRepeated(_ permit: Permit) -> Bool {
-        permit.awaitsStop && permit.lastStop == nil
+        permit.awaitsStop && permit.lastStop == nil && request.sender?.session != nil
             && permit.interval.principal == request.principal
             && permit.interval.reason == request.reason && permit.sender == request.sender
     }

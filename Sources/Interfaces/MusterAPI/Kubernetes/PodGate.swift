@@ -69,9 +69,11 @@ struct PodGate: Sendable {
         if review.isDry { words.append("--dry-run") }
         if pod.risksProtected { words.append("--risk-protected") }
         let reason = "\(stop.rawValue) of the pod \(pod.name) by \(review.user.cut(toBytes: 200))"
-        if let refusal = try await cluster.run(words, pod.node, because: reason).refusal {
-            return refusal
+        // Kubernetes may ask several times about one stop. The same session only renews the permit.
+        let answer = try await SharedLog.$session.withValue(0) { [words] in
+            try await cluster.run(words, pod.node, because: reason)
         }
+        if let refusal = answer.refusal { return refusal }
         if !review.isDry { try await finishIfDown(pod.node, because: reason) }
         return nil
     }

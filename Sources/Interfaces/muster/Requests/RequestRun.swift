@@ -152,8 +152,9 @@ struct RequestRun {
         var request = request
         // A server runs a request only for the owner of a token.
         request.sender = .here(isAuthenticated: SharedLog.current != nil)
-        if request.action.asksForPermit, SharedLog.current == nil {
-            request.sender?.session = UInt32(exactly: getsid(0))
+        if request.action.asksForPermit {
+            request.sender?.session =
+                SharedLog.current == nil ? UInt32(exactly: getsid(0)) : SharedLog.session
         }
         let message = InputMessage(state.id, .request(request))
         var record = message.outgoing(
