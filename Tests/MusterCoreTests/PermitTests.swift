@@ -85,7 +85,11 @@ struct PermitTests {
     }
 
     @Test mutating func `two owners have two stops, and one owner who asks twice has one`() {
-        for owner in ["ann", "ann", "bob"] { #expect(world.askToStop(1, by: owner) == nil) }
+        var shell = Request.Sender(account: "ops", machine: "m1", isAuthenticated: false)
+        shell.session = 1
+        for owner in ["ann", "ann", "bob"] {
+            #expect(world.askToStop(1, by: owner) { $0.sender = shell } == nil)
+        }
         #expect(world.permits(of: 1).map(\.interval.principal.text) == ["ann", "bob"])
         world.restart(1)
         #expect(staysHeld() == true)
@@ -101,6 +105,13 @@ struct PermitTests {
             #expect(world.askToStop(1, by: "root") { $0.sender = sender } == nil)
         }
         #expect(world.permits(of: 1).map(\.sender?.session) == [1, 2])
+    }
+
+    @Test mutating func `two clients with one credential are two owners`() {
+        let server = Request.Sender(account: "muster", machine: "m1", isAuthenticated: true)
+        for _ in 0..<2 { #expect(world.askToStop(1, by: "robot") { $0.sender = server } == nil) }
+        world.restart(1)
+        #expect(staysHeld() == true)
     }
 
     @Test mutating func `a permit can be released before it is granted`() {

@@ -210,6 +210,7 @@ enum GoldenMessages {
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
             ("decision.log", Sample.decision(cause, Sample.logEvents, full: false)),
             ("decision.inventory", Sample.decision(cause, Sample.inventoryEvents, full: false)),
+            ("decision.copies", Sample.decision(cause, Sample.copyEvents, full: false)),
             ("decision.permits", Sample.permitDecision()),
             ("decision.gate", Sample.gateDecision(cause)),
             ("decision.space", Sample.decision(cause, Sample.spaceEvents, full: false)),
@@ -278,6 +279,11 @@ enum GoldenMessages {
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
                 state: Sample.inventoryState)
         ),
+        (
+            "snapshot.copies",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.copyState)
+        ),
     ]
 
     static let checkpoint: Checkpoint = {
@@ -320,7 +326,7 @@ enum GoldenMessages {
         [
             ("member.later", Sample.laterState), ("member.histories", Sample.historyState),
             ("member.inventory", Sample.inventoryState), ("member.gate", Sample.gateState),
-            ("member.permits", Sample.permitState),
+            ("member.permits", Sample.permitState), ("member.copies", Sample.copyState),
         ]
         .compactMap { name, state in
             MemberRecord(state, Sample.n1).map {

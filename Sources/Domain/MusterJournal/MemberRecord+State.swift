@@ -34,6 +34,7 @@ extension MemberRecord {
         problems = known.problems
         inventory = state.inventory(of: known)
         question = state.question(for: node)
+        givenUp = known.lastCopies?.risks ?? AcceptedRisks()
     }
 
     private static func entries(of node: NodeID, _ known: NodeState, in state: ClusterState)

@@ -44,6 +44,10 @@ package enum DeliberateBug: String, CaseIterable, Sendable {
     case permitOnOldReports
     /// One stop uses up the permits of all owners.
     case permitInherited
+    /// A node that starts with another disk has no last copies any more.
+    case lastCopiesForgotten
+    /// Changes go on while the engine makes up copies.
+    case copiesNotAwaited
 
     #if MUSTER_DELIBERATE_BUGS
         /// Owned by the process, on any thread: set once, before any simulation starts.

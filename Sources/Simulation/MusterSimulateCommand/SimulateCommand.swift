@@ -75,6 +75,10 @@ package enum SimulateCommand {
             flag: "stops",
             summary: "operators ask for permits all the time, and stop nodes whenever they may"),
         CommandOption(
+            flag: "copies",
+            summary: "the engine places streams, whose copies fill slowly, while nodes are replaced"
+        ),
+        CommandOption(
             flag: "bad-nodes",
             summary:
                 "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"

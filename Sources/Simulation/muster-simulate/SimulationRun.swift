@@ -34,6 +34,7 @@ final class SimulationRun: Sendable {
         simulation.hasBadNodes = call.flag("bad-nodes")
         simulation.isWeak = call.flag("weak")
         simulation.hasStops = call.flag("stops")
+        simulation.hasCopies = call.flag("copies")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

@@ -26,7 +26,7 @@ struct Simulator {
         let found = try await run.run()
         let view = SimulationView(
             summary: found.summary,
-            kinds: ["calm", "rough", "placed", "bad-nodes", "weak", "stops"].filter {
+            kinds: ["calm", "rough", "placed", "bad-nodes", "weak", "stops", "copies"].filter {
                 call.flag($0)
             },
             elapsed: run.elapsed, commit: call.text("commit") ?? "unknown",

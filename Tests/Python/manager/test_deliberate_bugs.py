@@ -31,7 +31,7 @@ def first_failure(program: pathlib.Path, kind: str, bug: str, seed: int, schedul
 
 def find(program: pathlib.Path, bug: str) -> Optional[tuple[int, str]]:
     """The first schedule that fails with the bug and succeeds without it."""
-    seed, kind = 1, "--stops" if bug.startswith("permit") else "--rough"
+    seed, kind = 1, "--stops" if bug.startswith("permit") else "--copies" if "copies" in bug.lower() else "--rough"
     while seed <= SCHEDULES:
         found = first_failure(program, kind, bug, seed, SCHEDULES + 1 - seed)
         if found is None or first_failure(program, kind, "", found[0], 1) is None:

@@ -5,6 +5,8 @@ package struct Advice: Hashable, Sendable {
     package var action: Request.Action
     /// The policies that the request overrides.
     package var overrides: [Request.Override]
+    /// The protected groups whose loss it accepts.
+    package var riskedGroups: [String] = []
     /// What the request does, after "to".
     package var purpose: String
 
@@ -90,10 +92,11 @@ extension Decider {
 
     /// - Parameter id: a request with an id that was used before is not decided again.
     fileprivate func answer(to advice: Advice, id: String = "advice") -> [Event] {
-        let request = Request(
+        var request = Request(
             id: RequestID(unchecked: id), principal: Principal(unchecked: "muster"),
             reason: "", validFor: Request.validityDefault, onlyAt: nil,
             overrides: advice.overrides, action: advice.action)
+        request.riskedGroups = advice.riskedGroups
         return decideRequest(request, said: nil)
     }
 

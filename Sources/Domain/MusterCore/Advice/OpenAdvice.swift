@@ -22,6 +22,8 @@ package struct OpenAdvice: Hashable, Sendable {
         case stray(NodeID)
         /// The node had lost entries, and has caught up. Only a person knows whether writes are lost.
         case shortLog(NodeID)
+        /// An earlier disk of the node has last copies. Only a person knows whether that disk can return.
+        case lastCopies(NodeID)
     }
 
     package var subject: Subject
@@ -56,6 +58,9 @@ extension ClusterState {
             {
                 add(.node(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
+            if let refusal = missingCopies(of: node) {
+                add(.lastCopies(node), refusal, [givingUp(known)].filter(decider.accepts))
+            }
             if hasBrokenServer(node), let asked = leaveServer(of: node) {
                 add(.server(node), nil, ways(to: asked))
             }
@@ -89,6 +94,20 @@ extension ClusterState {
             holder(of: node) == nil
         else { return nil }
         return groups.first { $0.value.member(node).map { $0.store == nil } ?? false }?.key
+    }
+
+    /// Rule 4.12: why nothing is done with the node; nil if none of its last copies is missing.
+    package func missingCopies(of node: NodeID) -> Refusal? {
+        decider(Evidence(), at: at).missingCopies(of: node, accepting: AcceptedRisks())
+    }
+
+    private func givingUp(_ known: NodeState) -> Advice {
+        let node = known.identity.node
+        var advice = Advice(
+            .replace(node: node, with: node),
+            to: "go on without that data, only if the disk is gone for good")
+        advice.riskedGroups = known.lastCopies?.missing.harms.riskedGroups ?? []
+        return advice
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {

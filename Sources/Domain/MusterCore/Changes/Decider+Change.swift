@@ -7,6 +7,11 @@ extension Decider {
     /// Judges the hold of a node, its proposals, its change, and what is wanted of its servers and its disk.
     func judgeChange(of node: NodeID, _ listen: Listener) {
         let permitted = nodes.look(node) { $0.hasPermit } == true ? nodes[node] : nil
+        let missesCopies = nodes.look(node) { $0.missesLastCopies } == true
+        if missesCopies, let recovery = lastCopyGuard(of: node)?.recovery {
+            _ = listen(.change(node), .act(Events(recovery)))
+            return
+        }
         guard listen(.hold(node), permitted.map { PermitWatch(self, $0).verdict } ?? .settled),
             isManaged,
             listen(.proposals(node), .settled(unless: endedProposals(of: node)))
@@ -103,7 +108,7 @@ extension Decider {
             $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
         }
         if let outcome = wait(forAnyOf: commanded) { return outcome }
-        if cluster.isPlaced, chore == nil, let needed = protection(against: change) {
+        if cluster.isPlaced, chore == nil, let needed = protection(againstCommandOf: change) {
             return .wait(wait(for: needed, since: change.began))
         }
         if change.isOnOldStore { return clear(change, chore) }
@@ -116,6 +121,7 @@ extension Decider {
         {
             return chore.map(wait(for:)) ?? .act(stop(change))
         }
+        if let copying = Replenishment(self).wait(beforeEndOf: change) { return copying }
         guard !isRecorded(change) || !joined.isEmpty, let over = Events(removed(change) + joined)
         else {
             return .act(end(change))

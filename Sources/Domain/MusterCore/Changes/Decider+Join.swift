@@ -18,6 +18,9 @@ extension Decider {
         if let foreign = foreignness(known) ?? earlierData(known) {
             return turnAway(known, foreign)
         }
+        if let missing = missingCopies(of: node, accepting: AcceptedRisks()) {
+            return .wait(wait(for: missing, since: now))
+        }
         // Rules 1.4 and 1.5: a member that returned with a blank disk or a shorter log is replaced
         // by itself.
         if !cluster.isPlaced, cluster.hasLostItsSeat(known), !known.stopAnnounced, !known.leaving {

@@ -10,6 +10,11 @@ extension Decider {
         if let wait = waitBeforeJudging(intent, own) { return wait }
         if let events = endOfOldForm(intent, own) { return .act(events) }
         if let why = whyMoot(intent, own) { return .act(end(intent, own, why)) }
+        if case .ofNode(let change) = intent, !change.risks.isEmpty,
+            let waiver = lastCopyGuard(of: change.node)?.waiver(by: change)
+        {
+            return .act(Events(waiver))
+        }
         if let next = afterFailure(of: intent, own) { return next }
         if let late = Events(want(lateSeats(of: intent, own), for: intent.change)) {
             return .act(late)

@@ -71,6 +71,15 @@ extension Decider {
         -> Events
     {
         try refuse(standalone ?? absent(node) ?? unknown(request.action))
+        // Where automation brings the node back, or is doing so, it only lacks a person's word.
+        let goesOnByItself =
+            cluster.isPlaced || !cluster.isMember(node) || changes[node]?.isInPlace == true
+        if newcomer ?? node == node, goesOnByItself, let known = nodes[node],
+            known.missesLastCopies
+                || newcomer != nil && !request.risks.isEmpty && isOnNewDisk(known)
+        {
+            return try LastCopyGuard(self, known).giveUp(by: request)
+        }
         if cluster.isPlaced {
             let text = "the replicas of a removed node move to other nodes; remove it instead"
             throw Obstacle(.unsupported(node, text))
@@ -88,6 +97,10 @@ extension Decider {
         }
         if !cluster.isMember(node) { throw Obstacle(.notMember(node)) }
         return try planReplacement(of: node, with: newcomer, .request, request)
+    }
+
+    private func isOnNewDisk(_ known: NodeState) -> Bool {
+        known.blank || cluster.boundElsewhere(known.identity) != nil
     }
 
     /// Why a request cannot change the member, without regard to its groups; nil if it can.

@@ -29,7 +29,8 @@ extension ClusterState {
             .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
             .syncChanged,
             .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
-            .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged:
+            .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .copiesMissed,
+            .copiesGivenUp:
             // These change only the state of the node.
             break
         }
@@ -74,7 +75,12 @@ extension ClusterState {
             new.flaps.add(FlapScore.suspected, at: at)
         }
         new.inventory = old.inventory
-        if replaced != nil { new.inventory?.protected = [] }
+        new.lastCopies = old.lastCopies
+        if replaced != nil {
+            new.inventory?.protected = []
+            // What a person has accepted for one disk does not hold for the next.
+            new.lastCopies?.risks = AcceptedRisks()
+        }
         if replaced == nil {
             new.sync = old.sync
             new.refused = old.refused

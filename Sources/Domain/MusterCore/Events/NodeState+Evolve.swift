@@ -8,6 +8,12 @@ extension NodeState {
         case .problemsChanged(_, let list): problems = list
         case .spaceObserved(_, let new): space = new
         case .inventoryChanged(_, let new): inventory = new
+        case .copiesMissed(_, let disks):
+            lastCopies = lastCopies ?? LastCopies()
+            lastCopies?.missing = disks
+        case .copiesGivenUp(_, let waiver):
+            lastCopies = lastCopies ?? LastCopies()
+            lastCopies?.apply(waiver)
         case .stopAnnounced: stopAnnounced = true
         case .leaveAnnounced: leaving = true
         case .suspected: become(.suspect, at: now)

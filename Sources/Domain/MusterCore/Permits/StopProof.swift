@@ -44,7 +44,8 @@ struct StopProof {
         }
         let answer = decider.isDryRun ? nil : sight.answer(after: askedOfNode)
         let check = answer?.check ?? .unavailable(whyUnchecked)
-        let proved = pauses(of: groups, besides: check) + protectedHarms
+        let proved = (groups.compactMap { $0.pause(without: node) } + protectedHarms)
+            .compactMap { besides(check, $0) }
         try decider.refuse(refusal(for: proved, and: check))
 
         var grant = PermitGrant(permit, run: sight.server(after: askedOfNode).run)
@@ -92,12 +93,16 @@ struct StopProof {
         return first
     }
 
-    /// The groups that pause, apart from those that the engine names itself, in its own words.
-    private func pauses(of groups: [GroupContext], besides check: EngineCheck) -> [Harm] {
-        let named = check.harms.filter { $0.effect == .pause }.flatMap(\.names)
-        return groups.compactMap { $0.pause(without: node) }.filter {
-            !$0.names.contains(where: named.contains)
-        }
+    /// The harm without the pauses of groups that the engine names itself, in its own words. It may know
+    /// that more than a pause happens to them.
+    private func besides(_ check: EngineCheck, _ harm: Harm) -> Harm? {
+        guard harm.effect == .pause else { return harm }
+        let named = check.harms.filter { $0.effect != .pause || $0.kind != harm.kind }
+            .flatMap(\.names)
+        var rest = harm
+        rest.names.removeAll(where: named.contains)
+        rest.count -= min(rest.count, UInt32(clamping: harm.names.count - rest.names.count))
+        return rest.names.isEmpty ? nil : rest
     }
 
     // MARK: Reports after the request

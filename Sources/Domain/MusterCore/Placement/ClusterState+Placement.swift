@@ -85,7 +85,7 @@ extension ClusterState {
         var host = Placement.Host(
             store: known.identity.store, zone: known.zone, keeps: keeps,
             takes: keeps && isUp && known.liveness == .up && !known.stopAnnounced
-                && !known.isInTrouble
+                && !known.isInTrouble && !known.missesLastCopies
                 && known.isAdmissible(to: engine)
                 && !known.isHeld(at: moment) && !known.flaps.isDamped(at: moment),
             isUp: isUp)

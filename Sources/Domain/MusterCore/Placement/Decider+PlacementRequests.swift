@@ -81,7 +81,7 @@ extension Decider {
         guard let state = groups[group] else { throw Obstacle(.unknownGroup(in: group)) }
         guard let move = state.move else { throw Obstacle(.noMove(in: group)) }
         let (own, node) = (seats.of(.move(group)), move.change.joiner.node)
-        if isPastReturn(move, in: group) || awaitsVote(own, in: group) {
+        if isPastReturn(move, in: group) || own.contains(where: awaitsVote) {
             throw Obstacle(.tooLate(in: group, node))
         }
         return end(.move(move, in: group), own, .supersededBy(in: group, node, request.id.text))

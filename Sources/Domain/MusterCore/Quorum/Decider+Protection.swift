@@ -6,7 +6,8 @@ extension Decider {
     /// Why a change may not take its node out, stop it or clear it; nil if it may.
     func protection(against change: Change) -> Refusal? {
         let node = change.node
-        // A lost disk has no copy any more.
+        if let missing = missingCopies(of: node, accepting: change.risks) { return missing }
+        // The other copies on an earlier disk work no longer, so the change takes nothing away.
         guard nodes.look(node, { $0.identity.store == change.store }) ?? true else { return nil }
         let affected = protectedGroups(on: node).filter { !$0.outlivesRemoval }
         // The engine has replaced the copies of a removed disk, unless they were the only ones.
@@ -16,6 +17,11 @@ extension Decider {
             .compactMap { harm(to: $0, byRemovalOf: node) }
         return Refusal.of(harms, without: node, accepting: change.risks)
             ?? (change.overrides.contains(.protected) ? nil : unknownCopies(on: node))
+    }
+
+    /// The same for a command, which also waits while the engine makes up copies.
+    func protection(againstCommandOf change: Change) -> Refusal? {
+        protection(against: change) ?? Replenishment(self).refusal(toTakeCopiesBy: change)
     }
 
     /// What the removal does to groups that are short of copies without the node; nil if nothing.
@@ -55,7 +61,7 @@ extension Decider {
     }
 
     /// Whether its server does not run, so that it has nothing in memory and serves no copy.
-    private func isDead(_ node: NodeID) -> Bool {
+    func isDead(_ node: NodeID) -> Bool {
         guard let known = nodes[node] else { return false }
         return isStopped(known) || known.liveness == .down && contact(with: node, limits) == nil
     }

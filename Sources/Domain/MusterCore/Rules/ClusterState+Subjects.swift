@@ -14,7 +14,9 @@ extension ClusterState {
         result += disputed.filter { heard?.contains($0) ?? true }.map(Subject.seats)
         let requests = waiting.map { Subject.request($0.request.id) }
         guard case .some = policy else {
-            nodes.eachValue { if $0.hasPermit { result.append(.change($0.identity.node)) } }
+            nodes.eachValue {
+                if $0.hasPermit || $0.missesLastCopies { result.append(.change($0.identity.node)) }
+            }
             return result + requests
         }
 
@@ -23,7 +25,7 @@ extension ClusterState {
             if known.removal != nil && (heard == nil || isMember(node)) {
                 result.append(.removal(node))
             }
-            if changes.place(holding: node) != nil || known.hasPermit
+            if changes.place(holding: node) != nil || known.hasPermit || known.missesLastCopies
                 || isCandidate(known, heard)
             {
                 ofNodes.append(.change(node))

@@ -194,6 +194,9 @@ extension Decider {
         if let known = nodes[node], known.removal != nil {
             events.append(.removal(.cancelled(node, why: .heard)))
         }
+        if replaced != nil {
+            events += lastCopyGuard(of: node)?.events(afterStartOn: up.identity.store) ?? []
+        }
         if !up.problems.isEmpty {
             let before = replaced == nil ? nodes[node]?.problems ?? [] : []
             let problems = up.problems.limited.begun(at: min(said, now), after: before)

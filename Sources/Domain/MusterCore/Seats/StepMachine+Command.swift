@@ -27,9 +27,12 @@ extension StepMachine {
         guard change.kind != .promote, step.name == .clear || step.name.isEntry,
             let known = cluster.nodes[node], known.identity.store == store
         else { return nil }
-        return decider.identityBar(known)
+        return decider.identityBar(known) ?? decider.missingCopies(of: node, accepting: ownRisks)
             ?? group.flatMap { cluster.stray(node, in: $0) }?.refusal(of: node)
     }
+
+    /// What a person has accepted for the disks of this node. A replacement accepts nothing for its successor.
+    private var ownRisks: AcceptedRisks { change.node == node ? change.risks : AcceptedRisks() }
 
     // MARK: Commands
 
@@ -49,8 +52,12 @@ extension StepMachine {
             action: action, group: group, node: node, store: store, executor: executor,
             require: require, notAfter: now + limit, attempt: step.attempt)
         command.wipes = action == .prepareNode && change.wipes
+        // A start on a new disk may make the engine forget what the earlier one had.
+        let givenUp = cluster.nodes.look(node) { $0.lastCopies?.risks } ?? nil
         if [.stopMember, .prepareNode, .removeMember].contains(action) {
-            command.risks = change.risks
+            command.risks = change.risks.joined(with: givenUp ?? AcceptedRisks())
+        } else if case .startMember = action {
+            command.risks = ownRisks.joined(with: givenUp ?? AcceptedRisks())
         }
         command.incarnation = group.flatMap { cluster.groups[$0]?.incarnation }
         return command
@@ -74,7 +81,7 @@ extension StepMachine {
     {
         var own = change
         (own.node, own.store) = (node, store)
-        if let needed = decider.protection(against: own) { throw Obstacle(needed) }
+        if let needed = decider.protection(againstCommandOf: own) { throw Obstacle(needed) }
         let proofs = ownGroups.map {
             decider.prove(operation, of: node, in: $0, mover: node, overrides: change.overrides)
         }

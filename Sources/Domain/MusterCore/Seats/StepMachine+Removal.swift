@@ -49,11 +49,19 @@ extension StepMachine {
 
     func remove() throws(Obstacle) -> Verdict {
         if let refusal = signOfLife ?? unreadySuccessor { throw Obstacle(refusal) }
-        if seat.owner == .change(node), let needed = decider.protection(against: change) {
-            throw Obstacle(needed)
-        }
+        if let needed = protection { throw Obstacle(needed) }
         let voterChange: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
         return try alter(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)
+    }
+
+    /// Why protected groups need the member. A move leaves them alone if the server stays for other groups.
+    private var protection: Refusal? {
+        if seat.owner == .change(node) { return decider.protection(againstCommandOf: change) }
+        guard cluster.groups.count == 1, !decider.capabilities(of: context.group).sharesServer
+        else { return nil }
+        var own = cluster.changes[node] ?? change
+        (own.node, own.store) = (node, store)
+        return decider.protection(againstCommandOf: own)
     }
 
     /// Why a removal for silence has to wait: removals are frozen, or a leader has contact with the

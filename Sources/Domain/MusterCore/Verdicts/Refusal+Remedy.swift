@@ -23,7 +23,7 @@ extension Refusal.Code {
             .closed, .disputed, .stillInContact, .notCaughtUp, .notHealthy, .noTransferTarget,
             .isLeader, .nodeDown, .notSeeded, .frozen, .blind, .evidenceTooShort,
             .notMember, .alreadyMember, .nodeReplaced, .storeChanged, .otherLeader,
-            .protectedQuorum:
+            .protectedQuorum, .copiesPending:
             .evidence
         case .quorumLost, .stray, .storeRegressed, .identityConflict, .foreign, .tombstoned,
             .notListed, .standalone, .observing, .unsupported, .noReplacement, .unknownNode,

@@ -12,6 +12,10 @@ package enum NodeEvent: Hashable, Sendable {
     indirect case spaceObserved(NodeID, DiskSpace?)
     /// The ids of its members, and its protected groups.
     indirect case inventoryChanged(NodeID, Inventory)
+    /// The complete list of its earlier disks that have last copies; empty: none any more.
+    indirect case copiesMissed(NodeID, [LastCopies.Disk])
+    /// A person has accepted the loss of last copies on its disks.
+    indirect case copiesGivenUp(NodeID, LastCopies.Waiver)
     case stopAnnounced(NodeID)
     indirect case leaveAnnounced(NodeID, reason: String)
     case suspected(NodeID, lastHeard: Timestamp, by: Principal?)
@@ -75,7 +79,7 @@ package enum NodeEvent: Hashable, Sendable {
             .matchNoted(let node, _, _), .drained(let node, _, _), .held(let node, _),
             .released(let node, _, _), .joinRefused(let node, _, _), .joined(let node),
             .removed(let node, _, _), .forgotten(let node), .spaceObserved(let node, _),
-            .inventoryChanged(let node, _):
+            .inventoryChanged(let node, _), .copiesMissed(let node, _), .copiesGivenUp(let node, _):
             (node, nil)
         }
     }

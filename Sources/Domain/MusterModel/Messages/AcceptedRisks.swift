@@ -13,6 +13,16 @@ package struct AcceptedRisks: Hashable, Sendable {
         self.groups = groups
     }
 
+    /// Whether it accepts nothing.
+    package var isEmpty: Bool { !overridesProtection && groups.isEmpty }
+
+    /// What either of them accepts.
+    package func joined(with other: AcceptedRisks) -> AcceptedRisks {
+        AcceptedRisks(
+            overridesProtection: overridesProtection || other.overridesProtection,
+            groups: groups + other.groups.filter { !groups.contains($0) })
+    }
+
     /// Whether the harm does not stand in the way.
     package func covers(_ harm: Harm) -> Bool {
         let isNamed =

@@ -29,7 +29,8 @@ package struct CommandText: Hashable, Sendable, CustomStringConvertible {
     package func overriding(_ flags: [String]) -> CommandText {
         if flags.isEmpty { return self }
         var text = self
-        text.overrides = flags.map { " --" + $0 }.joined() + " --reason \"…\""
+        text.overrides =
+            flags.map { " " + ShellWords.quoted("--" + $0) }.joined() + " --reason \"…\""
         return text
     }
 

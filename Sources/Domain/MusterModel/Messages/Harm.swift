@@ -76,10 +76,20 @@ extension [Harm] {
 
     /// Names every harm, by its effect and its kind: `the stream orders would lose its majority`.
     package var sentence: String { merged.map(\.sentence).joined(separator: "; ") }
+
+    /// Names their groups by kind: `the stream orders and the classic queues a, b`.
+    package var subject: String { merged.map(\.subject).joined(separator: " and ") }
+
+    /// The values of `--risk-group` that name all their groups.
+    package var riskedGroups: [String] {
+        merged.flatMap { harm in
+            harm.count == harm.names.count ? harm.names : [harm.kind.isEmpty ? "*" : harm.kind]
+        }
+    }
 }
 
 extension Harm {
-    private var subject: String {
+    fileprivate var subject: String {
         let noun = kind.isEmpty ? "protected group" : kind
         // The engine has only one of its kind, such as its metadata store.
         if names == [kind] { return "the \(kind)" }

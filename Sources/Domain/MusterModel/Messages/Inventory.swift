@@ -62,6 +62,9 @@ package struct ProtectedGroups: Hashable, Sendable {
     /// Whether the node has a copy.
     package func isOn(_ node: NodeID) -> Bool { copies.contains(node) || behind.contains(node) }
 
+    /// Whether fewer copies work than the engine's settings ask for.
+    package var lacksCopies: Bool { wanted.map { copies.count < $0 } ?? false }
+
     /// Whether the groups work without one of their nodes when all others are well.
     package var canSpareMember: Bool { copies.count + behind.count > needed }
 
@@ -77,6 +80,11 @@ package struct ProtectedGroups: Hashable, Sendable {
             let keepsData = storage == .disk || storage == .memory && copies.contains { $0 != node }
             effect = isRestart && keepsData ? .pause : .loss
         }
+        return harm(effect)
+    }
+
+    /// That effect on these groups.
+    package func harm(_ effect: Harm.Effect) -> Harm {
         var harm = Harm(effect, kind: kind, names: names)
         harm.count = max(count, harm.count)
         return harm

@@ -79,6 +79,7 @@ extension Refusal.Code {
         case .evidenceMissing: Refusal.evidenceMissing
         case .protectedQuorum: Refusal.protectedQuorum
         case .protectedCopy: Refusal.protectedCopy
+        case .copiesPending: Refusal.copiesPending
         case .vetoed: Refusal.vetoed
         case .notReported: Refusal.notReported
         case .permitEnded: Refusal.permitEnded

@@ -48,6 +48,20 @@ extension Refusal {
         .protectedCopy, .protection, override: .protected
     ) { (_, node: NodeID, _: Int, harms: String) in "without \(node), \(harms)" }
 
+    /// The number is 1, which tells this reason from the one before.
+    package static let missesCopy = RefusalReason(
+        .protectedCopy, .init("4.12", "only a person gives up the last copy of a protected group"),
+        override: .protected
+    ) { (_, node: NodeID, _: Int, groups: String) in
+        "\(node) has started with another disk, and its earlier disk has the last copy of \(groups). If "
+            + "that disk is only not mounted, stop the server and the agent, mount it, and start both"
+    }
+
+    package static let copiesPending = RefusalReason(
+        .copiesPending,
+        .init("4.13", "a change waits while the engine makes up the copies of a protected group")
+    ) { (_, groups: String) in "the engine is still making copies of \(groups)" }
+
     package static let vetoed = RefusalReason(
         .vetoed, .init("4.11", "a server stops only if the engine's own check agrees")
     ) { (_, node: NodeID, why: String) in

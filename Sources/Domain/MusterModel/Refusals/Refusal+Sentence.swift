@@ -42,6 +42,7 @@ extension Refusal {
         case .changeNotPermitted where isOfReconciliation: Self.reconciled
         case .protectedQuorum where numbers == [0]: Self.shortOfCopies
         case .protectedQuorum where !numbers.isEmpty: Self.losesMajority
+        case .protectedCopy where numbers == [1]: Self.missesCopy
         case .protectedCopy where !numbers.isEmpty: Self.losesCopy
         case .wrongPermit where text == "boot": Self.bootUnknown
         case .wrongPermit where numbers == [1]: Self.anothersPermit

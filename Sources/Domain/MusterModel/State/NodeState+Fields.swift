@@ -107,6 +107,11 @@ extension NodeState {
         _modify { yield &fields.own.value.lastPermitEnd }
     }
 
+    package var lastCopies: LastCopies? {
+        get { fields.shared.value.lastCopies }
+        _modify { yield &fields.own.value.lastCopies }
+    }
+
     package var permits: Permits? {
         get { fields.shared.value.permits }
         _modify { yield &fields.own.value.permits }

@@ -39,6 +39,8 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var permits: Permits?
         /// Nil if none of its permits has ended yet.
         @Boxed var lastPermitEnd: Permit.End?
+        /// Nil if none of its last copies was ever missing or given up.
+        @Boxed var lastCopies: LastCopies?
         /// Only old data has it.
         @Boxed var plannedStop: PlannedStop?
         /// The flap score (rule 3.8).

@@ -17,7 +17,8 @@ extension NodeEvent: EventPart {
         .strayEnded(.zero, .zero), .strayAccepted(.zero, .zero), .spaceObserved(.zero, nil),
         .logAccepted(.zero), .inventoryChanged(.zero, .zero),
         .stopAllowed(.zero, grant: nil), .wentAway(.zero), .serverSeen(.zero, .zero),
-        .permitChanged(.zero, .zero, why: .finished),
+        .permitChanged(.zero, .zero, why: .finished), .copiesMissed(.zero, []),
+        .copiesGivenUp(.zero, .zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -31,6 +32,14 @@ extension NodeEvent: EventPart {
             try visitMembership(&field)
         case .strayObserved, .strayEnded, .strayAccepted: try visitStray(&field)
         case .stopAllowed, .wentAway, .serverSeen, .permitChanged: try visitPermit(&field)
+        case .copiesMissed(var node, var disks):
+            try field.kind("copiesMissed", &node, "Its earlier disks have last copies.")
+            try field("disks", &disks, "All such disks; empty if there is none any more.")
+            field.set(&self, to: .copiesMissed(node, disks))
+        case .copiesGivenUp(var node, var waiver):
+            try field.kind("copiesGivenUp", &node, "A person has accepted the loss of last copies.")
+            try waiver.visit(&field)
+            field.set(&self, to: .copiesGivenUp(node, waiver))
         case .inventoryChanged(var node, var inventory):
             try field.kind("inventoryChanged", &node, "Its agent reports another inventory.")
             try field("inventory", &inventory, "The ids of its members, and its protected groups.")

@@ -34,6 +34,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var isFresh = false
     /// Set while the node has a permit, or somebody waits for one.
     package var question: StopQuestion?
+    /// The loss of last copies that a person has accepted since the node got its present disk.
+    package var givenUp = AcceptedRisks()
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -154,6 +156,9 @@ extension MemberRecord: WireObject {
             "question", &question, since: 6,
             "Present while the node has a permit, or somebody waits for one. Its agent answers in its heartbeats."
         )
+        try field(
+            "givenUp", &givenUp, since: 7, default: .zero,
+            "The loss of last copies on this node that a person has accepted.")
     }
 }
 

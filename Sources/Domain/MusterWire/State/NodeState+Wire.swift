@@ -59,6 +59,7 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("plannedStop", &plannedStop, since: 5, "The stop that its last hold allows.")
         try field("permits", &permits, since: 6, "Its permits to stop; absent if it has none.")
         try field("lastPermitEnd", &lastPermitEnd, since: 6, "The end of its last permit.")
+        try field("lastCopies", &lastCopies, since: 7, "Last copies that are missing or given up.")
     }
 
     /// What the node has reported itself.

@@ -5,16 +5,18 @@ package import MusterModel
 extension CommandText {
     /// - Parameters:
     ///   - overrides: the policies that the request overrides. They need a reason.
+    ///   - riskedGroups: the protected groups whose loss it accepts. They need a reason, too.
     ///   - principal: the name under which the request is sent; nil: that of the user.
     ///   - cluster: nil: the log contains only one.
     package init(
-        _ action: Request.Action, overrides: [Request.Override] = [],
+        _ action: Request.Action, overrides: [Request.Override] = [], riskedGroups: [String] = [],
         as principal: Principal? = nil, of cluster: ClusterID?
     ) {
         let (command, arguments, options) = Self.words(action)
         let name = principal.map { ["--as", $0.text] } ?? []
         let text = Self(command, arguments: arguments, options: options + name, of: cluster)
-        self = text.overriding(overrides.compactMap(\.flag))
+        self = text.overriding(
+            overrides.compactMap(\.flag) + riskedGroups.map { "risk-group=\($0)" })
     }
 
     private static func words(
@@ -106,7 +108,9 @@ extension Messages {
         _ advice: [Advice], as principal: Principal? = nil, in cluster: ClusterID?
     ) -> String {
         advice.map {
-            let line = CommandText($0.action, overrides: $0.overrides, as: principal, of: cluster)
+            let line = CommandText(
+                $0.action, overrides: $0.overrides, riskedGroups: $0.riskedGroups, as: principal,
+                of: cluster)
             return "; to \($0.purpose), run `\(line)`"
         }.joined()
     }

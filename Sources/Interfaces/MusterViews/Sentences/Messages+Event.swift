@@ -87,6 +87,8 @@ extension Messages {
         case .held(let node, let interval): "\(node.text) is held \(words(interval))"
         case .stopAllowed(let node, _, let grant): PermitWords(of: node).sentence(grant)
         case .wentAway(let node): "the server of \(node.text) has stopped, as its hold allows"
+        case .copiesMissed(let node, let disks): CopyWords.missing(disks, of: node)
+        case .copiesGivenUp(let node, let waiver): CopyWords.givenUp(waiver, on: node)
         case .serverSeen(let node, _): "the server of \(node.text) runs"
         case .permitChanged(let node, let new, let why): PermitWords(of: node).sentence(new, why)
         case .released(let node, let why, let permit): words(why, of: node, permit)

@@ -113,6 +113,8 @@ extension Messages {
             "a disk that was removed because of silence can join again if the join policy allows it"
         case .removed:
             "a disk that was removed for another reason than silence returns only by request"
+        case .copiesMissed, .copiesGivenUp:
+            "only a person gives up the last copy of a protected group"
         case .started, .groupsChanged, .groupsAdded, .problemsChanged, .stopAnnounced,
             .leaveAnnounced, .refused, .conflictEnded, .syncChanged, .drained, .released,
             .joinRefused, .joined, .forgotten, .strayEnded, .spaceObserved, .logAccepted,

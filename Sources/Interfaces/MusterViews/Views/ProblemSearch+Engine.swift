@@ -14,20 +14,17 @@ extension ProblemSearch {
         found += EngineGroupHealth.all(in: state).compactMap {
             $0.problem(in: state, at: snapshot.now)
         }
-        var short: [ProtectedGroups] = []
-        for (node, known) in state.nodes where state.tombstones[known.identity.store] == nil {
-            if known.liveness == .up {
-                short += known.inventory?.protected.filter { $0.copies.count < $0.needed } ?? []
+        found += CopyProblems(state).all
+        for (node, known) in state.nodes {
+            if let missing = state.missingCopies(of: node) {
+                let help = Messages.help(advice(on: .lastCopies(node)), in: cluster)
+                add(Messages.sentence(missing) + help)
             }
-            guard known.removal != nil || state.changes[node]?.kind.isRemoval == true,
+            guard state.tombstones[known.identity.store] == nil,
+                known.removal != nil || state.changes[node]?.kind.isRemoval == true,
                 let words = Messages.copiesLeaving(with: node, state)
             else { continue }
             add("\(node.text): \(words)", .notice)
         }
-        short.removeAll(where: \.belongsToEngine)
-        if short.isEmpty { return }
-        add(
-            "too few copies of these protected groups keep up: \(short.named)", .notice
-        )
     }
 }

@@ -15,7 +15,8 @@ enum WhyCommand {
             values of the policy at that time, the proof, the events, and the commands with their \
             outcomes. Refusals are decisions, too.
 
-            For a group, one sentence explains each member, and each node that is to become one.
+            For a group, one sentence explains each member, and each node that is to become one. For \
+            a protected group, such as a stream, the command tells who has given up its last copy.
 
             For a node or a group, the newest decisions come first. With --all, the command shows \
             all decisions, oldest first. For a decision or a command, it shows the start of the \
@@ -110,7 +111,12 @@ private struct WhyPage: ResultObject {
     private var answer: String {
         guard case .node(let node) = subject else { return headline }
         let entries = chain.decisions.map(\.entry)
-        return WhyRemoved(node: node, state: state, entries: entries).sentence ?? headline
+        if state.nodes[node] == nil, let answer = WhyCopies(name: node.text).answer(entries, state)
+        {
+            return answer
+        }
+        let fate = WhyRemoved(node: node, state: state, entries: entries).sentence ?? headline
+        return ([fate] + (state.nodes[node].map(CopyWords.history) ?? [])).joined(separator: "; ")
     }
 
     /// A decision is added as long as the page has fewer lines.

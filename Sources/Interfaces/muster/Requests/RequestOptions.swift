@@ -40,7 +40,7 @@ enum RequestOptions {
         summary: "accept that protected groups which can never do without the node lose its copy")
     static let riskGroup = CommandOption(
         "risk-group", value: "NAME", .text,
-        "accept that this protected group, or all of this kind, lose their majority; * names all",
+        "accept that this protected group, or all of this kind, lose their majority or last copy; * names all",
         repeats: true)
     static let alreadyDown = CommandOption(
         flag: "already-down",

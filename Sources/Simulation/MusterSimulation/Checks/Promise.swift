@@ -45,6 +45,10 @@ package enum Promise: String, CaseIterable, Sendable {
     /// A permit lasts until its owner has stopped the node, unless it expires or is released, or a fault
     /// looks like that stop.
     case permitsAreOwned = "PermitsAreOwned"
+    /// No command takes the last complete copy of a stream, unless a person has named the stream.
+    case lastCopiesStay = "LastCopiesStay"
+    /// While the engine fills a copy, no removal ends, and none takes a working copy of that stream.
+    case copiesAreMadeUp = "CopiesAreMadeUp"
     /// No node is removed for silence while a leader reaches it, or while the manager may be blind.
     case silenceIsProved = "SilenceIsProved"
     /// Each removal has a command, a proof, a view, a policy and a reason in the log.

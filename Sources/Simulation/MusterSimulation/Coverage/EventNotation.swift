@@ -60,6 +60,8 @@ package enum EventNotation {
                 + (problems.isEmpty ? "-" : problems.map(\.code.rawValue).joined(separator: " "))
         case .suspected(let node, _, let by): "\(node)" + (by.map { " by \($0)" } ?? "")
         case .seenUp(let node, let by): "\(node) by \(by)"
+        case .copiesMissed(let node, let disks): "\(node) \(disks.flatMap(\.groups).named)"
+        case .copiesGivenUp(let node, let waiver): "\(node) \(waiver.disks.flatMap(\.groups).named)"
         case .inventoryChanged(let node, let inventory): "\(node) \(inventory.protected.named)"
         case .spaceObserved(let node, let space):
             "\(node) " + (space.map { "\($0.free >> 30) of \($0.total >> 30)" } ?? "-")

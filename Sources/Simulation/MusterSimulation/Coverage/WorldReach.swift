@@ -12,7 +12,9 @@ package enum WorldReach {
     /// Why a kind of event cannot occur.
     package static let eventsOutside = [
         "clusterForgotten": "nobody begins a cluster of a world by mistake",
-        "inventoryChanged": "no engine of a world has ids or protected groups",
+        "copiesGivenUp": withCopies,
+        "copiesMissed": withCopies,
+        "inventoryChanged": withCopies,
         "moveEnded": "only worlds with --placed have moves",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
@@ -30,8 +32,9 @@ package enum WorldReach {
         "allVotersNeeded": "no engine of a world adds only where every voter is there",
         "changed": "people of a world ask for what they want at any version",
         "evidenceMissing": "only the engines of worlds with --weak lack evidence",
-        "protectedCopy": "no engine of a world has protected groups",
-        "protectedQuorum": "no engine of a world has protected groups",
+        "copiesPending": withCopies,
+        "protectedCopy": withCopies,
+        "protectedQuorum": withCopies,
         "vetoed": "no engine of a world has a check of its own",
         "notReported": withStops,
         "permitEnded": withStops,
@@ -43,6 +46,7 @@ package enum WorldReach {
     ].merging(old(Refusal.Code.old.map(\.rawValue))) { own, _ in own }
 
     private static let withStops = "only the operators of worlds with --stops ask for permits"
+    private static let withCopies = "only the engines of worlds with --copies have protected groups"
 
     private static func old(_ names: [String]) -> [(String, String)] {
         names.map { ($0, "only journals of earlier versions have it") }

@@ -55,6 +55,8 @@ package struct ScheduleOptions: Sendable {
     var stoppingOperators = 0
     /// Whether agents tell the start of their servers.
     var statesServerStart = false
+    /// Whether the engine places streams on the members of the first group.
+    var hasStreams = false
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])
@@ -124,6 +126,7 @@ package struct ScheduleOptions: Sendable {
             parts.append("without \(missing.values.map(\.rawValue).joined(separator: " "))")
         }
         if capabilities.votesOnStart { parts.append("votesOnStart") }
+        if hasStreams { parts.append("streams") }
         if stoppingOperators > 0 { parts.append("\(stoppingOperators) operators stop nodes") }
         if statesServerStart { parts.append("serverStart") }
         if statesIncarnations { parts.append("incarnations") }

@@ -19,6 +19,8 @@ package struct Simulation: Sendable {
     package var isWeak = false
     /// Whether operators ask for permits and stop nodes.
     package var hasStops = false
+    /// Whether the engine has protected groups, and people replace nodes all the time.
+    package var hasCopies = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -99,6 +101,7 @@ package struct Simulation: Sendable {
             if hasBadNodes { $0.addBadNodes(seed) }
             if isWeak || hasStops && seed % 5 == 0 { $0.makeWeak(seed) }
             if hasStops { $0.addStops(seed) }
+            if hasCopies { $0.addStreams(seed) }
             if isCalm { $0.makeCalm() }
             $0.only = only
         }

@@ -23,7 +23,7 @@ extension World {
         guard let next else { return false }
         followed[next.advice] = now
         advised = (RequestID(unchecked: "r\(requests)"), state.head.sequence)
-        request(next.advice.action, next.advice.overrides)
+        request(next.advice.action, next.advice.overrides, risking: next.advice.riskedGroups)
         let action = "\(next.advice.action)".prefix { $0 != "(" }
         let obstacle = next.refusal.map { "\($0.code)" } ?? "its state"
         return note("follows the advice on \(obstacle): \(action)")

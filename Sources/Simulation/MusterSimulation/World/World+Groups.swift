@@ -113,6 +113,7 @@ extension World: SimulatedEngine {
         }
         coverage.snapshots = groups.values.reduce(0) { $0 + $1.snapshots }
         noteOutages()
+        stepStreams(after: elapsed)
         add(.raft, in: .milliseconds(250))
         try judgeRepair()
     }
@@ -132,6 +133,7 @@ extension World: SimulatedEngine {
             seen.serverStart = nodes[index].serverStops
         }
         addSpace(of: index, to: &seen)
+        seen.protected = protectedGroups(of: nodes[index].identity.node)
         return seen
     }
 
@@ -192,6 +194,7 @@ extension World: SimulatedEngine {
             let deletions = histories.deletions[copy.group]
             goOn(index, .copy(copy, deletions: deletions), in: dice.time(200, 600))
         case .proposed(let change):
+            try judgeCopies(takenBy: command)
             let group = command.group?.text ?? ""
             tell("\(command.action) of \(command.node) is written in \(group)")
             let until = now + .milliseconds(3000)

@@ -61,12 +61,14 @@ extension World {
 
     mutating func request(
         _ action: Request.Action, _ overrides: [Request.Override] = [],
+        risking groups: [String] = [],
         of cluster: ClusterID = World.cluster, in delay: Duration = .milliseconds(1)
     ) {
-        let request = Request(
+        var request = Request(
             id: RequestID(unchecked: "r\(requests)"), principal: Principal(unchecked: "ann"),
             reason: "simulated", validFor: .seconds(60), onlyAt: nil, overrides: overrides,
             action: action)
+        request.riskedGroups = groups
         send(.request(request), of: cluster, from: "ann", in: delay)
     }
 

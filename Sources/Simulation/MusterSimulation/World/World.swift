@@ -75,6 +75,11 @@ package struct World {
     var requests = 0
     var operators: [StoppingOperator] = []
     var outages = Outages()
+    var streams = SimulatedStreams()
+    /// The streams that an agent's report has brought into the journal.
+    var reportedStreams: Set<String> = []
+    /// A change that has ended while the engine was still making up its copies.
+    var earlyEnd: Breach?
     /// The policy that people want.
     private(set) var wantedPolicy = PolicyPatch()
     var settledSince: Timestamp?
@@ -214,6 +219,7 @@ package struct World {
         if neighbour != nil { add(.neighbour, in: dice.time(300, 2000)) }
         if let interval = options.operatorInterval { add(.operators, in: interval) }
         beginStoppingOperators()
+        beginStreams()
         add(.calm, in: options.calmAfter)
         while !isOver, let (at, event) = queue.next() {
             now = max(now, at)
@@ -221,7 +227,7 @@ package struct World {
             step += 1
             try await happen(event)
             witness?(reference.count, groups)
-            try demand(breach ?? condition?(coverage))
+            try demand(breach ?? earlyEnd ?? condition?(coverage))
             if step % 200 == 0 {
                 try compareStates()
                 try demand(deadlock)
@@ -260,6 +266,7 @@ package struct World {
         case .over(let fault): endFault(fault)
         case .operators: operate()
         case .stopper(let index): try turn(ofOperator: index)
+        case .streamUser: useStreams()
         case .neighbour: disturbNeighbour()
         case .wish: wishOfLeader()
         case .planned(let fault): make(fault)
@@ -297,6 +304,7 @@ package struct World {
                 narrate(EventNotation.line(event))
                 noteGivenUp(event, before: reference.states[sequence])
                 noteWithdrawal(event)
+                noteCopies(event, before: reference.states[sequence])
                 noteRepair(event, before: reference.states[sequence])
             }
         }

@@ -34,6 +34,8 @@ enum WorldEvent {
     case operators
     /// The turn of a `StoppingOperator`.
     case stopper(Int)
+    /// The next turn of the people who use streams.
+    case streamUser
     case neighbour
     case wish
     indirect case planned(WorldFault)

@@ -1,0 +1,134 @@
+internal import MusterModel
+
+/// Rule 4.12: which last copies does a node have on its disks, and has a person given them up?
+///
+/// A node that starts with an empty folder may have lost its disk, or only failed to mount it. Muster
+/// cannot tell which. So it remembers the protected groups that only the earlier disk had, and does nothing
+/// with the node that would let the engine forget them.
+///
+/// For example, n1 alone has the stream `audit`, and shares the stream `orders` with n2 and n3. After n1
+/// has started empty, `audit` is missing. That ends when n1 starts with its earlier disk, or when a request
+/// accepts the loss. `orders` is missing only while neither n2 nor n3 shows a working copy.
+struct LastCopyGuard {
+    private let decider: Decider
+    private let known: NodeState
+
+    init(_ decider: Decider, _ known: NodeState) {
+        self.decider = decider
+        self.known = known
+    }
+
+    private var node: NodeID { known.identity.node }
+    private var missing: [LastCopies.Disk] { known.lastCopies?.missing ?? [] }
+
+    // MARK: Missing copies
+
+    /// The events that follow the node's start with another disk than its present one.
+    func events(afterStartOn store: StoreID) -> [Event] {
+        if DeliberateBug.lastCopiesForgotten.isOn { return [] }
+        var disks = missing.filter { $0.store != store }
+        // The copies on a removed disk were given up with its removal.
+        if decider.tombstones[known.identity.store] == nil {
+            let durable = decider.cluster.protectedGroups(on: node) { other in
+                other.identity.node == node || decider.isStopped(other)
+            }.filter { $0.storage != .memory && $0.isLostWithItsDisks }
+            disks += stillLast([LastCopies.Disk(known.identity.store, groups: durable)])
+        }
+        var events: [NodeEvent] = disks == missing ? [] : [.copiesMissed(node, disks)]
+        // They are protected from now on, also before the server of the returned disk has reported them.
+        if let returned = missing.first(where: { $0.store == store }) {
+            var inventory = known.inventory ?? Inventory()
+            inventory.protected = returned.groups
+            events.append(.inventoryChanged(node, inventory))
+        }
+        return events.map(Event.node)
+    }
+
+    /// The event that strikes out the groups of which another node has shown a copy since; nil if none has.
+    var recovery: Event? {
+        let rest = stillLast(missing)
+        return rest == missing ? nil : .node(.copiesMissed(node, rest))
+    }
+
+    /// Why nothing may be done with the node; nil if no copy is missing, or these risks cover all.
+    func refusal(accepting risks: AcceptedRisks = AcceptedRisks()) -> Refusal? {
+        let harms = missing.harms
+        return harms.allSatisfy(risks.covers) ? nil : .missesCopy(node, 1, harms.subject)
+    }
+
+    private func stillLast(_ disks: [LastCopies.Disk]) -> [LastCopies.Disk] {
+        disks.compactMap { disk in
+            let last = disk.groups.filter { groups in
+                !groups.copies.contains { $0 != node && showsCopy($0, of: groups) }
+            }
+            return last.isEmpty ? nil : LastCopies.Disk(disk.store, groups: last)
+        }
+    }
+
+    /// Whether a node that had a working copy says itself that it still has one. It may have started
+    /// with an empty folder, too.
+    private func showsCopy(_ holder: NodeID, of groups: ProtectedGroups) -> Bool {
+        // A server without an agent cannot say anything, so the engine's word stands.
+        guard let other = decider.nodes[holder] else { return true }
+        guard other.liveness == .up, !other.stopAnnounced,
+            decider.tombstones[other.identity.store] == nil,
+            decider.cluster.boundElsewhere(other.identity) == nil,
+            !other.problems.contains(where: \.code.isAgainstServer)
+        else { return false }
+        return (other.inventory?.protected ?? []).contains { own in
+            own.copies.contains(holder) && own.kind == groups.kind
+                && (own.isOn(node) || own.names.contains(where: groups.names.contains))
+        }
+    }
+
+    // MARK: Giving up
+
+    /// The events of a request that only gives up what the earlier disks had.
+    func giveUp(by request: Request) throws(Obstacle) -> Events {
+        try decider.refuse(refusal(accepting: request.risks))
+        let waiver = LastCopies.Waiver(missing, by: request.principal, risks: request.risks)
+        return decider.completed(request).after([.node(.copiesGivenUp(node, waiver))])
+    }
+
+    /// The event that records the last copies which a change costs, once it is under way; nil if the
+    /// journal has them.
+    func waiver(by change: Change) -> Event? {
+        guard decider.hasBegun(change) || !decider.cluster.isInAnyGroup(node) else { return nil }
+        let disks = (missing + lastCopiesOnPresentDisk(lostBy: change))
+            .filter { [$0].harms.allSatisfy(change.risks.covers) }
+        if disks.isEmpty { return nil }
+        let waiver = LastCopies.Waiver(disks, by: change.principal, risks: change.risks)
+        return .node(.copiesGivenUp(node, waiver))
+    }
+
+    private func lastCopiesOnPresentDisk(lostBy change: Change) -> [LastCopies.Disk] {
+        let store = known.identity.store
+        let clears = decider.seats[node, nil]?.step.name == .clear
+        guard change.store == store, change.kind.takesOut || clears else { return [] }
+        let recorded = (known.lastCopies?.givenUp ?? []).filter { $0.store == store }
+            .flatMap(\.groups).flatMap(\.names)
+        let last = decider.protectedGroups(on: node).filter { groups in
+            groups.isLostWithItsDisks && groups.copies.allSatisfy { $0 == node }
+                && !groups.names.allSatisfy(recorded.contains)
+        }
+        return last.isEmpty ? [] : [LastCopies.Disk(store, groups: last)]
+    }
+}
+
+extension ProtectedGroups {
+    /// Whether the groups hold the data of users, and a change of Muster can make the engine drop a copy.
+    fileprivate var isLostWithItsDisks: Bool { !outlivesRemoval && !belongsToEngine }
+}
+
+extension Decider {
+    /// The guard of a node; nil if the node is unknown.
+    func lastCopyGuard(of node: NodeID) -> LastCopyGuard? {
+        nodes[node].map { LastCopyGuard(self, $0) }
+    }
+
+    /// Rule 4.12: the refusal if an earlier disk of the node has last copies that the risks do not cover.
+    func missingCopies(of node: NodeID, accepting risks: AcceptedRisks) -> Refusal? {
+        guard nodes.look(node, { $0.missesLastCopies }) == true else { return nil }
+        return lastCopyGuard(of: node)?.refusal(accepting: risks)
+    }
+}

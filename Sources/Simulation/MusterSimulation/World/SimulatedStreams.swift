@@ -1,0 +1,104 @@
+internal import MusterModel
+internal import MusterTesting
+
+/// Protected groups as NATS has them. The engine places their copies on the members of one Raft group,
+/// and forgets a copy as soon as its disk has left that group. It knows nothing of Muster's rules.
+struct SimulatedStreams {
+    private(set) var all: [Stream] = []
+
+    /// A stream with its copies.
+    struct Stream {
+        let name: String
+        var wanted: Int
+        var copies = SortedMap<NodeID, Copy>()
+
+        /// The nodes whose disks have all its data, whether they run or not.
+        var holders: [NodeID] { copies.filter { $0.value.lag == .zero }.map(\.key) }
+    }
+
+    /// The copy on one disk.
+    struct Copy {
+        let store: StoreID
+        let since: Timestamp
+        /// How much longer it has to be filled.
+        var lag: Duration
+    }
+
+    /// Creates streams with one, two and three complete copies on the founders.
+    mutating func create(on founders: SortedMap<NodeID, StoreID>, _ dice: inout SeededGenerator) {
+        for wanted in 1...3 where wanted == 3 || dice.happens(perMille: 600) {
+            var stream = Stream(name: "s\(wanted)", wanted: wanted)
+            let first = dice.pick(founders.count)
+            for turn in 0..<min(wanted, founders.count) {
+                let place = (first + turn) % founders.count
+                stream.copies[founders.keys[place]] = Copy(
+                    store: founders.values[place], since: .zero, lag: .zero)
+            }
+            all.append(stream)
+        }
+    }
+
+    /// Somebody asks for another number of copies.
+    mutating func want(_ count: Int, ofStream index: Int) { all[index].wanted = count }
+
+    /// Drops the copies of disks that have left, places missing ones, and fills them.
+    ///
+    /// - Parameters:
+    ///   - members: the disk of each member of the Raft group.
+    ///   - running: the members whose servers run on that disk.
+    mutating func step(
+        members: SortedMap<NodeID, StoreID>, running: [NodeID], at now: Timestamp,
+        after elapsed: Duration, _ dice: inout SeededGenerator
+    ) {
+        for index in all.indices {
+            var stream = all[index]
+            for (node, copy) in stream.copies where members[node] != copy.store {
+                stream.copies[node] = nil
+            }
+            let free = running.filter { stream.copies[$0] == nil }
+            if stream.copies.count < stream.wanted, !free.isEmpty,
+                case let node = dice.one(of: free), let store = members[node]
+            {
+                stream.copies[node] = Copy(store: store, since: now, lag: dice.time(2000, 18_000))
+            }
+            // Without any complete copy, the engine goes on with what it has.
+            let isBegunAnew = stream.holders.isEmpty
+            let hasSource = stream.holders.contains(where: running.contains)
+            for (node, copy) in stream.copies
+            where isBegunAnew || hasSource && running.contains(node) {
+                stream.copies[node]?.lag = isBegunAnew ? .zero : max(.zero, copy.lag - elapsed)
+            }
+            all[index] = stream
+        }
+    }
+
+    /// What the agent of a running member reports.
+    func report(of node: NodeID, running: [NodeID]) -> [ProtectedGroups] {
+        all.filter { $0.copies[node] != nil }.map { stream in
+            let working = stream.holders.filter(running.contains)
+            var groups = ProtectedGroups(
+                stream.name, copies: working,
+                behind: stream.copies.keys.filter { !working.contains($0) },
+                needed: UInt32(max(stream.wanted, stream.copies.count) / 2 + 1))
+            (groups.kind, groups.storage) = ("stream", .disk)
+            (groups.wanted, groups.isProved) = (UInt32(stream.wanted), true)
+            return groups
+        }
+    }
+}
+
+extension ScheduleOptions {
+    /// Adds streams, and people who replace nodes all the time. Every second schedule has no faults, so
+    /// that the reports about the streams are always recent.
+    mutating func addStreams(_ seed: UInt64) {
+        var dice = SeededGenerator(seed: seed ^ 0xC091_E500_0000_0086)
+        makeCalm()
+        hasStreams = true
+        (nodes, founders, groups) = (max(nodes, 4), 3, 1)
+        while rates.count < managers + nodes { rates.append(1000) }
+        calmAfter = .seconds(dice.one(of: [40, 60]))
+        if dice.happens(perMille: 500) { return }
+        faults = [.nodeCrash, .diskLost, .diskLost, .agentCrash, .managerCrash, .partition]
+        faultInterval = .milliseconds(dice.one(of: [4000, 10_000]))
+    }
+}

@@ -1,0 +1,116 @@
+import MusterCore
+import MusterModel
+import Testing
+
+/// Rule 4.12.
+struct LastCopyTests {
+    private var scene = CopyScene()
+    private let one = VotingGroup.name(1)
+    private let two = VotingGroup.name(2)
+    private let three = VotingGroup.name(3)
+
+    init() { scene.state.policy?.replacement = .act }
+
+    private mutating func startEmptyWithLastCopy() {
+        scene.report(CopyScene.stream("audit", on: [one]), by: one)
+        scene.reboot(one)
+        scene.work()
+    }
+
+    @Test mutating func `a node that starts empty is replaced if others have its copies`() {
+        scene.report(CopyScene.stream("orders", on: [one, two, three]), by: one, two, three)
+        scene.reboot(one)
+        scene.work()
+        #expect(scene.commands.map(\.action) == [.removeMember])
+    }
+
+    @Test mutating func `nothing is done with a node whose earlier disk has a last copy`() throws {
+        startEmptyWithLastCopy()
+        #expect(scene.commands.isEmpty && scene.state.changes.isEmpty)
+        #expect(try #require(scene.state.missingCopies(of: one)).sentence.contains("stream audit"))
+        for action in [Request.Action.remove(node: one), .replace(node: one, with: one)] {
+            #expect(scene.ask(action)?.code == .protectedCopy)
+            #expect(scene.ask(action, risking: "another")?.code == .protectedCopy)
+        }
+    }
+
+    @Test mutating func `a second empty start does not make Muster forget the first disk`() {
+        startEmptyWithLastCopy()
+        scene.reboot(one)
+        scene.work()
+        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
+    }
+
+    @Test mutating func `a disk that returns is protected again at once`() {
+        startEmptyWithLastCopy()
+        scene.reboot(one, on: VotingGroup.identity(one).store)
+        scene.work()
+        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) == nil)
+        #expect(scene.ask(.remove(node: one))?.code == .protectedCopy)
+    }
+
+    @Test mutating func `the advised request gives the copy up, and the journal names it`() throws {
+        startEmptyWithLastCopy()
+        let open = scene.state.openAdvice(evidence: scene.evidence, at: scene.state.at)
+        let advice = try #require(open.first { $0.subject == .lastCopies(one) }).advice
+        #expect(advice.riskedGroups == ["audit"])
+        #expect(scene.ask(advice.action, risking: "audit") == nil)
+        scene.work()
+        #expect(scene.commands.map(\.action) == [.removeMember])
+        #expect(scene.givenUp == ["audit"] && scene.state.missingCopies(of: one) == nil)
+    }
+
+    @Test mutating func `a placed cluster gives such a node nothing until a person agrees`() {
+        scene.state.policy?.replicas = 5
+        startEmptyWithLastCopy()
+        #expect(scene.state.placement(at: scene.state.at).hosts[one]?.takes == false)
+        #expect(scene.ask(.replace(node: one, with: one))?.code == .protectedCopy)
+        #expect(scene.ask(.replace(node: one, with: one), risking: "stream") == nil)
+        #expect(scene.givenUp == ["audit"])
+        #expect(scene.state.placement(at: scene.state.at).hosts[one]?.takes == true)
+    }
+
+    @Test mutating func `of two holders that both start empty, the second keeps the last copy`() {
+        scene.report(CopyScene.stream("pair", on: [one, two]), by: one, two)
+        scene.reboot(one)
+        scene.reboot(two)
+        #expect(scene.state.missingCopies(of: two) != nil)
+    }
+
+    @Test mutating func `a copy is missing only until another holder is back`() {
+        scene.report(CopyScene.stream("pair", on: [one, two]), by: one, two)
+        scene.state.nodes.update(two) { $0.stopAnnounced = true }
+        scene.reboot(one)
+        #expect(scene.state.missingCopies(of: one) != nil)
+        scene.reboot(two, on: VotingGroup.identity(two).store)
+        scene.work()
+        #expect(scene.state.missingCopies(of: one) == nil)
+    }
+
+    @Test mutating func `unfinished copies that call themselves complete later do not count`() {
+        scene.report(CopyScene.stream("big", on: [one], behind: [two, three]), by: one, two, three)
+        scene.reboot(one)
+        scene.report(CopyScene.stream("big", on: [two, three], behind: [one]), by: two, three)
+        scene.work()
+        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
+    }
+
+    @Test mutating func `a copy in memory went with the restart`() {
+        var cache = CopyScene.stream("cache", on: [one])
+        cache.storage = .memory
+        scene.report(cache, by: one)
+        scene.reboot(one)
+        #expect(scene.state.missingCopies(of: one) == nil)
+    }
+
+    @Test mutating func `the removal of a running node records its last copies once`() {
+        scene.report(
+            CopyScene.stream("audit", on: [one]),
+            CopyScene.stream("orders", on: [one, two, three]),
+            by: one)
+        #expect(scene.ask(.remove(node: one), risking: "audit") == nil)
+        #expect(scene.givenUp.isEmpty)
+        scene.work()
+        #expect(scene.givenUp == ["audit"])
+    }
+}
