@@ -44,7 +44,7 @@ struct LastCopyCommandTests {
                 replace + ["--risk-group=APP/audit log", "--no-wait"])
             #expect(accepted.status == 0, "\(accepted.out) \(accepted.err)")
             try await eventually("the loss is recorded") {
-                try await scene.muster("why", "audit log").out.contains(
+                try await scene.muster("why", "APP/audit log").out.contains(
                     "lia has given up the last copy")
             }
             let ofNode = try await scene.muster("why", "n3").lines[0]

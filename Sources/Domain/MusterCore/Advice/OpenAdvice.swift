@@ -105,7 +105,7 @@ extension ClusterState {
         let node = known.identity.node
         var advice = Advice(
             .replace(node: node, with: node),
-            to: "go on without that data, only if the disk is gone for good")
+            to: "go on without that data if the disk is gone for good")
         advice.riskedGroups = known.lastCopies?.missing.harms.riskedGroups ?? []
         return advice
     }

@@ -27,13 +27,14 @@ struct WhyChain {
         case .node(let node):
             let copies = state.nodes[node].map { Array($0.sync.keys) } ?? []
             let groups = Set(state.groups(of: node) + copies).sorted()
-            // A name that no node has may be that of a protected group.
-            let protected = state.nodes[node] == nil ? WhyCopies(name: node.text) : nil
             return try await search.history(
                 state.nodes[node]?.trail.sequences ?? [],
                 related: groups.flatMap { state.groups[$0]?.trail.sequences ?? [] }, about: node,
-                isWhole: isWhole || protected?.isNoted(in: state) == true
-            ) { $0.concerns(node, search.inputs) || protected?.concerns($0) == true }
+                isWhole: isWhole
+            ) { $0.concerns(node, search.inputs) }
+        case .protected(let copies):
+            return try await search.history(
+                [], related: [], about: nil, isWhole: true, copies.concerns)
         case .group(let group):
             return try await search.history(
                 state.groups[group]?.trail.sequences ?? [], related: [], about: nil,

@@ -111,10 +111,6 @@ private struct WhyPage: ResultObject {
     private var answer: String {
         guard case .node(let node) = subject else { return headline }
         let entries = chain.decisions.map(\.entry)
-        if state.nodes[node] == nil, let answer = WhyCopies(name: node.text).answer(entries, state)
-        {
-            return answer
-        }
         let fate = WhyRemoved(node: node, state: state, entries: entries).sentence ?? headline
         return ([fate] + (state.nodes[node].map(CopyWords.history) ?? [])).joined(separator: "; ")
     }
@@ -145,6 +141,7 @@ private struct WhyPage: ResultObject {
         switch subject {
         case .node(let node): Messages.headline(of: node, state, advice, in: cluster)
         case .group(let group): headline(of: group)
+        case .protected(let copies): copies.answer(chain.decisions.map(\.entry), state) ?? ""
         case .decision(let sequence): "decision \(sequence) of \(state.id.text)"
         case .command: "command \(subject.name) of \(state.id.text)"
         }
@@ -176,21 +173,24 @@ enum WhySubject {
 
     case node(NodeID)
     case group(GroupID)
+    case protected(WhyCopies)
     case decision(SequenceNumber)
     /// A command of a decision, by its id or by the first part of the id: `SEQ:INDEX`.
     case command(SequenceNumber, id: String)
 
     static let argument = CommandArgument(
         "WHAT", .listed(by: ["nodes"]),
-        "a node, a group, the number of a decision, or the id of a command or request; node/NAME "
-            + "and group/NAME are unambiguous")
+        "a node, a group, the number of a decision, or the id of a command or request; node/NAME, "
+            + "group/NAME and, for a protected group, copies/NAME are unambiguous")
 
     /// An unknown name counts as the name of a node, because the refusal of a request about an
     /// unknown node explains the problem.
     init(_ call: Invocation, _ state: ClusterState) throws {
         let text = call.argument(Self.argument.name) ?? ""
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-        if text.hasPrefix("node/") {
+        if text.hasPrefix("copies/") {
+            self = .protected(WhyCopies(name: String(text.dropFirst(7))))
+        } else if text.hasPrefix("node/") {
             self = .node(try call.name(String(text.dropFirst(5)), "node"))
         } else if text.hasPrefix("group/") {
             self = .group(try call.name(String(text.dropFirst(6)), "group"))
@@ -202,6 +202,8 @@ enum WhySubject {
             let index = UInt32(parts[1])
         {
             self = .command(SequenceNumber(number), id: "\(number):\(index)")
+        } else if WhyCopies(name: text).isMeant(in: state) {
+            self = .protected(WhyCopies(name: text))
         } else {
             let node: NodeID = try call.name(text, "node")
             let group: GroupID = try call.name(text, "group")
@@ -233,7 +235,7 @@ enum WhySubject {
     var kind: Kind {
         switch self {
         case .node: .node
-        case .group: .group
+        case .group, .protected: .group
         case .decision: .decision
         case .command: .command
         }
@@ -243,6 +245,7 @@ enum WhySubject {
         switch self {
         case .node(let node): node.text
         case .group(let group): group.text
+        case .protected(let copies): copies.name
         case .decision(let sequence): sequence.description
         case .command(_, let id): id
         }

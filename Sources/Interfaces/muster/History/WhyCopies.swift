@@ -7,10 +7,19 @@ struct WhyCopies {
     /// The name of the group. It may lack what the engine puts before a slash, such as the account.
     let name: String
 
+    /// Whether the name is that of a protected group, and of no node or other group.
+    func isMeant(in state: ClusterState) -> Bool {
+        state.nodes[NodeID(unchecked: name)] == nil && state.groups[GroupID(unchecked: name)] == nil
+            && isNoted(in: state)
+    }
+
     /// Whether the state has a note about the group, so that the journal has the story.
-    func isNoted(in state: ClusterState) -> Bool {
+    private func isNoted(in state: ClusterState) -> Bool {
         state.nodes.values.contains { known in
-            known.lastCopies.map { isAmong($0.missing + $0.givenUp) } ?? false
+            known.lastCopies.map {
+                isAmong($0.missing + $0.givenUp) || $0.risks.groups.contains(name)
+            }
+                ?? false
         }
     }
 

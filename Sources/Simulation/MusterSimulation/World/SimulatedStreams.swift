@@ -94,7 +94,7 @@ extension ScheduleOptions {
         var dice = SeededGenerator(seed: seed ^ 0xC091_E500_0000_0086)
         makeCalm()
         hasStreams = true
-        (nodes, founders, groups) = (max(nodes, 4), 3, 1)
+        (nodes, founders, groups) = (dice.one(of: [4, 5, 6]), 3, 1)
         while rates.count < managers + nodes { rates.append(1000) }
         calmAfter = .seconds(dice.one(of: [40, 60]))
         if dice.happens(perMille: 500) { return }

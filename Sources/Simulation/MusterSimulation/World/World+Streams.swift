@@ -57,7 +57,7 @@ extension World {
         let others = nodes.map(\.identity.node).filter { !members.contains($0) }
         let risked = dice.happens(perMille: 150) ? [dice.one(of: streams.all).name] : []
         switch dice.pick(8) {
-        case 0: streams.want(3, ofStream: dice.pick(streams.all.count))
+        case 0: streams.want(members.count < 5 ? 3 : 5, ofStream: dice.pick(streams.all.count))
         case 1, 2, 3: request(.remove(node: dice.one(of: members)), risking: risked)
         case _ where others.isEmpty: break
         case 4, 5: request(.add(node: dice.one(of: others), role: .voter, groups: .all, wipe: nil))
