@@ -103,6 +103,17 @@ struct LastCopyTests {
         #expect(scene.state.missingCopies(of: one) == nil)
     }
 
+    @Test
+    mutating func `a request can give up copies on a removed node that only its engine knows`() {
+        scene.report(CopyScene.stream("orders", on: [one, two, three]), by: one)
+        scene.state.groups.update(VotingGroup.group) { $0.configuration?.members.remove(at: 1) }
+        scene.state.tombstones[VotingGroup.identity(one).store] = Tombstone(
+            node: one, reason: .silence, at: .zero, stopped: true)
+        #expect(scene.ask(.remove(node: one))?.code == .notMember)
+        #expect(scene.ask(.remove(node: one), risking: "late") == nil)
+        #expect(scene.state.nodes[one]?.lastCopies?.risks.groups == ["late"])
+    }
+
     @Test mutating func `the removal of a running node records its last copies once`() {
         scene.report(
             CopyScene.stream("audit", on: [one]),

@@ -96,7 +96,10 @@ struct LastCopyGuard {
         guard decider.hasBegun(change) || !decider.cluster.isInAnyGroup(node) else { return nil }
         let disks = (missing + lastCopiesOnPresentDisk(lostBy: change))
             .filter { [$0].harms.allSatisfy(change.risks.covers) }
-        if disks.isEmpty { return nil }
+        // An agent may know of more copies. It reads what is accepted, also after the node's removal.
+        let recorded = known.lastCopies?.risks ?? AcceptedRisks()
+        let acceptsMore = known.inventory != nil && recorded.joined(with: change.risks) != recorded
+        guard !disks.isEmpty || acceptsMore && change.kind.takesOut else { return nil }
         let waiver = LastCopies.Waiver(disks, by: change.principal, risks: change.risks)
         return .node(.copiesGivenUp(node, waiver))
     }

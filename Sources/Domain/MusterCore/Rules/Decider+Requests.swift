@@ -196,6 +196,12 @@ extension Decider {
         } else if changes[node] == nil, let busy = whatIsUnderWay(of: node) {
             throw Obstacle(busy)
         } else if !cluster.isMember(node) {
+            // An engine may keep a removed server until a person gives up the copies on it.
+            if let known = nodes[node], tombstones[known.identity.store] != nil,
+                known.inventory != nil, !request.risks.isEmpty
+            {
+                return try LastCopyGuard(self, known).giveUp(by: request)
+            }
             throw Obstacle(.notMember(node))
         }
         return try atOnce(planRemoval(of: node, .request, request), otherwise: .notMember(node))

@@ -4,7 +4,7 @@ package struct LastCopies: Hashable, Sendable {
     package var missing: [Disk] = []
     /// What people have given up, the newest last.
     package var givenUp: [Disk] = []
-    /// What such a request has accepted since the node got its present disk. Commands carry it, because
+    /// What such requests have accepted since the node got its present disk. Commands carry it, because
     /// an agent may know of more copies than its manager.
     package var risks = AcceptedRisks()
 
@@ -38,7 +38,7 @@ package struct LastCopies: Hashable, Sendable {
     package mutating func apply(_ waiver: Waiver) {
         missing.removeAll { disk in waiver.disks.contains { $0.store == disk.store } }
         givenUp = Array((givenUp + waiver.disks).suffix(Self.givenUpMax))
-        risks = waiver.risks
+        risks = risks.joined(with: waiver.risks)
     }
 
     /// The journal has the older ones.

@@ -6,7 +6,7 @@ extension LastCopies: WireObject {
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("missing", &missing, default: [], "The earlier disks that have last copies.")
         try field("givenUp", &givenUp, default: [], "What people have given up.")
-        try field("risks", &risks, default: .zero, "What the last of these requests has accepted.")
+        try field("risks", &risks, default: .zero, "What such requests have accepted.")
     }
 }
 

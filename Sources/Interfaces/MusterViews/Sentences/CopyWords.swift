@@ -16,7 +16,7 @@ package enum CopyWords {
             let named = waiver.risks.groups.joined(separator: ", ")
             return
                 "\(person) has accepted the loss of \(named.isEmpty ? "all last copies" : named) "
-                + "on the earlier disks of \(node.text)"
+                + "on the disks of \(node.text)"
         }
         return
             "\(person) has given up the last copy of \(waiver.disks.harms.subject) on \(node.text)"
