@@ -130,7 +130,8 @@ package struct HookExecutor: Executor {
         } catch {
             return [NodeProblem(.hookMissing, error.description)]
         }
-        let variables = [HookCall.path, "MUSTER_ACTION=checkStart", "MUSTER_DATA=" + data]
+        let known = memory.surroundings.withLock { $0 }
+        let variables = HookCall.ofObservation(data: data, known) + ["MUSTER_ACTION=checkStart"]
         let (end, errors) = await run(program, variables + own + extra, []) { _ in false }
         if end == .exited(0) { return [] }
         let said = errors.split(whereSeparator: \.isNewline).joined(separator: "; ")

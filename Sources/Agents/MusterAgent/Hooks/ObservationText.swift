@@ -23,7 +23,8 @@ struct ObservationText {
         "match":"91007","contactAge":"0"}]}}],\
         "id":"3","serverStart":"4711",\
         "protected":[{"name":"orders","needed":1,"kind":"stream","storage":"disk",\
-        "belongsToEngine":false,"members":[{"id":"3","current":true}]}]}
+        "count":1,"wanted":1,"proved":true,"belongsToEngine":false,\
+        "members":[{"id":"3","current":true}]}]}
         """
 
     /// - Throws: what is wrong, as a part of a sentence after the program's name.

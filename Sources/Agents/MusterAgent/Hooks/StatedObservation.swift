@@ -77,6 +77,7 @@ struct StatedObservation {
                 behind: members.filter { !group.counts($0) }.map(\.seen.member.node),
                 needed: group.needed.map { max(1, $0) })
             (found.kind, found.storage) = (group.kind.cut(toBytes: 100), group.storage)
+            found.count = max(1, group.count ?? 1)
             found.belongsToEngine = group.belongsToEngine
             (found.wanted, found.isProved) = (group.wanted, group.isProved)
             return found

@@ -119,6 +119,7 @@ package struct StatedMember: WireKeyed {
 /// A protected group as the program `observe` prints it.
 struct StatedProtection: WireObject {
     var name = ""
+    var count: UInt32?
     var members: [StatedMember] = []
     var needed: UInt32?
     var kind = ""
@@ -134,6 +135,7 @@ struct StatedProtection: WireObject {
 
     mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("name", &name, "Its name for people.")
+        try field("count", &count, "How many such groups the entry stands for; absent: one.")
         try field("members", &members, "The members with a copy.")
         try field("needed", &needed, "How many copies must work; absent: a majority.")
         try field("kind", &kind, default: "", "What the engine calls such a group.")

@@ -103,6 +103,7 @@ private struct StatedHarm: WireObject {
     var effect = Effect.majority
     var kind = ""
     var names: [String] = []
+    var count: UInt32?
 
     /// The words of the hooks' contract.
     enum Effect: String, CaseIterable, WireWord {
@@ -117,6 +118,7 @@ private struct StatedHarm: WireObject {
         try field("effect", &effect, "What happens to the groups.")
         try field("kind", &kind, default: "", "What the engine calls such a group.")
         try field("names", &names, default: [], "Their names; absent if there is only one.")
+        try field("count", &count, "How many groups there are, if `names` has only the first.")
     }
 
     var harm: Harm {
@@ -127,6 +129,8 @@ private struct StatedHarm: WireObject {
             case .loss: .loss
             case .pause: .pause
             }
-        return Harm(effect, kind: kind, names: names.isEmpty ? [kind] : names)
+        var harm = Harm(effect, kind: kind, names: names.isEmpty ? [kind] : names)
+        harm.count = max(harm.count, count ?? 0)
+        return harm
     }
 }

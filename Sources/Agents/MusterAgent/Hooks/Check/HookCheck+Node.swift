@@ -219,6 +219,7 @@ extension HookCheck {
             }
             if case .stopMember = action {
                 await lookForServer(trial)
+                try await lookAtStoppedServer()
                 if !isInterrupted { try await askAboutStoppedServer() }
             } else {
                 try await lookForData(trial)

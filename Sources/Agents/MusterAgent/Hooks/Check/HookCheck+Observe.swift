@@ -63,6 +63,14 @@ extension HookCheck {
         }
     }
 
+    /// An agent that cannot observe a stopped server does not announce its node after a reboot.
+    mutating func lookAtStoppedServer() async throws(Halt) {
+        tell("observe, of a stopped server")
+        let (trial, result) = try await observe(second)
+        guard case .failure(let problem) = result else { return }
+        note(.broken, "observe", "of a stopped server: it \(problem)", trial)
+    }
+
     /// Waits until the observation of a node satisfies the condition.
     ///
     /// - Parameter lack: what is wrong with an observation; nil if nothing is.
