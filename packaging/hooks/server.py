@@ -1,16 +1,13 @@
-"""What the hooks of all engines share: their settings, TLS, and the process of the node's server."""
+"""What the hooks of all engines share: what the agent tells them, their settings, TLS, and their own files."""
 import configparser
 import contextlib
-import fcntl
 import json
 import os
 import pathlib
 import re
-import shlex
-import signal
 import ssl
-import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable
 from typing import Any, NoReturn
@@ -28,9 +25,13 @@ OWN = os.environ.get("MUSTER_OWN_ADDRESS", "")
 MEMBERS: dict[str, str] = json.loads(os.environ.get("MUSTER_MEMBERS", "{}"))
 OTHERS = [address for address in MEMBERS.values() if address != OWN]
 DATA = pathlib.Path(os.environ["MUSTER_DATA"]).absolute()
-STATE = pathlib.Path(os.environ["MUSTER_STATE"]).absolute()
+STATE = pathlib.Path(os.environ.get("MUSTER_STATE", DATA / "muster-state")).absolute()
 IS_CHECK = "MUSTER_CHECK" in os.environ
 SETTINGS: dict[str, str] = {}
+
+
+class Refusal(Exception):
+    """A person has to correct something. The text says what. The hook has changed nothing."""
 
 
 def end(code: int, why: str) -> NoReturn:
@@ -74,7 +75,10 @@ def main(engine: str, known: set[str], hooks: dict[str, Callable[[], Json | None
     read_settings(engine, known)
     # One line says more to an operator than a traceback. The exit code stays 1: the outcome is unknown.
     sys.excepthook = lambda kind, error, _: print(f"{kind.__name__}: {error}", file=sys.stderr)
-    print(json.dumps(hooks[ACTION]() or {}))
+    try:
+        print(json.dumps(hooks[ACTION]() or {}, separators=(",", ":")))
+    except Refusal as refusal:
+        end(REFUSED, str(refusal))
 
 
 def split(address: str) -> tuple[str, int]:
@@ -97,81 +101,69 @@ def tls() -> ssl.SSLContext | None:
     return context
 
 
-def write(path: pathlib.Path, text: str) -> None:
-    """Replaces a file at once. Only its owner can read it, because settings have passwords."""
-    STATE.mkdir(mode=0o700, exist_ok=True)
-    with open(os.open(STATE / "new", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    (STATE / "new").replace(path)
-
-
-def wait(condition: Callable[[], object], failure: str) -> None:
-    limit = time.monotonic() + 45
-    while not condition():
-        if time.monotonic() > limit:
-            end(UNKNOWN, failure)
-        time.sleep(0.3)
-
-
-def process() -> int | None:
-    """The server that `start` has begun. It holds a lock, so its number cannot be that of another process."""
-    with contextlib.suppress(FileNotFoundError), open(STATE / "lock") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        except BlockingIOError:
-            return int(lock.read() or 0) or None
-    return None
-
-
-def ask_manager(setting: str) -> bool:
-    """Runs the command for the service manager, if there is one. A check never does."""
-    if IS_CHECK or setting not in SETTINGS:
-        return False
-    subprocess.run(shlex.split(SETTINGS[setting]), check=True, stdin=subprocess.DEVNULL)
-    return True
-
-
 def common_config(forbidden: str, *required: str) -> str:
     """What all new servers have in common. With the files or the name of one server, another would take its place."""
-    text = text_of(SETTINGS["config"])
+    try:
+        text = text_of(SETTINGS["config"])
+    except (OSError, ValueError) as error:
+        raise Refusal(f"{SETTINGS['config']} cannot be read: {error}") from error
     if found := re.search(forbidden, text, re.MULTILINE | re.IGNORECASE):
-        end(REFUSED, f"{SETTINGS['config']} must not have {found[0].strip()!r}")
+        raise Refusal(f"{SETTINGS['config']} must not have {found[0].strip()!r}")
     if missing := [each for each in required if each not in text]:
-        end(REFUSED, f"{SETTINGS['config']} has to use {missing[0]}")
+        raise Refusal(f"{SETTINGS['config']} has to use {missing[0]}")
     return text
 
 
-def start(folder: str, program: str, *arguments: str) -> None:
-    """Writes the script `run`, and has it run. Only its first run may lack the engine's folder: a member could vote twice."""
-    lock, first, data = (shlex.quote(str(each)) for each in (STATE / "lock", STATE / "first", DATA / folder))
-    if process():
+def read(path: pathlib.Path) -> str:
+    """The text of one of the hooks' own files; empty if it does not exist."""
+    try:
+        return path.read_text(encoding="utf-8", errors="replace")
+    except FileNotFoundError:
+        return ""
+
+
+def write(path: pathlib.Path, text: str, is_durable: bool = True) -> None:
+    """Replaces a file at once, unless it has this text. Only its owner can read it, because settings have passwords."""
+    if path.exists() and read(path) == text:
         return
-    write(STATE / "first", "")
-    write(STATE / "run", f"""exec 9>>{lock}
-flock -w 1 9 || exit 0
-rm {first} 2>/dev/null || [ -d {data} ] || {{ echo 'the server has lost its data'; exit 0; }}
-echo $$ >{lock}
-exec {shlex.join([*shlex.split(SETTINGS.get("program", program)), *arguments])}
-""")
-    if not ask_manager("start"):
-        with open(STATE / "output", "a") as output:
-            subprocess.Popen(["sh", STATE / "run"], stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+    STATE.mkdir(mode=0o700, exist_ok=True)
+    descriptor, draft = tempfile.mkstemp(prefix="new-", dir=STATE)
+    try:
+        with open(descriptor, "w", encoding="utf-8") as file:
+            file.write(text)
+            file.flush()
+            if is_durable:
+                os.fsync(descriptor)
+        os.replace(draft, path)
+    except OSError:
+        os.unlink(draft)
+        raise
 
 
-def stop(is_listening: Callable[[], object]) -> None:
-    (STATE / "run").unlink(missing_ok=True)
-    if not ask_manager("stop") and (number := process()):
-        os.kill(number, signal.SIGTERM)
-    wait(lambda: not process() and not is_listening(), "the server still runs; the setting `stop` has to end it")
+def note(path: pathlib.Path, content: Json, is_durable: bool = False) -> None:
+    """Keeps something for later runs. A full disk must not prevent an observation, so the earlier note may stay."""
+    with contextlib.suppress(OSError):
+        write(path, json.dumps(content, sort_keys=True), is_durable)
+        path.touch()
 
 
-def set_aside(*names: str) -> None:
-    """Moves the engine's files away, in place of those that were moved before. No others are touched."""
-    aside = STATE / "aside"
-    aside.mkdir(parents=True, exist_ok=True)
-    for name in names:
-        if (DATA / name).exists():
-            subprocess.run(["rm", "-rf", "--one-file-system", aside / name], check=True)
-            (DATA / name).rename(aside / name)
+def recall(path: pathlib.Path) -> Json:
+    """What an earlier run has noted. A note that a crash has damaged counts as empty."""
+    try:
+        return dict(json.loads(read(path)))
+    except ValueError:
+        return {}
+
+
+def comes_true(condition: Callable[[], object], seconds: float) -> bool:
+    limit = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > limit:
+            return False
+        time.sleep(0.3)
+    return True
+
+
+def wait(condition: Callable[[], object], failure: str) -> None:
+    if not comes_true(condition, 45):
+        end(UNKNOWN, failure)

@@ -4,29 +4,19 @@
   test_ordinary_stops.py MUSTER [TEST]      MUSTER is the built program
 """
 import json
-import os
 import pathlib
 import signal
-import subprocess
 import sys
 import unittest
 
 import stoppable
 import test_ordinary_stores
 from ordinary_stores import Nats, ZooKeeper
-from patience import PATIENCE, wait_for
+from patience import wait_for
 from test_ordinary_stores import Servers, eventually
-
-IN_NAMESPACE = "MUSTER_TEST_HAS_OWN_NETWORK"
 
 
 class Stops(Servers):
-    def begin(self, count=3):
-        self.enterContext(self.explained())
-        self.found(count)
-        self.muster("configure", "--voters-min", "3")
-        self.muster("wait", "--for", f"group/{self.engine.group}=healthy", "--timeout", "5m")
-
     def permit(self, node, *more, code=0):
         return self.muster("hold", node.name, "--until-back", "--timeout", "5m", *more, code=code)
 
@@ -47,10 +37,6 @@ class Stops(Servers):
 
     def wait_for_release(self):
         wait_for("the permit ends", lambda: not any(each.get("heldUntil") for each in json.loads(self.muster("nodes", "-o", "json"))["nodes"]), every=1)
-
-    def assert_nothing_is_lost(self):
-        acknowledged = set(self.acknowledged)
-        self.assertEqual(acknowledged - self.ask(self.engine.read), set())
 
 
 class Permits(Stops):
@@ -82,9 +68,7 @@ class Permits(Stops):
         self.wait_for_release()
 
     def ask_hook(self, node):
-        variables = {"MUSTER_ACTION": "checkStop", "MUSTER_STOP": "restart", "MUSTER_NODE": node.name, "MUSTER_OWN_ADDRESS": node.address,
-                     "MUSTER_DATA": str(node.data), "MUSTER_STATE": str(node.data / "muster-state")}
-        return subprocess.run([self.hooks / "checkStop"], env=variables, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        return self.run_hook(node, "checkStop", MUSTER_STOP="restart")
 
     def harms(self, node):
         """What the engine says by itself, without Muster's proof. It refuses to answer during an election."""
@@ -100,8 +84,10 @@ class NatsStops(Stops):
 
     def create(self, name, **settings):
         """A stream with one replica. Returns the node that has it."""
-        server = self.ask(lambda client: self.engine.prepare(client, name, 1, **settings))["cluster"]["leader"]
-        return self.nodes[server.removeprefix("old-")]
+        return self.node_of(self.ask(lambda client: self.engine.prepare(client, name, 1, **settings))["cluster"]["leader"])
+
+    def node_of(self, server):
+        return self.nodes[server.removeprefix("old-").partition("-")[0]]
 
     def request(self, subject, body=None):
         return self.ask(lambda client: self.engine.ask(client, subject, body))
@@ -132,49 +118,6 @@ class NatsTests(NatsStops, Permits, unittest.TestCase):
         holder.server.kill()
         holder.server.wait()
         self.permit(holder)
-
-
-class SlowLinkTests(NatsStops, unittest.TestCase):
-    COUNT = 1500
-
-    def stored(self, node):
-        """How many messages of the stream the server has."""
-        with self.engine.connect(node, "muster") as client:
-            state = self.engine.ask(client, "$SYS.REQ.SERVER.PING.JSZ", {"streams": True, "server_name": f"old-{node.name}"})["data"]
-        streams = [stream for account in state["account_details"] for stream in account.get("stream_detail", [])]
-        return sum(stream["state"]["messages"] for stream in streams if stream["name"] == "big")
-
-    def test_copies_count_only_when_they_have_the_messages(self):
-        if IN_NAMESPACE not in os.environ:
-            if subprocess.run(["unshare", "-rn", "tc", "qdisc", "show"], capture_output=True, timeout=PATIENCE, check=False).returncode:
-                self.skipTest("this machine gives no network namespace with a slow link")
-            subprocess.run(["unshare", "-rn", sys.executable, __file__, test_ordinary_stores.MUSTER, "-k", self._testMethodName], check=True,
-                           env={**os.environ, IN_NAMESPACE: "1"})
-            return
-        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-        # Small batches leave room on the link for the heartbeats.
-        self.engine.common = self.engine.common.replace("jetstream { ", "jetstream { max_outstanding_catchup: 128KB, ")
-        self.begin(4)
-        owner = self.create("big")
-        others = [node for node in self.founders if node is not owner]
-        with self.engine.connect(owner) as client:
-            for _ in range(self.COUNT):
-                self.engine.ask(client, "big", os.urandom(32768).hex())
-        subprocess.run(["tc", "qdisc", "replace", "dev", "lo", "root", "tbf", "rate", "8mbit", "burst", "256k", "latency", "400ms"], check=True)
-        self.request("$JS.API.STREAM.UPDATE.big", self.request("$JS.API.STREAM.INFO.big")["config"] | {"num_replicas": 3})
-
-        def copied():
-            return max(eventually("it tells its messages", lambda node=node: self.stored(node)) for node in others)
-
-        wait_for("the copies are under way", lambda: copied() > self.COUNT // 10, every=1)
-        self.assertIn("APP/big", self.permit(owner, code=6))
-        self.assertIn("APP/big", self.muster("remove", owner.name, "--timeout", "5m", code=6))
-        self.assertLess(copied(), self.COUNT)
-
-        subprocess.run(["tc", "qdisc", "del", "dev", "lo", "root"], check=True)
-        self.permit(owner, "--wait")
-        owner.server.kill()
-        self.assertEqual(sorted(self.stored(node) for node in others), [0, self.COUNT, self.COUNT])
 
 
 if __name__ == "__main__":

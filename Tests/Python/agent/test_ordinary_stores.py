@@ -22,12 +22,22 @@ from neighbours import Neighbours
 from ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
 from patience import PATIENCE, free_ports, wait_for
 
+# The setting `stop`. It ends the server that the hooks have started, or else that of a founder.
+STOP = """for number in $(cat "$MUSTER_STATE/lock" "$MUSTER_DATA/../pid" 2>/dev/null); do
+    if grep -qzxF "MUSTER_DATA=$MUSTER_DATA" "/proc/$number/environ" 2>/dev/null; then kill "$number"; fi
+done
+"""
+# The last release whose servers got a copy of the operator's settings.
+RELEASE_WITH_COPIES = "dc05e305"
+
 
 class Node:
     def __init__(self, folder, name):
         self.name, self.home, self.port = name, folder / name, free_ports(3, in_a_row=True)[0]
         self.data, self.address = self.home / "data", f"127.0.0.1:{self.port}"
         self.agent = self.server = None
+        # What a founder has beside the common settings.
+        self.own_settings = ""
 
     def processes(self):
         """Its server and its hooks."""
@@ -40,6 +50,9 @@ class Node:
         if self.agent:
             self.agent.kill()
             self.agent.wait()
+        self.kill_server()
+
+    def kill_server(self):
         while numbers := list(self.processes()):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(numbers[0], signal.SIGKILL)
@@ -56,6 +69,12 @@ def eventually(what, action):
 class Servers:
     """Real servers with the installed hooks, their agents and a manager."""
 
+    def run(self, result=None):
+        """The logs of a test that fails are printed while its servers still run."""
+        name = self._testMethodName
+        setattr(self, name, self.explained()(getattr(self, name)))
+        return super().run(result)
+
     def setUp(self):
         # kazoo leaves the sockets of lost servers to the collector.
         warnings.simplefilter("ignore", ResourceWarning)
@@ -63,10 +82,66 @@ class Servers:
         self.engine, self.neighbours, self.nodes = self.kind(self.folder), Neighbours(self.folder), {}
         subprocess.run([ROOT / "packaging/install", MUSTER, self.folder / "root"], check=True, capture_output=True)
         self.hooks = self.folder / "root/usr/share/muster/hooks" / self.engine.name
-        stop = """sh -c 'kill $(cat "$MUSTER_STATE/lock" || cat "$MUSTER_DATA/../pid") || true'"""
+        (self.folder / "stop").write_text(STOP)
+        stop = f"sh {self.folder}/stop"
         (self.hooks / "settings").write_text(f"{self.engine.settings}ports = 0 1 2\nprogram = {self.engine.program}\nstop = {stop}\n")
         (self.hooks / "settings").chmod(0o644)
         self.environment = os.environ | {"MUSTER_LOG": f"sqlite:{self.folder}/log.db", "MUSTER_CLUSTER": "c", "TMPDIR": str(self.folder)}
+
+    def edit_common(self, old, new):
+        """Changes the operator's file, and the settings of the founders that start from now on."""
+        self.assertIn(old, self.engine.common)
+        self.engine.common = self.engine.common.replace(old, new)
+        (self.folder / "common.conf").write_text(self.engine.common)
+
+    @contextlib.contextmanager
+    def released_hooks(self):
+        """The hooks of an earlier release are installed meanwhile. Agents have to be started again after each change."""
+        present = self.hooks.rename(self.folder / "present-hooks")
+        archive = subprocess.check_output(["git", "archive", RELEASE_WITH_COPIES, "packaging/hooks"], cwd=ROOT)
+        subprocess.run(["tar", "-x", "--no-same-owner"], cwd=self.folder, input=archive, check=True)
+        shutil.copytree(self.folder / "packaging/hooks" / self.engine.name, self.hooks)
+        shutil.copy(present / "settings", self.hooks)
+        subprocess.run(["chmod", "-R", "go-w", self.hooks], check=True)
+        yield
+        self.hooks.rename(self.folder / "released-hooks")
+        present.rename(self.hooks)
+
+    def run_hook(self, node, action=None, **more):
+        variables = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "MUSTER_NODE": node.name, "MUSTER_OWN_ADDRESS": node.address,
+                     "MUSTER_DATA": str(node.data), "MUSTER_STATE": str(node.data / "muster-state")}
+        variables |= more | ({"MUSTER_ACTION": action} if action else {})
+        return subprocess.run([self.hooks / "default"], env=variables, capture_output=True, text=True, timeout=PATIENCE, check=False)
+
+    def wait_for_status(self, *texts):
+        """Returns the line of `muster status` that has all these texts."""
+        def line():
+            return next((each for each in self.muster("status", code=None).splitlines() if all(text in each for text in texts)), None)
+        found = wait_for(f"the status says {texts}", line, every=1)
+        print(found, file=sys.stderr)
+        return found
+
+    def restart(self, node):
+        """Ends the server, and starts it as its service manager would."""
+        subprocess.run(["sh", self.folder / "stop"], check=True,
+                       env=os.environ | {"MUSTER_DATA": str(node.data), "MUSTER_STATE": str(node.data / "muster-state")})
+        script = node.data / "muster-state/run"
+        number = (node.data / "muster-state/lock" if script.exists() else node.home / "pid").read_text()
+        wait_for("the server ends", lambda: int(number) not in node.processes())
+        if script.exists():
+            node.server = self.start(f"{node.name}-server", ["sh", script], MUSTER_DATA=str(node.data))
+        else:
+            self.start_founder(node)
+
+    def restart_agents(self):
+        for node in self.nodes.values():
+            node.agent.terminate()
+            node.agent.wait()
+            self.agent(node)
+
+    def assert_nothing_is_lost(self):
+        acknowledged = set(self.acknowledged)
+        self.assertEqual(len(acknowledged - self.ask(self.engine.read)), 0)
 
     def muster(self, *words, code=0):
         done = subprocess.run([MUSTER, *words], env=self.environment, capture_output=True, text=True, check=False)
@@ -96,13 +171,15 @@ class Servers:
 
     def settle(self, what):
         """Waits until the nodes of the test are the voters, for Muster and for the engine."""
+        voters = sorted(set(self.nodes) - set(self.engine.observers))
+
         def is_settled():
             status = subprocess.run([MUSTER, "status"], env=self.environment, capture_output=True, check=False)
             is_quiet = status.returncode == 0 and not json.loads(self.muster("changes", "-o", "json"))["changes"]
-            return is_quiet and self.group().get("voters") == sorted(self.nodes)
+            return is_quiet and self.group().get("voters") == voters
         wait_for(what, is_settled, every=1)
         self.muster("wait", "--for", f"group/{self.engine.group}=healthy", "--timeout", "5m")
-        self.assertEqual(eventually("its size", lambda: self.engine.size(next(iter(self.nodes.values())))), len(self.nodes))
+        self.assertEqual(eventually("its size", lambda: self.engine.size(next(iter(self.nodes.values())))), len(voters))
         before = len(self.acknowledged)
         wait_for("the client writes", lambda: len(self.acknowledged) > before)
         print(what, file=sys.stderr)
@@ -126,11 +203,12 @@ class Servers:
         node.server = self.start(f"{node.name}-server", self.engine.founder(node, self.founders), MUSTER_DATA=str(node.data))
         (node.home / "pid").write_text(str(node.server.pid))
 
-    def found(self, count=3):
+    def found(self, count=3, own_settings=()):
         self.muster("topics", "create")
         self.start("manager", [MUSTER, "manager", "--allow-short-removal-delay"])
         self.founders = [self.node(f"n{number + 1}") for number in range(count)]
-        for node in self.founders:
+        for node, own in itertools.zip_longest(self.founders, own_settings, fillvalue=""):
+            node.own_settings = own
             self.start_founder(node)
         self.ask(self.engine.prepare)
         self.acknowledged, is_over = [], threading.Event()
@@ -141,6 +219,17 @@ class Servers:
         for node in self.founders:
             self.agent(node)
         self.settle("the founders are known")
+
+    def begin(self, count=3, own_settings=()):
+        self.found(count, own_settings)
+        self.muster("configure", "--voters-min", "3", "--stabilization", "2s", "--trust-delay", "2s")
+        self.muster("wait", "--for", f"group/{self.engine.group}=healthy", "--timeout", "5m")
+
+    def spare(self, name):
+        """A new machine with its agent."""
+        self.agent(node := self.node(name))
+        self.muster("wait", "--for", f"node/{name}=up", "--timeout", "5m")
+        return node
 
     @contextlib.contextmanager
     def explained(self):
@@ -163,10 +252,6 @@ class Story(Servers):
         """Only NATS has protected groups."""
 
     def test_members_come_and_go_while_a_client_writes(self):
-        with self.explained():
-            self.story()
-
-    def story(self):
         self.found()
         self.automate()
         for name in ("n4", "n5"):
@@ -232,6 +317,10 @@ class Story(Servers):
 
 class ZooKeeperTests(Story, unittest.TestCase):
     kind = ZooKeeper
+
+    def test_the_check_finds_that_a_stopped_server_cannot_be_observed(self):
+        found = self.invent(('**({"serverStart": start} if start else {})', '"serverStart": start'))
+        self.assertEqual([each.partition(":")[0] for each in found if "/serverStart" in each], ["of a stopped server"])
 
 
 class NatsTests(Story, unittest.TestCase):

@@ -123,7 +123,7 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
                 "usr/libexec/muster/spare-servers",
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules", "usr/share/muster/hooks/nats/streams.py",
-                *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStop", "client.py", "server.py")),
+                *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)

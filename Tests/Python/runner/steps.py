@@ -10,6 +10,8 @@ from step import PYTHON, ROOT, Level, Step, ran_tests
 STORY = "DevStoryTests"
 ORDINARY_STORES = PYTHON + "agent/test_ordinary_stores.py {muster}"
 ORDINARY_STOPS = PYTHON + "agent/test_ordinary_stops.py {muster}"
+NATS_COPIES = PYTHON + "agent/test_nats_copies.py {muster}"
+NATS_SETUPS = PYTHON + "agent/test_nats_setups.py {muster}"
 ETCD_STORIES = PYTHON + "etcd/test_etcd_stories.py {muster}"
 # The release build of the step `image`, which contains the Swift runtime.
 RELEASE_BUILD = ".build/image/static/release/muster"
@@ -85,6 +87,7 @@ def of_every_run() -> list[Step]:
         quick("manual", PYTHON + "project/test_manual.py", after=()),
         quick("setup", PYTHON + "installing/test_setup.py", after=()),
         quick("rabbitmq-unit", PYTHON + "rabbitmq/test_rabbit_unit.py", after=()),
+        quick("nats-hook", PYTHON + "agent/test_nats_hook.py", after=()),
         quick("runner", PYTHON + "runner/test_runner.py", after=()),
         # Tests with real servers.
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),
@@ -190,11 +193,6 @@ def of_kafka() -> list[Step]:
         Step("kafka-sharing", PYTHON + "kafka_log/test_sharing.py {muster}", needs=KAFKA, without="killed"),
         Step("kafka-etcd-story", ETCD_STORIES + " two_of_five_are_lost", needs=KAFKA, environment={"MUSTER_TEST_STORY_LOG": "kafka://{kafka}"}),
         Step("kafka-stopped-for-ages", ETCD_STORIES + " the_broker_is_stopped_for_ages", needs=KAFKA),
-        Step("nats-stops", ORDINARY_STOPS + " NatsTests SlowLinkTests"),
-        Step("zookeeper-stops", ORDINARY_STOPS + " ZooKeeperTests"),
-        Step("nats", ORDINARY_STORES + " NatsTests"),
-        Step("nats-systemd", PYTHON + "agent/test_systemd_nats.py {muster}"),
-        Step("zookeeper", ORDINARY_STORES + " ZooKeeperTests"),
         Step("kafka-own-store", PYTHON + "agent/test_own_agent.py {muster}", needs=KAFKA),
         Step("kafka-bad-batches", PYTHON + "kafka_log/test_bad_batches.py {muster}", needs=KAFKA),
         Step("kafka-packed", PYTHON + "kafka_log/test_distribution.py {kafka_home}/libs", needs=KAFKA),
@@ -209,6 +207,23 @@ def of_rabbitmq() -> list[Step]:
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
         Step("rabbitmq-stops", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_stops.py {muster}"), lanes=2),
         *versions.own_steps("rabbitmq"),
+    ]
+
+
+def of_installed_hooks() -> list[Step]:
+    return [
+        Step("nats-acceptance", NATS_COPIES + " AcceptanceTests"),
+        Step("nats-copies", NATS_COPIES + " SlowLinkTests VolumeTests CountTests"),
+        Step("nats-setups", NATS_SETUPS + " SettingsTests RemovedServerTests"),
+        Step("nats-consumers", NATS_SETUPS + " ManyConsumersTests", lanes=2),
+        Step("nats-stops", ORDINARY_STOPS + " NatsTests"),
+        Step("nats", ORDINARY_STORES + " NatsTests"),
+        Step("nats-systemd", PYTHON + "agent/test_systemd_nats.py {muster}"),
+        Step("zookeeper-setups", PYTHON + "agent/test_zookeeper_setups.py {muster}"),
+        Step("zookeeper-stops", ORDINARY_STOPS + " ZooKeeperTests"),
+        Step("zookeeper", ORDINARY_STORES + " ZooKeeperTests"),
+        *versions.own_steps("nats"),
+        *versions.own_steps("zookeeper"),
     ]
 
 
@@ -245,5 +260,5 @@ def of_searches() -> list[Step]:
 
 def steps() -> list[Step]:
     # The steps of etcd and of Muster itself mostly wait, so they run beside the long builds. Kafka has the shortest steps, which fill the end.
-    long = [*of_stories(), *of_installations(), *of_etcd(), *of_muster(), *of_rabbitmq(), *of_kafka()]
+    long = [*of_stories(), *of_installations(), *of_etcd(), *of_muster(), *of_installed_hooks(), *of_rabbitmq(), *of_kafka()]
     return [versions.checked(step) for step in (*of_every_run(), *of_claims(), *long, *of_searches())]

@@ -48,11 +48,20 @@ def rabbitmq(version: str, source: str, tests: str = "ReleaseTests") -> Release:
     return Release(version, source, Step(f"rabbitmq-{version}", command))
 
 
+def store(engine: str, version: str, source: str, *tests: str) -> Release:
+    """A release of an engine with installed hooks. Each test is a program and its arguments."""
+    commands = " && ".join(f"{PYTHON}agent/{program} {{muster}} {names}" for program, names in (each.split(" ", 1) for each in tests))
+    return Release(version, source, Step(f"{engine}-{version}", launcher("on_debian_store.py", engine, DEBIAN[source], f"sh -c '{commands}'")))
+
+
 def library(package: str, oldest: str, newest: str) -> list[Release]:
     return [Release(oldest, "Debian 12", "debian-package", package), Release(newest, "Debian sid", "debian-package")]
 
 
 ETCD_STORIES = "test_etcd_stories.py {muster} two_of_five_are_lost a_leader_is_removed a_node_comes_back_with_an_empty_disk"
+NATS_TESTS = ("test_ordinary_stores.py NatsTests -k come_and_go", "test_nats_setups.py -k an_edit -k login -k RemovedServerTests",
+              "test_nats_copies.py -k raised -k last_delivery")
+ZOOKEEPER_TESTS = ("test_ordinary_stores.py ZooKeeperTests -k come_and_go", "test_zookeeper_setups.py -k observer -k without_reconfig")
 KAFKA_3_9 = Step("kafka-3.9-contract", launcher("on_kafka_3_9.py", "{swift_test} --filter ^MusterLogTests[.]Contract"),
                  needs=("kafka",), judge=ran_tests, lanes=4)
 NEW_CLIENT = Step("kafka-new-client", launcher("on_new_librdkafka.py", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests"),
@@ -96,6 +105,16 @@ If a controller does not know a request of the agent, `muster status` names it."
     ], """\
 The step `rabbitmq-upgrade` upgrades running brokers from 4.1.3 to 4.2.5, and then moves them to the store Khepri. If a
 broker lacks a function that the agent needs, `muster status` names it."""),
+    System("NATS", [
+        Release("2.9.10", "Debian 12", "nats", "nats-server"),
+        store("nats", "2.10.27", "Debian 13", *NATS_TESTS),
+        store("nats", "2.15.1", "Debian sid", *NATS_TESTS),
+    ], "The lines between 2.10 and 2.15 are not tried. Nor are gateways, leaf nodes and logins with tokens or keys."),
+    System("ZooKeeper", [
+        Release("3.8.0", "Debian 12", "zookeeper", "zookeeper"),
+        store("zookeeper", "3.9.3", "Debian 13", *ZOOKEEPER_TESTS),
+        store("zookeeper", "3.9.6", "Debian sid", *ZOOKEEPER_TESTS),
+    ], "The tests use TLS for clients and between the servers, and a login by digest. SASL is not tried."),
     System("Kubernetes", [Release("1.34.3", "conda-forge", "kubernetes-etcd")], """\
 The API server, the controllers, the scheduler and Helm 4.2.0 are real. The kubelet, volumes and DNS are stand-ins. The operators of
 RabbitMQ and Prometheus are not tried."""),

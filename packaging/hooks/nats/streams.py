@@ -1,35 +1,26 @@
 """The streams and consumers that NATS places itself, and which of their copies count.
 
 A stream's copy is filled outside of its Raft log, so its leader calls an empty replica current. Only STREAM.INFO corrects that, and
-the system account may not ask for it. So each server is asked what it has stored. Its copy counts if it has reached the last message
-that any server had at the beginning of the survey.
+the system account may not ask for it. So each server is asked what it has stored. The goal of a group is the highest position of its
+members at the first look. A copy counts if that look or a later one shows it there. Everything else is behind.
+
+Example: n1 has 3,000 messages, and the new replicas on n2 and n3 have 500. Only n1 counts. If n1 falls silent, n2 and n3 may elect a
+leader among themselves. They still do not count, because the last known position of a silent member is a part of the goal.
 """
 import dataclasses
-import hashlib
-import string
 import time
 
-from client import Client
 from server import Json
+from survey import Copy, Look, Survey, has_reached_leader, is_in_contact
 
-# A follower learns of the last commit with the next heartbeat, which comes each second.
-PATIENCE = 1.5
-EVERYTHING = {"consumer": True, "config": True, "limit": 1 << 30}
-
-
-def peer_id(name: str) -> str:
-    """NATS derives it from the name of a server."""
-    digits = string.digits + string.ascii_uppercase + string.ascii_lowercase
-    return "".join(digits[byte % 62] for byte in hashlib.sha256(name.encode()).digest()[:8])
-
-
-def is_in_contact(peer: Json) -> bool:
-    return not peer.get("offline") and 0 < peer["active"] < 5e9
-
-
-def is_current(peer: Json) -> bool:
-    """Whether a follower keeps up with its leader's log. Under load it is always some entries behind."""
-    return is_in_contact(peer) and (peer["current"] or peer.get("lag", 0) < 100)
+# The pauses before further looks. A follower learns of the last commit with the next heartbeat, which comes each second.
+PAUSES = (0.1, 0.2, 0.4, 0.8)
+# Large lists take long. After this time, only the first of these looks is made.
+SECONDS_MAX = 4
+# A follower whose Raft log is further behind could not acknowledge new messages at once.
+LAG_MAX = 100
+# The last known position of each stream on each server.
+Positions = dict[str, dict[str, int]]
 
 
 @dataclasses.dataclass
@@ -41,15 +32,12 @@ class Group:
     members: dict[str, bool]
     # How many members it has when it is complete.
     size: int
+    wanted: int
     storage: str = "disk"
 
     @property
     def needed(self) -> int:
         return self.size // 2 + 1
-
-    def protected(self) -> Json:
-        return {"name": self.name, "kind": self.kind, "storage": self.storage, "needed": self.needed,
-                "members": [{"id": peer, "current": counts} for peer, counts in self.members.items()]}
 
     def effect(self, peer: str, is_restart: bool) -> str | None:
         """What it suffers without a member; None if it goes on working."""
@@ -61,91 +49,99 @@ class Group:
         return "pause" if is_restart and (self.storage == "disk" or others) else "loss"
 
 
-def streams_in(state: Json) -> dict[str, Json]:
-    return {f"{account['name']}/{stream['name']}": stream
-            for account in state.get("account_details", []) for stream in account.get("stream_detail", [])}
+class Proof:
+    """Collects the evidence for the copies of one group."""
+
+    def __init__(self, key: str, subject: str, survey: Survey, look: Look, known: Positions) -> None:
+        self.key = key
+        holders = {peer: copies[key] for peer, copies in look.items() if key in copies}
+        self.leader = leader_of(holders, subject)
+        source = self.leader or (subject if subject in holders else next(iter(holders)))
+        self.copy = holders[source]
+        listed = {source, *self.copy.others}
+        members = sorted(filter(survey.is_member, listed))
+        self.group = Group(self.copy.kind, self.copy.name, dict.fromkeys(members, False), max(len(listed), self.copy.wanted),
+                           self.copy.wanted, self.copy.storage)
+        positions = [holders[peer].position if peer in holders else known.get(key, {}).get(peer) for peer in members]
+        self.goal = max((each for each in positions if each is not None), default=0)
+        # Without a leader, a member with an unknown position may be ahead of all others.
+        self.is_goal_known = self.leader is not None or None not in positions
+        # The first message of each copy when it was seen at the goal. Limits only ever raise it.
+        self.beginnings: dict[str, int] = {}
+        self.take(look)
+
+    def awaits(self, look: Look) -> bool:
+        """Whether a further look may prove another copy."""
+        return any(peer in look for peer, counts in self.group.members.items() if not counts)
+
+    def take(self, look: Look) -> None:
+        leading = look.get(self.leader or "", {}).get(self.key)
+        for peer, counts in self.group.members.items():
+            if self.is_goal_known and not counts and (copy := look.get(peer, {}).get(self.key)):
+                self.group.members[peer] = self.has_reached_goal(peer, copy, leading) and self.follows(peer, leading)
+
+    def has_reached_goal(self, peer: str, copy: Copy, leading: Copy | None) -> bool:
+        if copy.position is None:
+            # The state of a consumer is in its Raft log, so the index there is a position too.
+            return leading is not None and peer in leading.others and has_reached_leader(leading.others[peer])
+        if copy.position < self.goal or copy.acknowledged < self.copy.acknowledged:
+            return False
+        if copy.first is None or leading is None or leading.first is None:
+            return True
+        return self.beginnings.setdefault(peer, copy.first) <= leading.first
+
+    def follows(self, peer: str, leading: Copy | None) -> bool:
+        if self.leader in (None, peer):
+            return True
+        follower = leading.others.get(peer) if leading else None
+        return follower is not None and is_in_contact(follower) and (follower["current"] or follower.get("lag", 0) < LAG_MAX)
 
 
-def copies_in(state: Json) -> dict[tuple[str, str], Json]:
-    """A server's copies, by the names of their stream and their durable consumer. That of a stream itself is empty."""
-    found = {}
-    for name, stream in streams_in(state).items():
-        found[name, ""] = stream
-        found.update({(name, each["name"]): each for each in stream.get("consumer_detail", []) if each["config"].get("durable_name")})
-    return found
+def leader_of(holders: dict[str, Copy], subject: str) -> str | None:
+    """The leader of the group to which the subject belongs. A deposed one may not know it yet, but has lost its followers."""
+    leaders = [peer for peer, copy in holders.items() if copy.leader == peer and (peer == subject or subject in copy.others)]
+    return max(leaders, key=lambda peer: sum(map(is_in_contact, holders[peer].others.values())), default=None)
 
 
-class Survey:
-    """What the servers say now about the groups with a member on one of them."""
+def groups_of(subject: str, survey: Survey, look: Look, known: Positions) -> dict[str, Group]:
+    """The groups with a member on a server, by their keys. The others may know of one that the server has not created yet."""
+    keys = {key for peer, copies in look.items() for key, copy in copies.items()
+            if peer == subject or copy.leader == peer and subject in copy.others}
+    proofs = {key: Proof(key, subject, survey, look, known) for key in keys}
+    began = time.monotonic()
+    for pause in PAUSES:
+        awaited = [proof for proof in proofs.values() if proof.awaits(look)]
+        is_late = time.monotonic() - began > SECONDS_MAX and pause != PAUSES[0]
+        if is_late or not awaited and survey.answering <= survey.current:
+            break
+        time.sleep(pause)
+        later = survey.look(with_consumers=any(proof.group.kind == "consumer" for proof in awaited))
+        for proof in awaited:
+            if proof.is_goal_known:
+                proof.take(later)
+            elif proof.key in later.get(subject, {}):
+                # A new group elects its first leader within a moment.
+                proofs[proof.key] = Proof(proof.key, subject, survey, later, known)
+    groups = {key: proof.group for key, proof in proofs.items()}
+    require_messages(groups)
+    return groups
 
-    def __init__(self, client: Client, subject: str) -> None:
-        self.client, self.subject = client, subject
-        self.size = client.state().get("meta_cluster", {}).get("cluster_size", 0)
-        # The leader of the meta group, and its followers as it reports them.
-        self.leader: str | None = None
-        self.followers: dict[str, Json] = {}
-        answers = self.ask_all() if self.size else {}
-        # A removed server may still run, with copies that are out of date.
-        members = {peer: answer for peer, answer in answers.items() if self.leader in (None, peer) or peer in self.followers}
-        self.server_ids = {peer: answer["server"]["id"] for peer, answer in members.items()}
-        self.copies = {peer: copies_in(answer["data"]) for peer, answer in members.items()}
 
-    def ask_all(self) -> dict[str, Json]:
-        """The answers of the servers with JetStream. It does not wait for those that the leader has not heard lately."""
-        answers = {}
-        for answer in self.client.answers("$SYS.REQ.SERVER.PING.JSZ", EVERYTHING):
-            if meta := answer.get("data", {}).get("meta_cluster"):
-                name = answer["server"]["name"]
-                answers[peer_id(name)] = answer
-                if meta.get("leader") == name:
-                    self.leader, self.size = peer_id(name), meta["cluster_size"]
-                    self.followers = {each["peer"]: each for each in meta.get("replicas", [])}
-            awaited = {peer for peer, each in self.followers.items() if is_in_contact(each)} - set(answers)
-            if not awaited if self.leader else len(answers) >= self.size:
-                break
-        return answers
+def require_messages(groups: dict[str, Group]) -> None:
+    """A consumer works only on a server that has the messages of its stream."""
+    for key, group in groups.items():
+        if group.kind == "consumer" and (stream := groups.get(key.rpartition("/")[0])):
+            group.members = {peer: counts and stream.members.get(peer, False) for peer, counts in group.members.items()}
 
-    def reaches_majority(self) -> bool:
-        """Whether the server answers, and so do most others."""
-        return self.subject in self.copies and len(self.copies) * 2 > self.size
 
-    def meta_group(self, leaves: bool) -> Group | None:
-        """As its leader reports it; None without one. After a removal it is smaller."""
-        if self.leader is None:
-            return None
-        members = {peer: is_current(each) and peer in self.copies for peer, each in self.followers.items()}
-        return Group("meta group", "meta group", {self.leader: True, **members}, self.size - 1 if leaves else self.size)
+def meta_group(survey: Survey, leaves: bool) -> Group:
+    """As its leader reports it. After a removal it is smaller."""
+    members = {peer: peer in survey.current and peer in survey.answering for peer in {*survey.current, *survey.followers}}
+    size = survey.size - 1 if leaves else survey.size
+    return Group("meta group", "meta group", members, size, size)
 
-    def groups(self) -> list[Group]:
-        keys = list(self.copies[self.subject])
-        behind = self.unfinished({stream for stream, _ in keys})
-        return [self.group(key, behind) for key in keys]
 
-    def unfinished(self, streams: set[str]) -> set[tuple[str, str]]:
-        """The servers and streams whose copies do not reach the stream's last message in time."""
-        reached = {(peer, name): copies[name, ""]["state"]["last_seq"]
-                   for peer, copies in self.copies.items() for name in streams if (name, "") in copies}
-        goals = {name: max(reached.get((peer, name), 0) for peer in self.copies) for name in streams}
-        behind = {(peer, name) for (peer, name), last in reached.items() if last < goals[name]}
-        limit = time.monotonic() + PATIENCE
-        while behind and time.monotonic() < limit:
-            time.sleep(0.15)
-            for peer in {peer for peer, _ in behind}:
-                answer = next(self.client.answers(f"$SYS.REQ.SERVER.{self.server_ids[peer]}.JSZ", {"streams": True, "limit": 1 << 30}), {})
-                stored = streams_in(answer.get("data", {}))
-                behind -= {(peer, name) for name, stream in stored.items() if stream["state"]["last_seq"] >= goals.get(name, 0)}
-        return behind
-
-    def group(self, key: tuple[str, str], behind: set[tuple[str, str]]) -> Group:
-        """Its members are those that its leader lists. During an election, the stored messages alone decide which of them count."""
-        stream, consumer = key
-        holders = {peer: copies[key] for peer, copies in self.copies.items() if key in copies}
-        leader = next((peer for peer, copy in holders.items() if peer_id(copy.get("cluster", {}).get("leader", "")) == peer
-                       and (peer == self.subject or copy["cluster"].get("replicas"))), None)
-        source = leader or self.subject
-        follows = {each["peer"]: leader is None or is_current(each) for each in holders[source].get("cluster", {}).get("replicas", [])}
-        members = {peer: is_led and peer in holders and (peer, stream) not in behind for peer, is_led in {**follows, source: True}.items()}
-        config, of_stream = holders[source]["config"], self.copies[source][stream, ""]["config"]
-        is_in_memory = of_stream["storage"] == "memory" or config.get("mem_storage")
-        return Group("consumer" if consumer else "stream", f"{stream}/{consumer}" if consumer else stream, members,
-                     max(len(members), config.get("num_replicas") or of_stream["num_replicas"]), "memory" if is_in_memory else "disk")
+def entry(group: Group) -> Json:
+    """The group as an element of `protected`, without its name."""
+    return {"kind": group.kind, "storage": group.storage, "needed": group.needed, "wanted": group.wanted, "proved": True,
+            "members": [{"id": peer, "current": counts} for peer, counts in group.members.items()]}

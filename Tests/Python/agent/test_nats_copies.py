@@ -1,0 +1,261 @@
+#!/usr/bin/env python3
+"""Tests with real servers of NATS that no copy counts without proof, and that no last copy goes without a person.
+
+  test_nats_copies.py MUSTER [TEST]      MUSTER is the built program
+"""
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import time
+import unittest
+
+import stoppable
+import test_ordinary_stores
+from patience import PATIENCE, wait_for
+from test_ordinary_stops import NatsStops
+from test_ordinary_stores import eventually
+
+IN_NAMESPACE = "MUSTER_TEST_HAS_OWN_NETWORK"
+
+
+class Copies(NatsStops):
+    def stored(self, node, name):
+        return eventually("it tells its messages", lambda: self.engine.stored(node, name))
+
+    def reported(self, node, name):
+        """The entry of a group in the node's observation; None without one."""
+        seen = json.loads(self.run_hook(node).stdout or "{}")
+        return next((each for each in seen.get("protected", []) if each["name"] == name), None)
+
+    def working(self, node, name):
+        entry = wait_for("the hook reports the group", lambda: self.reported(node, name), every=1)
+        return sum(each["current"] for each in entry["members"])
+
+    def wait_until_allowed(self, *request):
+        wait_for(f"a dry run allows {request}", lambda: self.muster_code(*request, "--dry-run") == 0, every=1)
+
+    def muster_code(self, *words):
+        return subprocess.run([test_ordinary_stores.MUSTER, *words], env=self.environment, capture_output=True, check=False).returncode
+
+    def wait_for_protection(self, node, name):
+        wait_for("Muster knows the stream", lambda: name in self.muster("remove", node.name, "--dry-run", code=None), every=1)
+
+
+class SlowLink(Copies):
+    """Each test runs in a network namespace of its own, whose link carries 1 MB in a second."""
+    MESSAGE_BYTES, BATCH = 65536, 25
+
+    def run(self, result=None):
+        if IN_NAMESPACE not in os.environ:
+            self.setUp = lambda: None
+            setattr(self, self._testMethodName, self.run_in_namespace)
+            return unittest.TestCase.run(self, result)
+        return super().run(result)
+
+    def run_in_namespace(self):
+        if subprocess.run(["unshare", "-rn", "tc", "qdisc", "show"], capture_output=True, timeout=PATIENCE, check=False).returncode:
+            self.skipTest("this machine gives no network namespace with a slow link")
+        name = f"{type(self).__name__}.{self._testMethodName}"
+        subprocess.run(["unshare", "-rn", sys.executable, __file__, test_ordinary_stores.MUSTER, name], check=True,
+                       env={**os.environ, IN_NAMESPACE: "1"})
+
+    def setUp(self):
+        subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+        super().setUp()
+        # Small batches leave room on the link for the heartbeats.
+        self.edit_common("jetstream { ", "jetstream { max_outstanding_catchup: 128KB, ")
+
+    def fill(self, node, name, count):
+        """Returns the messages, which NATS has acknowledged."""
+        texts = [os.urandom(self.MESSAGE_BYTES // 2).hex() for _ in range(count)]
+        with self.engine.connect(node, patience=PATIENCE) as client:
+            for first in range(0, count, self.BATCH):
+                for text in texts[first:first + self.BATCH]:
+                    self.engine.send(client, name, text)
+                for _ in texts[first:first + self.BATCH]:
+                    self.engine.answer(client)
+        return texts
+
+    def throttle(self):
+        subprocess.run(["tc", "qdisc", "replace", "dev", "lo", "root", "tbf", "rate", "8mbit", "burst", "256k", "latency", "400ms"], check=True)
+
+    def unthrottle(self):
+        subprocess.run(["tc", "qdisc", "del", "dev", "lo", "root"], check=True)
+
+
+class SlowLinkTests(SlowLink, unittest.TestCase):
+    COUNT = 1500
+
+    def test_a_stream_that_is_raised_to_three_replicas_keeps_its_server_until_they_have_the_messages(self):
+        self.begin(4)
+        owner = self.create("big")
+        others = [node for node in self.founders if node is not owner]
+        self.fill(owner, "big", self.COUNT)
+        self.throttle()
+        self.request("$JS.API.STREAM.UPDATE.big", self.request("$JS.API.STREAM.INFO.big")["config"] | {"num_replicas": 3})
+
+        def copied():
+            return max(self.stored(node, "big") for node in others)
+
+        wait_for("the copies are under way", lambda: copied() > self.COUNT // 20, every=1)
+        self.assertEqual(self.working(owner, "APP/big"), 1)
+        self.assertIn("APP/big", self.permit(owner, code=6))
+        self.assertIn("APP/big", self.muster("remove", owner.name, "--timeout", "5m", code=6))
+        self.assertLess(copied(), self.COUNT)
+
+        self.unthrottle()
+        self.wait_until_allowed("remove", owner.name)
+        self.muster("remove", self.nodes.pop(owner.name).name, "--timeout", "10m")
+        self.assertEqual([self.stored(node, "big") for node in others], [self.COUNT] * 3)
+
+    def test_unfinished_copies_do_not_count_when_the_complete_one_falls_silent(self):
+        self.begin()
+        owner = self.create("big")
+        other = next(node for node in self.founders if node is not owner)
+        self.fill(owner, "big", self.COUNT)
+        self.throttle()
+        self.request("$JS.API.STREAM.UPDATE.big", self.request("$JS.API.STREAM.INFO.big")["config"] | {"num_replicas": 3})
+        wait_for("the copies are under way", lambda: self.stored(other, "big") > self.COUNT // 20, every=1)
+        owner.kill()
+        self.muster("wait", "--for", f"node/{owner.name}=down", "--timeout", "5m")
+        self.assertEqual(self.working(other, "APP/big"), 0)
+        self.assertIn("APP/big", self.muster("remove", owner.name, "--below-floor", "--reason", "test", "--timeout", "5m", code=6))
+
+
+class AcceptanceTests(SlowLink, unittest.TestCase):
+    # Two minutes for each copy.
+    COUNT = 1900
+
+    def test_three_replacements_and_a_rolling_restart_lose_nothing(self):
+        self.begin()
+        self.request("$JS.API.CONSUMER.DURABLE.CREATE.orders.reader",
+                     {"stream_name": "orders", "config": {"durable_name": "reader", "ack_policy": "explicit"}})
+        self.acknowledged += self.fill(self.founders[0], "orders", self.COUNT)
+        self.spare("n4")
+        # Followers may have been behind during the burst.
+        self.wait_until_allowed("replace", "n1", "--with", "n4")
+        self.throttle()
+        for old, new in (("n1", "n4"), ("n2", "n5"), ("n3", "n6")):
+            successor = self.nodes.get(new) or self.spare(new)
+            began, written = time.monotonic(), len(self.acknowledged)
+            del self.nodes[old]
+            self.muster("replace", old, "--with", new, "--timeout", "20m")
+            print(f"{new} has replaced {old} after {time.monotonic() - began:.0f} s", file=sys.stderr)
+            self.assertGreaterEqual(self.stored(successor, "orders"), written)
+        for node in self.nodes.values():
+            self.permit(node, "--wait")
+            self.restart(node)
+            self.wait_for_release()
+        self.unthrottle()
+        self.settle("all servers are new, and have restarted")
+        self.assertGreater(len(self.acknowledged), self.COUNT)
+        self.assert_nothing_is_lost()
+        self.assertGreater(self.request("$JS.API.CONSUMER.INFO.orders.reader")["num_pending"], self.COUNT)
+        print(len(self.acknowledged), "acknowledged messages, none lost", file=sys.stderr)
+
+
+class VolumeTests(Copies, unittest.TestCase):
+    def boot_without_volume(self):
+        """Returns the node that has the only replica of a stream, and the folder with its volume."""
+        self.begin()
+        self.muster("configure", "--replacement", "act", "--removal", "act")
+        holder = self.create("single")
+        self.request("single", "kept")
+        self.wait_for_protection(holder, "APP/single")
+        holder.server.terminate()
+        holder.server.wait()
+        holder.kill()
+        volume = holder.data.rename(holder.home / "volume")
+        holder.data.mkdir(mode=0o700)
+        self.agent(holder)
+        self.wait_for_status(holder.name, "APP/single", "--risk-group")
+        # Automation has had every chance: the group has a usable view, and the leader has missed the server for long.
+        self.nodes = {name: self.nodes[name] for name in sorted(self.nodes, key=holder.name.__eq__)}
+        other = next(iter(self.nodes.values()))
+        wait_for("the server is missed", lambda: any(each["active"] > 40e9 for each in eventually(
+            "a leader answers", lambda: self.engine.meta_group(other))["replicas"]) or self.engine.size(other) != 3, every=1)
+        self.assertEqual(self.engine.size(other), 3)
+        self.assertFalse((holder.data / "jetstream").exists())
+        return holder, volume
+
+    def test_a_volume_that_returns_has_lost_nothing(self):
+        holder, volume = self.boot_without_volume()
+        holder.kill()
+        holder.data.rename(holder.home / "below-the-volume")
+        volume.rename(holder.data)
+        self.start_founder(holder)
+        self.agent(holder)
+        self.settle("the volume is back")
+        self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
+        self.assert_nothing_is_lost()
+
+    def test_a_person_gives_the_stream_up_and_the_journal_tells_it(self):
+        holder, _ = self.boot_without_volume()
+        self.assertIn("APP/single", self.muster("replace", holder.name, "--with", holder.name, code=6))
+        self.muster("replace", holder.name, "--with", holder.name, "--risk-group", "APP/single", "--reason", "the disk has burnt",
+                    "--timeout", "10m")
+        self.settle("the node is back without the stream")
+        told = self.muster("why", "APP/single")
+        print(told, file=sys.stderr)
+        self.assertIn(holder.name, told)
+        self.assertIn("the disk has burnt", told)
+        self.assert_nothing_is_lost()
+
+
+class CountTests(Copies, unittest.TestCase):
+    def test_zone_tags_that_keep_a_stream_at_two_of_three_are_named(self):
+        self.edit_common("jetstream { ", 'jetstream { unique_tag: "zone:", ')
+        self.begin(4, [f'server_tags: ["zone:{zone}"]\n' for zone in "aabc"])
+        self.muster("remove", self.nodes.pop("n4").name, "--timeout", "5m", code=None)
+        self.assertIn("3", self.wait_for_status("APP/orders"))
+        self.assertNotEqual(self.muster_code("status"), 0)
+        entry = self.reported(self.nodes["n3"], "APP/orders")
+        self.assertEqual((len(entry["members"]), entry["wanted"], entry["proved"]), (2, 3, True))
+        self.assert_nothing_is_lost()
+
+    def test_a_consumer_counts_where_it_has_the_last_delivery(self):
+        self.begin()
+        self.request("$JS.API.CONSUMER.DURABLE.CREATE.orders.reader",
+                     {"stream_name": "orders", "config": {"durable_name": "reader", "ack_policy": "none"}})
+        leader = self.node_of(wait_for("it has a leader", lambda: self.request("$JS.API.CONSUMER.INFO.orders.reader")["cluster"].get("leader")))
+        self.request("$JS.API.CONSUMER.MSG.NEXT.orders.reader", 1)
+        wait_for("all copies count", lambda: self.working(leader, "APP/orders/reader") == 3)
+        hanging = next(node for node in self.followers() if node is not leader)
+        hanging.server.send_signal(signal.SIGSTOP)
+        self.assertEqual(self.working(leader, "APP/orders/reader"), 2)
+        hanging.server.send_signal(signal.SIGCONT)
+        wait_for("all copies count again", lambda: self.working(leader, "APP/orders/reader") == 3)
+
+    def test_a_stream_that_is_not_listed_is_gone_only_without_its_files_and_after_more_looks(self):
+        self.begin()
+        holder = self.create("single")
+        self.request("single", "kept")
+        self.wait_for_protection(holder, "APP/single")
+        settings = holder.home / "nats.conf"
+        complete = settings.read_text()
+        holder.server.terminate()
+        holder.server.wait()
+        settings.write_text(complete.replace("APP { jetstream: enabled,", "OTHER { jetstream: enabled }\n  APP {"))
+        holder.server = self.start("mistaken", [self.engine.program, "-c", settings], MUSTER_DATA=str(holder.data))
+        self.assertEqual(self.stored(holder, "single"), 0)
+        # Longer than the doubt about a stream without files.
+        end = time.monotonic() + 15
+        while time.monotonic() < end:
+            self.assertEqual(self.working(holder, "APP/single"), 1)
+        holder.kill_server()
+        self.start_founder(holder)
+        self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
+
+        self.request("$JS.API.STREAM.DELETE.single")
+        self.assertTrue(self.reported(holder, "APP/single"))
+        wait_for("nothing needs it any more", lambda: "APP/single" not in self.muster("remove", holder.name, "--dry-run", code=None), every=1)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()

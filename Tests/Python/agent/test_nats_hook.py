@@ -1,0 +1,185 @@
+#!/usr/bin/env python3
+"""Tests how the hooks for NATS judge the answers of servers, and how they read its settings. No server runs.
+
+  test_nats_hook.py
+"""
+import json
+import os
+import pathlib
+import shutil
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+FOLDER = tempfile.TemporaryDirectory()
+DATA = pathlib.Path(FOLDER.name)
+os.environ.update(MUSTER_NODE="n1", MUSTER_DATA=str(DATA), MUSTER_STATE=str(DATA / "muster-state"))
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/nats"))
+
+import listing
+import memory
+import streams
+import syntax
+from survey import Survey, peer_id
+
+SERVERS = ("n1", "n2", "n3")
+
+
+def cluster(server, leader, members, lagging=()):
+    """As NATS describes a Raft group."""
+    replicas = [{"name": each, "peer": peer_id(each), "current": each not in lagging, "active": 2_000_000, "lag": int(each in lagging)}
+                for each in members if each != server]
+    return {"name": "main", **({"leader": leader} if leader else {}), **({"replicas": replicas} if replicas else {})}
+
+
+def stream(server, last, first=1, leader="n1", members=SERVERS, wanted=3, consumers=()):
+    return {"name": "orders", "cluster": cluster(server, leader, members), "consumer_detail": list(consumers),
+            "config": {"name": "orders", "retention": "limits", "storage": "file", "num_replicas": wanted},
+            "state": {"messages": last - first + 1, "first_seq": first if last else 0, "last_seq": last}}
+
+
+def consumer(server, delivered, acknowledged=0, name="reader", members=SERVERS, lagging=()):
+    return {"name": name, "config": {"durable_name": name, "num_replicas": 0}, "cluster": cluster(server, "n1", members, lagging),
+            "delivered": {"consumer_seq": delivered, "stream_seq": delivered}, "ack_floor": {"consumer_seq": acknowledged}}
+
+
+class Servers:
+    """Stands for the connection. Each look gets the next state, and the last one stays. A state has the stream of each server that answers."""
+
+    def __init__(self, *states, version="2.10.27", members=SERVERS):
+        self.states, self.version, self.members, self.info = list(states), version, members, {"server_id": "NA"}
+
+    def state(self):
+        return {"meta_cluster": {"cluster_size": len(self.members)}}
+
+    def answers(self, _subject, options, _patience=None):
+        state = self.states.pop(0) if options and len(self.states) > 1 else self.states[0]
+        for server, detail in state.items():
+            meta = {**cluster(server, "n2", self.members if server == "n2" else ()), "cluster_size": len(self.members)}
+            accounts = [{"name": "APP", "id": "APP", "stream_detail": [detail] if detail else []}]
+            yield {"server": {"name": server, "ver": self.version}, "data": {"meta_cluster": meta, "account_details": accounts}}
+
+
+def same(last, **more):
+    return {server: stream(server, last, **more) for server in SERVERS}
+
+
+class ProofTests(unittest.TestCase):
+    def setUp(self):
+        self.enterContext(mock.patch("time.sleep"))
+        self.clock = self.enterContext(mock.patch("time.time", return_value=1000))
+        for name in ("muster-state", "jetstream"):
+            self.addCleanup(shutil.rmtree, DATA / name, ignore_errors=True)
+
+    def observe(self, servers, node="n1"):
+        survey = Survey(servers)
+        look = survey.look(with_consumers=True)
+        groups = streams.groups_of(peer_id(node), survey, look, memory.positions())
+        memory.note_positions(survey, look)
+        return memory.with_missing(groups, survey, look)
+
+    def counting(self, servers, key="APP/orders", node="n1"):
+        members = self.observe(servers, node)[key].members
+        return [server for server in SERVERS if members.get(peer_id(server))]
+
+    def test_a_copy_that_its_leader_calls_current_does_not_count_without_the_messages(self):
+        self.assertEqual(self.counting(Servers(same(3000) | {"n2": stream("n2", 0), "n3": stream("n3", 2999)})), ["n1"])
+
+    def test_a_copy_counts_when_it_reaches_the_position_of_the_first_look(self):
+        looks = ({"n1": stream("n1", last), "n2": stream("n2", last - 5), "n3": stream("n3", last - 500)} for last in (1000, 1100))
+        self.assertEqual(self.counting(Servers(*looks)), ["n1", "n2"])
+
+    def test_a_copy_without_the_first_messages_does_not_count(self):
+        self.assertEqual(self.counting(Servers(same(3000) | {"n3": stream("n3", 3000, first=2990)})), ["n1", "n2"])
+
+    def test_a_copy_that_has_dropped_old_messages_just_before_its_leader_counts(self):
+        self.assertEqual(self.counting(Servers(same(3000) | {"n3": stream("n3", 3000, first=5)}, same(3000, first=9))), list(SERVERS))
+
+    def test_a_leader_with_fewer_messages_than_a_follower_does_not_count(self):
+        self.assertEqual(self.counting(Servers(same(500, leader="n2") | {"n1": stream("n1", 3000, leader="n2")})), ["n1"])
+
+    def test_the_position_of_a_silent_member_stays_the_goal_until_it_is_removed(self):
+        self.observe(Servers(same(500) | {"n1": stream("n1", 3000)}), "n2")
+        rest = {server: stream(server, 500, leader="n2") for server in ("n2", "n3")}
+        for _ in range(2):
+            self.assertEqual(self.counting(Servers(rest), node="n2"), [])
+        self.assertEqual(self.counting(Servers(rest, members=("n2", "n3")), node="n2"), ["n2", "n3"])
+
+    def test_without_a_leader_nothing_counts_while_a_member_was_never_heard(self):
+        self.assertEqual(self.counting(Servers({server: stream(server, 7, leader=None) for server in ("n1", "n2")})), [])
+        self.assertEqual(self.counting(Servers(same(7, leader=None))), list(SERVERS))
+
+    def test_a_new_group_counts_as_soon_as_it_has_a_leader(self):
+        first = dict.fromkeys(SERVERS) | {"n1": stream("n1", 0, leader=None)}
+        self.assertEqual(self.counting(Servers(first, same(0))), list(SERVERS))
+
+    def test_a_stream_that_the_server_has_not_created_yet_is_reported_as_behind(self):
+        self.assertEqual(self.counting(Servers(same(7) | {"n3": None}), node="n3"), ["n1", "n2"])
+
+    def test_a_consumer_needs_its_deliveries_its_acknowledgements_and_the_messages(self):
+        def counting(delivered, acknowledged, last):
+            state = {server: stream(server, 90, consumers=[consumer(server, 50, 40)]) for server in SERVERS}
+            state["n3"] = stream("n3", last, consumers=[consumer("n3", delivered, acknowledged)])
+            return "n3" in self.counting(Servers(state), "APP/orders/reader")
+        self.assertEqual([counting(*each) for each in ((50, 40, 90), (49, 40, 90), (50, 39, 90), (50, 40, 89))], [True, False, False, False])
+
+    def test_a_consumer_of_2_9_counts_by_its_index_in_the_raft_log(self):
+        state = {server: stream(server, 90, consumers=[consumer(server, 50 * (server == "n1"), lagging=["n3"])]) for server in SERVERS}
+        self.assertEqual(self.counting(Servers(state, version="2.9.10"), "APP/orders/reader"), ["n1", "n2"])
+
+    def test_the_wanted_number_is_that_of_the_settings(self):
+        state = {"n1": stream("n1", 7, members=("n1", "n2")), "n2": stream("n2", 7, members=("n1", "n2")), "n3": None}
+        (entry,) = listing.protected(self.observe(Servers(state)).values())
+        self.assertEqual((len(entry["members"]), entry["wanted"], entry["needed"], entry["proved"]), (2, 3, 2, True))
+
+    def test_one_look_does_not_prove_that_a_stream_is_gone(self):
+        nothing = dict.fromkeys(SERVERS)
+        self.observe(Servers(nothing | {"n1": stream("n1", 7, members=["n1"], wanted=1)}))
+        self.clock.return_value += 3600
+        self.assertEqual(self.counting(Servers(nothing)), ["n1"])
+
+        self.clock.return_value += memory.SECONDS_OF_DOUBT
+        files = DATA / "jetstream/APP/streams/orders/meta.inf"
+        files.parent.mkdir(parents=True)
+        files.touch()
+        self.assertEqual(self.counting(Servers(nothing)), ["n1"])
+        files.unlink()
+        self.assertEqual(self.observe(Servers(nothing)), {})
+
+    def test_fifty_thousand_consumers_fit_into_the_output(self):
+        members = {peer_id(server): True for server in SERVERS}
+        groups = [streams.Group("consumer", f"APP/orders/{number:0200}", members | {peer_id("n3"): number % 2 == 0}, 3, 3) for number in range(50_000)]
+        groups.append(streams.Group("stream", "APP/single", {peer_id("n1"): True}, 1, 1))
+        entries, harms = listing.protected(groups), listing.harms(groups, peer_id("n1"), is_restart=False)
+        self.assertLess(max(len(json.dumps(each)) for each in (entries, harms)), 1 << 20)
+        self.assertEqual((entries[0]["name"], sum(each.get("count", 1) for each in entries)), ("APP/single", 50_001))
+        self.assertEqual([(each["effect"], each["count"]) for each in harms], [("loss", 1), ("majority", 25_000)])
+
+
+class SyntaxTests(unittest.TestCase):
+    def password(self, text, encoding="utf-8"):
+        (DATA / "common.conf").write_text(text, encoding=encoding)
+        return syntax.setting(DATA / "common.conf", "cluster", "authorization", "pass(word)?")
+
+    def test_the_login_for_routes_is_found_however_it_is_written(self):
+        (DATA / "login.conf").write_text("authorization: {user: r, pass: 'a#b'}\n")
+        texts = {
+            'authorization { password: other }\ncluster {\n  routes = [nats://a:1, "nats://b:2"]\n  authorization { password: "a#b" }\n}',
+            'SECRET = "a\\x23b" # a comment {\n// another one\nCluster: { Authorization = { user: r; Password $SECRET } }',
+            '{"cluster": {"routes": $MUSTER_ROUTES, "authorization": {"password": "a#b"}}}',
+            "cluster {\r\n  include ./login.conf\r\n}\r\n",
+        }
+        for text in texts:
+            for encoding in ("utf-8", "utf-8-sig", "utf-16"):
+                self.assertEqual(self.password(text, encoding), "a#b", text)
+
+    def test_a_file_without_it_or_with_a_mistake_has_none(self):
+        for text in ("", "authorization { password: a }", "cluster { routes: [", "cluster { include missing.conf }", "include common.conf"):
+            self.assertIsNone(self.password(text), text)
+
+
+if __name__ == "__main__":
+    with FOLDER:
+        unittest.main()

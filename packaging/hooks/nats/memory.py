@@ -1,0 +1,65 @@
+"""What earlier observations of this node have seen of the streams and consumers."""
+import dataclasses
+import time
+
+import server
+from server import DATA, STATE
+from streams import Group, Positions
+from survey import Look, Survey
+
+POSITIONS, GROUPS = STATE / "positions.json", STATE / "groups.json"
+# How long a server with a leader must not list a group before the group counts as deleted.
+SECONDS_OF_DOUBT = 10
+# Listing consumers is much work for the servers. Beyond this number, each thousand adds a second between two surveys.
+CONSUMERS_WITHOUT_PAUSE = 2000
+
+
+def is_survey_due(consumer_count: int) -> bool:
+    pause = (consumer_count - CONSUMERS_WITHOUT_PAUSE) / 1000
+    return not GROUPS.exists() or not 0 <= time.time() - GROUPS.stat().st_mtime < pause
+
+
+def positions() -> Positions:
+    return server.recall(POSITIONS)
+
+
+def note_positions(survey: Survey, look: Look) -> None:
+    """A server keeps its last position until it tells another one or is removed."""
+    known, present = positions(), Positions()
+    for peer, copies in look.items():
+        for key, copy in copies.items():
+            if copy.kind == "stream" and copy.storage == "disk" and copy.position is not None:
+                earlier = {other: last for other, last in known.get(key, {}).items() if survey.is_member(other)}
+                present.setdefault(key, earlier)[peer] = copy.position
+    server.note(POSITIONS, present)
+
+
+def with_missing(groups: dict[str, Group], survey: Survey, look: Look) -> dict[str, Group]:
+    """The groups, and those of the last observation whose end is not certain yet.
+
+    A server lists fewer groups while it starts, and none of an account that has lost JetStream by a mistake in the settings.
+    """
+    last, start, now = server.recall(GROUPS), survey.client.info["server_id"], time.time()
+    missed_since = last.get("missedSince", {}) if last.get("start") == start and survey.leader else {}
+    kept, missing = dict(groups), {}
+    for key, fields in last.get("groups", {}).items():
+        # A group that only other servers have has moved.
+        if key in groups or any(key in copies for copies in look.values()):
+            continue
+        since = min(now, missed_since.get(key, now))
+        if now - since < SECONDS_OF_DOUBT or has_files(key):
+            kept[key], missing[key] = Group(**fields), since
+    note = {"start": start, "missedSince": missing, "groups": {key: dataclasses.asdict(group) for key, group in kept.items()}}
+    server.note(GROUPS, note, is_durable=kept.keys() != last.get("groups", {}).keys())
+    return kept
+
+
+def has_files(key: str) -> bool:
+    """Whether it is a stream that is still on the disk. NATS deletes the files with the stream."""
+    account, _, stream = key.rpartition("/")
+    return (DATA / "jetstream" / account / "streams" / stream / "meta.inf").exists()
+
+
+def forget() -> None:
+    POSITIONS.unlink(missing_ok=True)
+    GROUPS.unlink(missing_ok=True)

@@ -1,0 +1,42 @@
+"""The settings of a server that the hooks start.
+
+ZooKeeper cannot include a file, and it rewrites its zoo.cfg with each change of the members. So that file is put together again before
+each start: the operator's present text, and the lines that belong to this server.
+"""
+import os
+import re
+
+import server
+import service
+from server import DATA, OWN, STATE
+
+FILE = STATE / "zoo.cfg"
+# Debian's zookeeper.jar does not name all parts of Netty that TLS needs.
+JARS = ":".join(f"/usr/share/java/{name}.jar" for name in ("zookeeper", "slf4j-simple", "netty-codec", "netty-resolver"))
+PROGRAM = f"java -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp {JARS} org.apache.zookeeper.server.quorum.QuorumPeerMain"
+SERVICE = service.Service("version-2", PROGRAM, [str(FILE)], r"^(?:Caused by: |Error: )?(?:[a-z]+\.)+(\w*(?:Exception|Error)\b.*)")
+OWN_KEYS = r"^\s*(server\.|dynamicConfigFile|(secure)?clientPort|data(Log)?Dir)"
+
+
+def common_text() -> str:
+    return server.common_config(OWN_KEYS + r"|^\s*(group|weight)\.")
+
+
+def write(own: list[str]) -> None:
+    server.write(FILE, "\n".join([common_text(), "standaloneEnabled=false", "reconfigEnabled=true", *own, ""]))
+
+
+def write_first(lines: dict[str, str]) -> None:
+    host, port = server.split(OWN)
+    secure = [f"secureClientPort={port}", f"secureClientPortAddress={host}"] if server.tls() else []
+    write([f"dataDir={DATA}", f"dataLogDir={DATA}", *secure, *(f"server.{number}={line}" for number, line in lines.items())])
+
+
+def is_edited() -> bool:
+    """Whether the operator's file has changed since the server has started."""
+    return os.path.getmtime(server.SETTINGS["config"]) > service.LOCK.stat().st_mtime
+
+
+def update() -> None:
+    """Only while the server does not run."""
+    write([line for line in server.read(FILE).splitlines() if re.match(OWN_KEYS, line, re.IGNORECASE)])
