@@ -59,8 +59,11 @@ class SlowLink(Copies):
         if subprocess.run(["unshare", "-rn", "tc", "qdisc", "show"], capture_output=True, timeout=PATIENCE, check=False).returncode:
             self.skipTest("this machine gives no network namespace with a slow link")
         name = f"{type(self).__name__}.{self._testMethodName}"
-        subprocess.run(["unshare", "-rn", sys.executable, __file__, test_ordinary_stores.MUSTER, name], check=True,
-                       env={**os.environ, IN_NAMESPACE: "1"})
+        inner = subprocess.Popen(["unshare", "-rn", sys.executable, __file__, test_ordinary_stores.MUSTER, name], env={**os.environ, IN_NAMESPACE: "1"})
+        # If this test is stopped, the inner one still has to end its servers.
+        self.addCleanup(inner.wait)
+        self.addCleanup(inner.terminate)
+        self.assertEqual(inner.wait(), 0)
 
     def setUp(self):
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
@@ -198,10 +201,7 @@ class VolumeTests(Copies, unittest.TestCase):
         self.muster("replace", holder.name, "--with", holder.name, "--risk-group", "APP/single", "--reason", "the disk has burnt",
                     "--timeout", "10m")
         self.settle("the node is back without the stream")
-        told = self.muster("why", "APP/single")
-        print(told, file=sys.stderr)
-        self.assertIn(holder.name, told)
-        self.assertIn("the disk has burnt", told)
+        self.assertIn(f"has given up the last copy of the stream APP/single on {holder.name}", self.muster("why", "APP/single"))
         self.assert_nothing_is_lost()
 
 
