@@ -47,9 +47,7 @@ extension Messages {
 
     private static func sentence(_ event: NodeEvent) -> String {
         switch event {
-        case .started(let up, let replaced):
-            "\(up.identity.node.text) is up (\(up.role.rawValue), start \(up.identity.start)"
-                + (replaced.map { ", with a new disk instead of \($0)" } ?? "") + ")"
+        case .started(let up, let replaced): words(up, replacing: replaced)
         case .groupsChanged(let node, _, let groups):
             "\(node.text) has " + (groups.isEmpty ? "no group" : counted(groups.count, "group"))
         case .groupsAdded(let who, _, let added): "\(who.node.text) lists \(added.difference)"
@@ -96,6 +94,11 @@ extension Messages {
         case .drained(let node, let principal, _):
             "\(principal.text) drains \(node.text): its replicas move to other nodes"
         }
+    }
+
+    private static func words(_ up: NodeUp, replacing disk: StoreID?) -> String {
+        "\(up.identity.node.text) is up (\(up.role.rawValue), start \(up.identity.start)"
+            + (disk.map { ", with a new disk instead of \($0)" } ?? "") + ")"
     }
 
     private static func words(_ why: Event.ReleaseReason, of node: NodeID, _ permit: RequestID?)

@@ -23,12 +23,20 @@ struct WhyCopies {
         }
     }
 
-    /// Whether the decision is a part of that story.
-    func concerns(_ entry: HistoryEntry) -> Bool { sentence(of: entry) != nil }
+    /// Whether the decision is a part of that story. A request that names the group has the reason.
+    func concerns(_ entry: HistoryEntry) -> Bool {
+        sentence(of: entry) != nil
+            || entry.decision.events.contains { event in
+                guard case .change(.started(let change, _)) = event else { return false }
+                return change.riskedGroups.contains(where: isNamed)
+            }
+    }
 
     /// The answer from the newest such decision; nil if there is none.
     func answer(_ entries: [HistoryEntry], _ state: ClusterState) -> String? {
-        guard let entry = entries.last(where: concerns), let sentence = sentence(of: entry) else {
+        guard let entry = entries.last(where: { sentence(of: $0) != nil }),
+            let sentence = sentence(of: entry)
+        else {
             return nil
         }
         let isMissed = entry.decision.events.contains {
@@ -54,6 +62,8 @@ struct WhyCopies {
     }
 
     private func isAmong(_ disks: [LastCopies.Disk]) -> Bool {
-        disks.flatMap(\.groups).flatMap(\.names).contains { $0 == name || $0.hasSuffix("/" + name) }
+        disks.flatMap(\.groups).flatMap(\.names).contains(where: isNamed)
     }
+
+    private func isNamed(_ group: String) -> Bool { group == name || group.hasSuffix("/" + name) }
 }
