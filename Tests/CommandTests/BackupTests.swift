@@ -113,9 +113,8 @@ struct BackupTests {
                 elsewhere(scene, "empty.db"), elsewhere(scene), elsewhere(scene, "lost.db")
             )
             try await empty.withLog { _ in }
-            try scene.write("", to: "new.db-muster-draft")
+            try scene.write("notes", to: "new.db-muster-draft-journal")
             try scene.write("the rest of a deleted log", to: "lost.db-wal")
-            #expect(try await new.muster("manager").err.contains("half restored"))
             var copies: [[Hash]] = []
             for each in [empty, new, lost] {
                 let result = try await each.muster("restore", file, "-o", "json").json()
@@ -131,6 +130,8 @@ struct BackupTests {
             #expect(
                 !FileManager.default.fileExists(
                     atPath: scene.folder.path() + "/new.db-muster-draft"))
+            let notes = scene.folder.appending(path: "new.db-muster-draft-journal")
+            #expect(try Data(contentsOf: notes) == Data("notes".utf8))
         }
     }
 
@@ -147,10 +148,11 @@ struct BackupTests {
             }
             await #expect(throws: CancellationError.self) { try await stopped.value }
             let kept = try Data(contentsOf: draft)
+            #expect(try await new.muster("manager").err.contains("half restored"))
             try await scene.running { try await scene.prepare("pause", "--for", "5m") }
             try await scene.prepare("backup", file + "2")
             let log = try Data(contentsOf: scene.folder.appending(path: "muster.db"))
-            for content in [Data("notes".utf8), log, kept] {
+            for content in [Data(), Data("notes".utf8), log, kept] {
                 try content.write(to: draft)
                 #expect(try await new.muster("restore", file + "2").err.contains("same backup"))
                 #expect(try Data(contentsOf: draft) == content)
@@ -162,6 +164,16 @@ struct BackupTests {
             try Data("notes".utf8).write(to: draft)
             try await new.prepare("restore", file)
             #expect(try Data(contentsOf: draft) == Data("notes".utf8))
+        }
+    }
+
+    @Test func `a second name of a log is not taken for its draft`() async throws {
+        try await withBackup { scene, file in
+            let (new, path) = (elsewhere(scene), scene.folder.path() + "/new.db")
+            try await new.withLog { _ in }
+            try FileManager.default.linkItem(atPath: path, toPath: path + "-muster-draft")
+            try await new.prepare("restore", file)
+            #expect(FileManager.default.fileExists(atPath: path + "-muster-draft"))
         }
     }
 

@@ -423,7 +423,9 @@ import Testing
     @Test func `an agent stops if there is a newer process of its node`() throws {
         var world = AgentWorld()
         world.begin()
-        world.give(.member(try world.member("n1", store: AgentWorld.store, start: 1)))
+        var own = try world.member("n1", store: AgentWorld.store, start: 1)
+        own.livenessSince = world.broker
+        world.give(.member(own))
         #expect(world.halted == nil)
         world.give(.member(try world.member("n1", store: AgentWorld.store, start: 2, sequence: 6)))
         world.settle()

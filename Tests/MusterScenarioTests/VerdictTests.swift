@@ -206,7 +206,7 @@ import Testing
         runner.world.take(.fact(.groupObserved(report)))
         try run("wait 10s")
         let problem = try #require(problems.first { $0.hasPrefix("member n2 does not count") })
-        #expect(problem.contains("keep the data of n2") && !problem.contains("move its data away"))
+        #expect(problem.contains("keep the data of n2") && !problem.contains("muster replace"))
     }
 
     @Test mutating func `a disk that another group needs is not to be emptied`() throws {
@@ -217,10 +217,10 @@ import Testing
         try run("restart n3\nwait 40s")
         var problem = try #require(problems.first { $0.hasPrefix("member n3 does not count") })
         #expect(
-            !problem.contains("move its data away") && problem.contains("--group g2"), "\(problem)")
+            !problem.contains("muster replace") && problem.contains("--group g2"), "\(problem)")
         try run("hand add n1 g2\nhand add n2 g2\nwait 20s")
         problem = try #require(problems.first { $0.hasPrefix("member n3 does not count") })
-        #expect(problem.contains("move its data away"), "\(problem)")
+        #expect(problem.contains("muster replace n3 --with n3"), "\(problem)")
     }
 
     @Test mutating func `a stalled removal of a silent node ends when the node returns`() throws {

@@ -196,8 +196,8 @@ extension EtcdExecutor {
 
     /// The current members, from any server of the cluster but this one.
     ///
-    /// The log has their peer URLs, and the servers there know the client URLs of all members. So
-    /// `--etcd-other` is needed only before the log has any member.
+    /// Each answer names the client URLs of all members, which are remembered. If none of them answers,
+    /// the log has the peer URLs, and the servers there know the client URLs too.
     func askNeighbours() async throws(EtcdClient.Problem) -> Neighbours {
         var last = EtcdClient.Problem.unreachable("none is known: give --etcd-other")
         var asked: Set<String> = [options.endpoint]
@@ -209,13 +209,7 @@ extension EtcdExecutor {
             // A neighbour that is gone knows nothing.
             let found = (try? await client.clientURLs(knownAt: peer)) ?? []
             for url in found where asked.insert(url).inserted {
-                do throws(EtcdClient.Problem) {
-                    let answer = try await ask(url)
-                    client.others.append(url)
-                    return answer
-                } catch {
-                    last = error
-                }
+                do throws(EtcdClient.Problem) { return try await ask(url) } catch { last = error }
             }
         }
         throw last
@@ -238,6 +232,20 @@ extension EtcdExecutor {
         // Bindings that were written before this list are known to a majority.
         let found = try await client.bindings(
             url, options.prefix, of: list.members, asMajorityHas: true)
+        let others = list.members.filter { !$0.peers.contains(options.peer) }
+        await remember(
+            others.flatMap { [found.places[$0.id]].compactMap(\.self) + $0.clients }, url)
         return (list.members, found.byID, url)
+    }
+
+    /// - Parameter source: the URL that has answered.
+    private func remember(_ urls: [String], _ source: String) async {
+        let usable = urls.filter { EtcdOptions.isURL($0) && $0 != options.endpoint }
+        var seen: Set<String> = [options.endpoint]
+        client.others = (options.others + [source] + usable).filter { seen.insert($0).inserted }
+        // Without the file, only this process of the agent remembers them.
+        try? await BlockingThread.run { [folder] () throws(LocalProblem) in
+            try KnownMembers(in: folder.path).store(usable.sorted())
+        }
     }
 }

@@ -47,9 +47,10 @@ package final class EtcdExecutor: Executor {
         self.options = options
         self.folder = folder
         self.hooks = hooks
+        let remembered = KnownMembers(in: folder.path).urls.filter { !options.others.contains($0) }
         client = EtcdClient(
             limit: options.limit, security: options.security, credentials: options.credentials,
-            others: options.others.filter { $0 != options.endpoint })
+            others: (options.others + remembered).filter { $0 != options.endpoint })
         let past = EtcdPast(in: folder.path)
         let start = EtcdStart(in: folder.path)
         state.withLock { ($0.past, $0.saved, $0.start) = (past, past, start) }
@@ -244,8 +245,10 @@ package final class EtcdExecutor: Executor {
                         .wrongServer, group: options.group,
                         "etcd's member \(me.hex) belongs to the disk \(bound.store), but this disk "
                             + "is \(identity.store)",
-                        advice: "stop etcd here and move its folder `member` away; Muster then "
-                            + "replaces the member"))
+                        advice:
+                            "keep the data, and put the agent's files back if they still exist; "
+                            + "`muster status` names the request that replaces the member, as soon "
+                            + "as the others can do without it"))
             }
             return
         }

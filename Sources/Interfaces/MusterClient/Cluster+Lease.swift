@@ -61,6 +61,8 @@ extension Cluster {
         settings.observationInterval = node.reportInterval
         // Messages must reach the log, even if it is slow.
         settings.stopLimit = .seconds(30)
+        // The service already works, and must not do so beside a newer process.
+        settings.waitsForLaterStart = false
         return settings
     }
 

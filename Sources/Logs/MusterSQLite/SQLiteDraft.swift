@@ -10,6 +10,9 @@ import Synchronization
 /// Nobody else reads it before, so it needs no write-ahead log, and most pages are written once. Its table
 /// `draft` names the source of its records. An interrupted draft keeps others from creating the log, and
 /// the next one with that source continues after its last commit.
+///
+/// That table proves whose file it is. A draft has it before it gets its name, and no file without it is
+/// written or removed.
 package final class SQLiteDraft: Sendable {
     private let target: String
     private let source: Hash
@@ -60,10 +63,10 @@ package final class SQLiteDraft: Sendable {
         let isLocked = flock(folder, LOCK_EX | LOCK_NB) == 0
         let earlier = Self.inode(path)
         // A draft that was killed just after it got its name has two.
-        if isLocked, earlier != nil, earlier == Self.inode(target) { unlink(path) }
+        if isLocked, Self.isSecondName(path, of: target) { unlink(path) }
         let isFree = ["", "-wal", "-shm", "-journal"].allSatisfy { Self.inode(target + $0) == nil }
-        let flags = O_RDWR | O_NOFOLLOW | O_CLOEXEC | (earlier == nil ? O_CREAT | O_EXCL : 0)
-        let descriptor = isLocked && isFree ? open(path, flags, 0o644) : -1
+        let exists = isLocked && isFree && (earlier != nil || Self.create(at: path, of: source))
+        let descriptor = exists ? open(path, O_RDWR | O_NOFOLLOW | O_CLOEXEC) : -1
         file = LogFile(path: path, options: SQLiteLog.Options())
         // An unreadable file is no draft.
         guard descriptor >= 0, (try? Self.isDraft(file, of: source)) == true else {
@@ -74,16 +77,51 @@ package final class SQLiteDraft: Sendable {
         (self.source, isNew) = (source, earlier == nil)
     }
 
+    /// Creates a draft without records under a new name, and then gives it its own.
+    ///
+    /// - Returns: false if that fails, or if SQLite would take another file for its journal.
+    private static func create(at path: String, of source: Hash) -> Bool {
+        guard inode(path + "-journal") == nil else { return false }
+        let new = "\(path).\(String(UInt64.random(in: 0 ... .max), radix: 16)).new"
+        let descriptor = open(new, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
+        guard descriptor >= 0 else { return false }
+        close(descriptor)
+        defer { unlink(new) }
+        let (file, now) = (LogFile(path: new, options: SQLiteLog.Options()), AppendClock().now)
+        let table =
+            "CREATE TABLE draft AS SELECT '\(source)' AS source, \(now.milliseconds) AS time"
+        do throws(LogError) {
+            try file.createIfEmpty(Database(file, mode: .create), adding: table)
+        } catch {
+            return false
+        }
+        return link(new, path) == 0
+    }
+
+    /// Whether a draft was published as that log. Somebody may have given any log a second name.
+    private static func isSecondName(_ path: String, of target: String) -> Bool {
+        guard let found = inode(path), found == inode(target) else { return false }
+        // An unreadable file is no draft.
+        let log = try? LogFile(path: target, options: SQLiteLog.Options()).openForReading()
+        return (try? log?.text("SELECT source FROM draft")) != nil
+    }
+
+    /// Removes the name of the draft if it still leads to the file that this process has open.
+    private func removeName() {
+        var own = stat()
+        guard fstat(descriptor, &own) == 0, Self.inode(file.path) == own.st_ino else { return }
+        unlink(file.path)
+    }
+
     private static func inode(_ path: String) -> ino_t? {
         var found = stat()
         return lstat(path, &found) == 0 ? found.st_ino : nil
     }
 
-    /// Whether the file is empty, or has only records of this source.
+    /// Whether the file is a draft with records of this source.
     private static func isDraft(_ file: LogFile, of source: Hash) throws(LogError) -> Bool {
         let database = try Database(file, mode: .create)
-        try file.checkHeader(of: database)
-        if try database.integer("SELECT count(*) FROM sqlite_schema") == 0 { return true }
+        if try file.checkHeader(of: database) == 0 { return false }
         return try database.text("SELECT source FROM draft") == "\(source)"
     }
 
@@ -158,7 +196,7 @@ package final class SQLiteDraft: Sendable {
             }
             state.withLock { $0.table = nil }
             syncer.sync {}
-            if ending == .complete || ending == .failed && isNew { unlink(file.path) }
+            if ending == .complete || ending == .failed && isNew { removeName() }
             close(descriptor)
             close(folder)
         }
@@ -195,10 +233,6 @@ package final class SQLiteDraft: Sendable {
 
     private func begin(at now: Timestamp) throws(LogError) -> sending (LogTable, Timestamp) {
         let database = try Database(file, mode: .create)
-        try file.createIfEmpty(
-            database,
-            adding:
-                "CREATE TABLE draft AS SELECT '\(source)' AS source, \(now.milliseconds) AS time")
         try database.execute("PRAGMA synchronous = FULL; BEGIN EXCLUSIVE")
         let time = try database.integer("SELECT time FROM draft") ?? now.milliseconds
         return (LogTable(database), Timestamp(milliseconds: time))

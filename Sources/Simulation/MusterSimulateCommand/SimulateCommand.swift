@@ -79,6 +79,9 @@ package enum SimulateCommand {
             summary: "the engine places streams, whose copies fill slowly, while nodes are replaced"
         ),
         CommandOption(
+            flag: "disks",
+            summary: "nodes start with their earlier disks, snapshots of them, or empty disks"),
+        CommandOption(
             flag: "bad-nodes",
             summary:
                 "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"

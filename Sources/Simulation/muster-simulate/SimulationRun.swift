@@ -35,6 +35,7 @@ final class SimulationRun: Sendable {
         simulation.isWeak = call.flag("weak")
         simulation.hasStops = call.flag("stops")
         simulation.hasCopies = call.flag("copies")
+        simulation.hasReturningDisks = call.flag("disks")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

@@ -271,14 +271,12 @@ class ServerTests(unittest.TestCase):
             for name in ("muster-node", "muster-journal", "muster-etcd", "muster-etcd-place"):
                 (server.folder.parent / name).unlink()
             muster.beside(etcd, server)
-            advice = f"stop the server of {server.name} and move its data away"
+            advice = f"muster replace {server.name} --with {server.name}"
             for command in ("status", "nodes", "why"):
                 words = [command, *([server.name] if command == "why" else []), "--cluster", "kv"]
                 wait_for(f"{command} says what to do", lambda: advice in muster.run(*words, check=False).stdout)
             before = muster.ask("node", server.name, "--cluster", "kv")["store"]
-            etcd.kill(server)
-            server.process = None
-            (server.folder / "member").rename(etcd.folder / "away")
+            muster.request("replace", server.name, "--with", server.name)
             wait_for("it votes with its new disk", lambda: self.is_back(etcd, muster, server, before))
 
     def test_a_member_is_replaced_while_etcd_has_no_space(self):

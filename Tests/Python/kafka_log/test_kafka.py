@@ -9,6 +9,7 @@ import pathlib
 import re
 import subprocess
 import sys
+import threading
 import time
 import unittest
 
@@ -391,7 +392,10 @@ class TopicTests(KafkaCase):
         nodes = json.loads(self.world.run("nodes", "-o", "json").stdout)["nodes"]
         self.assertEqual([node["start"] for node in nodes], [*map(str, self.cluster.starts), "100"])
         agent = self.agent()
-        self.assertIn("a newer process of n5 is up (start 100, this is start 2)", agent.communicate(timeout=TIMEOUT)[1])
+        limit = threading.Timer(TIMEOUT, agent.kill)
+        limit.start()
+        self.addCleanup(limit.cancel)
+        self.assertTrue(any("the cluster knows start 100" in line for line in agent.stderr))
 
     def test_the_members_topic_says_what_the_nodes_table_says(self):
         self.wait_until_decided([{"id": f"c0-{number}"} for number in range(1, 5)])

@@ -126,6 +126,7 @@ def of_claims() -> list[Step]:
         claim("simulation", simulation(150)),
         claim("simulation-copies", "{muster} simulate --copies --seed {seed} --schedules 30 --jobs 2"),
         claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
+        claim("simulation-disks", "{muster} simulate --disks --seed {seed} --schedules 16 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
@@ -169,6 +170,7 @@ def of_etcd() -> list[Step]:
         Step("etcd-servers", PYTHON + "etcd/test_etcd_servers.py {muster}"),
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),
         Step("etcd-disks", PYTHON + "etcd/test_etcd_disks.py {muster}", without="keeps_everything_beside"),
+        Step("etcd-returning-disks", PYTHON + "etcd/test_returning_disks.py {muster}"),
         Step("etcd-watch", PYTHON + "etcd/test_etcd.py {muster}"),
         Step("etcd-health", PYTHON + "etcd/test_health.py {muster}"),
         *(step for step in versions.own_steps("etcd") if step.lanes == 1),
@@ -247,6 +249,7 @@ def of_searches() -> list[Step]:
         search("simulation-weak", f"{simulation(10_000)} --weak", 3600),
         search("simulation-many-copies", "{muster} simulate --copies --seed {seed} --schedules 5000 --jobs 2", 3600),
         search("simulation-many-stops", "{muster} simulate --stops --seed {seed} --schedules 20000 --jobs 2", 7200),
+        search("simulation-many-disks", "{muster} simulate --disks --seed {seed} --schedules 5000 --jobs 2", 3600),
         search("simulation-rough", simulation(10_000, rough=True), 3600, judge=reach.rough),
         search("deliberate-bugs", PYTHON + "manager/test_deliberate_bugs.py {work}/bugs", 1800),
         search("generated-documents", PYTHON + "project/generate.py --seed {seed} {work}/generated {swift_test} "

@@ -122,7 +122,9 @@ extension Agent {
                     case .renewStore(let id): tasks.addTask { await self.renew(id) }
                     case .say(let level, let text): logger.log(level, text)
                     case .bindAnew(let engine): tasks.addTask { await self.bindAnew(to: engine) }
-                    case .halt(let error): throw error
+                    case .halt(let error):
+                        if let start = loop.startToPass { folder.skip(to: start) }
+                        throw error
                     case .ended: break
                     }
                 }

@@ -181,6 +181,11 @@ package final class NodeFolder: Sendable {
         if mark == known { try write(new) }
     }
 
+    /// Lets the next start follow that one, because the disk was set back and has lost its count.
+    func skip(to start: Incarnation) {
+        state.withLock { $0.mark.identity.start = max($0.mark.identity.start, start) }
+    }
+
     /// Durably begins another start.
     package func begin() throws(LocalProblem) {
         let (next, reason) = isDisplaced ? try takeAgain() : try Self.next(mark, path, disk)

@@ -39,7 +39,9 @@ extension ServerControl {
     }
 
     private static func advised(_ doubt: String) -> String {
-        doubt + "; correct --data if it is wrong, or move the server's old data away by hand"
+        doubt
+            + "; correct --data if it is wrong; if it is the old data of this server and no other "
+            + "server needs it, rename it and keep it until the node votes again"
     }
 
     /// - Returns: what happened to the data; nil if nothing did.

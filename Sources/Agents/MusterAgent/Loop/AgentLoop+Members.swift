@@ -41,18 +41,15 @@ extension AgentLoop {
         roster[record.node] = record
         guard record.node == identity.node else { return }
         if record.question != nil, record.question != asked { observationDue = now }
-        if record.store == identity.store, record.start > identity.start {
-            return halt(
-                .halted(
-                    "a newer process of \(identity.node) is up (start \(record.start), "
-                        + "this is start \(identity.start)), so this process stops"))
-        }
+        laterStart.hear(record, now: now)
+        if wasCurrent, isBehind { return giveWay(to: record) }
         // Decisions before the announcement of this store are about the one that it replaces.
         if record.store != identity.store, let announced, record.at >= announced {
             return hear(record, ofOtherDisk: announced)
         }
         guard record.store == identity.store, record.start == identity.start else { return }
         wasNameInUse = true
+        noteIfCurrent(record)
         repeater.follow(record.listener)
         sayOnce(
             "refusal", .warning,
@@ -72,6 +69,56 @@ extension AgentLoop {
             effects.append(.bindAnew(engine.cluster))
         }
     }
+
+    /// Whether the cluster knows a later start of this disk. It does not listen to this one.
+    var isBehind: Bool {
+        roster[identity.node].map { $0.store == identity.store && $0.start > identity.start }
+            ?? false
+    }
+
+    /// Rule 1.3: begins a start after the one that the cluster knows, if the disk was set back.
+    mutating func followLaterStart() {
+        guard let record = roster[identity.node], record.store == identity.store else { return }
+        // The record may have been read before the announcement was acknowledged.
+        noteIfCurrent(record)
+        let hasTwin =
+            record.start == identity.start && !wasCurrent && record.isDown
+            && record.refusal?.code == .identityConflict
+        guard isBehind || hasTwin else { return }
+        if case .stopping = phase { return }
+        switch laterStart.verdict(on: record, now: now) {
+        case .open: break
+        case .heard where settings.waitsForLaterStart:
+            sayOnce(
+                "later start", .warning,
+                "the cluster knows start \(record.start) of \(identity.node), and this is start "
+                    + "\(identity.start): the disk was set back, or a copy of it is in use; the "
+                    + "agent waits until the cluster has missed the other start")
+        case .heard, .overlapped: if isBehind { giveWay(to: record) }
+        case .ended:
+            startToPass = record.start
+            halt(
+                .begunAnew(
+                    "the disk was set back: the cluster knows start \(record.start), which has ended"
+                ))
+        }
+    }
+
+    /// A disk that was set back counts the same starts a second time, so earlier records say nothing.
+    private mutating func noteIfCurrent(_ record: MemberRecord) {
+        guard record.start == identity.start, let announced, record.livenessSince >= announced,
+            !record.isSuspect, !record.isDown
+        else { return }
+        wasCurrent = true
+    }
+
+    private mutating func giveWay(to record: MemberRecord) {
+        halt(
+            .halted(
+                "a newer process of \(identity.node) \(record.isDown ? "was" : "is") up (start "
+                    + "\(record.start), this is start \(identity.start)), so this process stops"))
+    }
+
     /// Whether the cluster has given the name of this node to another disk, which is down. It does not
     /// listen to this start any more.
     var hasLostNameToSilentDisk: Bool {
@@ -96,7 +143,8 @@ extension AgentLoop {
             otherSuspected = record.isSuspect ? record.livenessSince : nil
             wasNameInUse = true
         } else if record.refusal?.code != .identityConflict {
-            guard phase == .working, wasNameInUse else { return }
+            let wasTooEarly = record.livenessSince >= announced
+            guard phase == .working, wasNameInUse || wasTooEarly else { return }
             // The two never ran side by side. Its announcement has reached the log after this one.
             beginAnew("the disk that has taken the place of this one is silent")
         } else if phase == .working, let suspected = otherSuspected {

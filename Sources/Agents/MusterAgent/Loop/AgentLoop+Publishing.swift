@@ -137,7 +137,7 @@ extension AgentLoop {
         let copies = (self.copies.values + snapshots.prefix(Self.snapshotsMax)).sorted {
             $0.group < $1.group
         }
-        guard soft.count < 2 * Self.reportsUnderWayMax else { return }
+        guard soft.count < 2 * Self.reportsUnderWayMax, !isBehind else { return }
         var heartbeat = Heartbeat(identity: identity, boot: boot, copies: copies)
         heartbeat.serverStart = seen?.serverStart
         heartbeat.answersQuestions = true
@@ -167,7 +167,7 @@ extension AgentLoop {
     mutating func observed(_ observation: NodeObservation) {
         isObserving = false
         // An observation from before the end of the pause would be outdated.
-        if phase == .looking, now < retryAt { return }
+        if phase == .looking, now < retryAt || isBehind { return }
         sayOnce("observation", .warning, "")
         sayOnce("remarks", .notice, observation.remarks.joined(separator: "; "))
         sayOnce(

@@ -64,6 +64,12 @@ package struct AgentLoop: Sendable {
     /// Whether the cluster has known the node as alive since the announcement, with either disk.
     /// Otherwise it has refused this disk, and would refuse its next start too.
     var wasNameInUse = false
+    /// Whether the cluster has known this start as the current one.
+    var wasCurrent = false
+    var laterStart: LaterStart
+    /// The next start must be later than this one, which the cluster knows; nil if the disk's own
+    /// counter is right.
+    package internal(set) var startToPass: Incarnation?
     /// Why another start begins after this one; nil if the agent stops.
     var reasonToBeginAnew: String?
     var failures = 0
@@ -165,6 +171,7 @@ package struct AgentLoop: Sendable {
         self.now = now
         self.tokens = tokens
         repeater = ReportRepeater(boot: boot)
+        laterStart = LaterStart(now: now)
         recall(memory)
     }
 
@@ -238,6 +245,8 @@ package struct AgentLoop: Sendable {
 
     /// Does everything that follows from the time and the inputs.
     private mutating func goOn() {
+        followLaterStart()
+        if phase == .ended { return }
         if observationDue.map({ now >= $0 }) ?? true, !isObserving {
             isObserving = true
             observationDue = now + settings.observationInterval

@@ -14,6 +14,8 @@ package struct AgentSettings: Sendable {
     package var stopLimit: Duration = .seconds(10)
     /// How long a leaving node waits to be removed before it stops anyway.
     package var leaveLimit: Duration = .seconds(300)
+    /// Whether the agent waits for the end of a later start of its disk. Otherwise it stops.
+    package var waitsForLaterStart = true
 
     package init(cluster: ClusterID) { self.cluster = cluster }
 }

@@ -55,6 +55,18 @@ extension ClusterState {
     }
 }
 
+extension ClusterState {
+    /// The request with which a node becomes a new member, whatever its disk contains.
+    func replacementInPlace(of node: NodeID) -> Advice {
+        let isEmpty = nodes[node].map { $0.blank && hasLostItsSeat($0) } ?? false
+        let purpose =
+            isEmpty
+            ? "replace the lost disk of \(node.text)"
+            : "clear the disk of \(node.text) and let it join again with the data of the others"
+        return Advice(.replace(node: node, with: node), to: purpose)
+    }
+}
+
 extension Advice {
     /// Whether it does not replace the refused request, but makes it possible.
     fileprivate var isPreparation: Bool {
@@ -170,9 +182,9 @@ extension Decider {
             }
             return replacements.first(where: accepts).map { [$0] } ?? []
         case .storeChanged where refusal.text.isEmpty:
-            return [
-                Advice(.replace(node: node, with: node), to: "replace the lost disk of \(name)")
-            ] + (nodes[node]?.blank == false ? moreVoters(in: cluster.groupsRelying(on: node)) : [])
+            return [cluster.replacementInPlace(of: node)]
+                + (nodes[node]?.blank == false
+                    ? moreVoters(in: cluster.groupsRelying(on: node)) : [])
         default: return []
         }
     }

@@ -10,6 +10,8 @@ extension Decider {
             Advice(.cancel(node: change.node), to: "give it up"),
         ].filter(accepts)
         guard own.isEmpty, change.kind == .replace else { return own }
+        let inPlace = cluster.replacementInPlace(of: change.node)
+        if change.isInPlace, accepts(inPlace) { return [inPlace] }
         // Its old member has left, and only a node that was removed could take the place.
         let others = nodes.filter { node, known in
             tombstones[known.identity.store] != nil && !cluster.isMember(node)

@@ -61,9 +61,7 @@ extension ClusterState {
             if let refusal = missingCopies(of: node) {
                 add(.lastCopies(node), refusal, [givingUp(known)].filter(decider.accepts))
             }
-            if hasBrokenServer(node), let asked = leaveServer(of: node) {
-                add(.server(node), nil, ways(to: asked))
-            }
+            add(.server(node), nil, adviceOnServer(of: node, decider, ways))
             if let refusal = known.strays.first?.refusal(of: node) {
                 add(.stray(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
@@ -108,6 +106,17 @@ extension ClusterState {
             to: "go on without that data if the disk is gone for good")
         advice.riskedGroups = known.lastCopies?.missing.harms.riskedGroups ?? []
         return advice
+    }
+
+    /// The requests that help if the server of a member does not work; empty if it does.
+    ///
+    /// - Parameter ways: gives a request, or those that help with its refusal.
+    private func adviceOnServer(
+        of node: NodeID, _ decider: Decider, _ ways: (Advice) -> [Advice]
+    ) -> [Advice] {
+        guard hasBrokenServer(node), let asked = leaveServer(of: node) else { return [] }
+        // A server may fail because of its data, for example on a disk that was set back.
+        return [replacementInPlace(of: node)].filter(decider.accepts) + ways(asked)
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {

@@ -94,15 +94,7 @@ extension Decider {
         case .remove, .leave, .replace: break
         }
         let joined: [Event] = change.newcomer.map { [.node(.joined($0.node))] } ?? []
-        if isBack(change) {
-            // Where replicas are placed, they move to other nodes first.
-            if cluster.isPlaced && joined.isEmpty {
-                return .wait(Wait(.replicas(node), until: .others([.placement])))
-            }
-            // Somebody has added the member again. It is not stopped, and a successor stays.
-            let ended = Events(.change(.ended(node, .superseded(node))))
-            return .act(ended.then(joined + answers(change, .superseded(node))))
-        }
+        if isBack(change) { return verdict(onReturnIn: change, joined: joined) }
         // The command of a move may still make the node a member.
         let commanded = seats.all.filter {
             $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
@@ -129,13 +121,33 @@ extension Decider {
         return .act(over.then(answers(change, nil)))
     }
 
-    /// Rule 1.5: after a store that lost entries has left all groups, its servers are stopped, it is
+    /// What follows if a group has the member again that the change has taken out.
+    ///
+    /// - Parameter joined: the events with which its successor has joined.
+    private func verdict(onReturnIn change: Change, joined: [Event]) -> Verdict {
+        let node = change.node
+        // Where replicas are placed, they move to other nodes first.
+        if cluster.isPlaced && joined.isEmpty {
+            return .wait(Wait(.replicas(node), until: .others([.placement])))
+        }
+        // Rule 1.7: the server has added itself again before it was stopped.
+        if cluster.groups(of: node).contains(where: cluster.votesOnStart),
+            case let again = seats(for: change), !again.isEmpty
+        {
+            return .act(start(change, again))
+        }
+        // Somebody has added the member again. It is not stopped, and a successor stays.
+        let ended = Events(.change(.ended(node, .superseded(node))))
+        return .act(ended.then(joined + answers(change, .superseded(node))))
+    }
+
+    /// Rules 1.4 and 1.5: after a useless store has left all groups, its servers are stopped, it is
     /// marked as removed, and its disk is cleared. A node that is down is waited for as long as a
     /// learner without progress.
     private func clear(_ change: Change, _ chore: Seat?) -> Verdict {
         if chore?.want == .stopped && chore?.isDone == true {
             let wanted = [self.chore(.blank, change.own, of: change)] + seats(for: change)
-            return .act(start(change, wanted).after(removed(change)))
+            return .act(start(change, wanted).after(removed(change) + otherDisksRemoved(change)))
         }
         if let policy, let known = nodes[change.node], known.liveness == .down,
             hasCome(known.livenessSince + policy.catchUpTimeout)
@@ -145,6 +157,16 @@ extension Decider {
         if let chore, !chore.isDone { return wait(for: chore) }
         return chore == nil && canStop(change.own)
             ? .act(stop(change)) : waitForAgent(of: change.node)
+    }
+
+    /// The events that remove the other disks for good on which the node has left its groups.
+    private func otherDisksRemoved(_ change: Change) -> [Event] {
+        var stores = SortedMap<StoreID, Bool>()
+        for seat in seats.of(.change(change.node))
+        where seat.store != change.store && tombstones[seat.store] == nil {
+            stores[seat.store] = true
+        }
+        return stores.keys.map { .node(.removed(change.node, store: $0, reason: .replaced)) }
     }
 
     private func stop(_ change: Change) -> Events {

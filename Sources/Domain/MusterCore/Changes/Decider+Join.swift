@@ -32,6 +32,10 @@ extension Decider {
                 guard canStop(order.own) else { return waitForAgent(of: node) }
                 return .act(start(order, [chore(.stopped, order.own, of: order)]))
             }
+            if cluster.groups(of: node).contains(where: { cluster.hasAddedItself(node, to: $0) }) {
+                return standstill(of: node).map { .wait(wait(for: $0, since: now)) }
+                    ?? removeByItself(node, .policy)
+            }
             // Somebody has added it again by hand, but it cannot count with the entries that it lacks.
             if let short = known.regressed, !cluster.isPlaced,
                 cluster.isMemberAnywhere(known.identity)
@@ -97,14 +101,19 @@ extension Decider {
             if case .list(let names) = selection, !names.contains(group) { continue }
             guard state.member(node) == nil else { continue }
             let slots = learnerSlots(of: group, for: node)
-            if role == .replica, capabilities(of: group, for: node).learnersMax == 0 {
-                return .unsupported(in: group, node, "an engine without learners has only voters")
-            }
+            if role == .replica, let refusal = onlyVoters(in: group, for: node) { return refusal }
             guard role == .readonly, slots <= 1 else { continue }
             let holders = state.configuration?.members.filter { $0.role == .learner } ?? []
             return .lastLearnerSlot(in: group, holders.map(\.node), slots)
         }
         return nil
+    }
+
+    /// Rule 1.8: the refusal if a new member of the group would get a vote, whatever its role is.
+    func onlyVoters(in group: GroupID, for node: NodeID) -> Refusal? {
+        let capabilities = capabilities(of: group, for: node)
+        guard capabilities.learnersMax == 0 || capabilities.votesOnStart else { return nil }
+        return .unsupported(in: group, node, "an engine without learners has only voters")
     }
 
     /// Whether a join has nothing to do. Where replicas are placed, the node only has to be admitted.

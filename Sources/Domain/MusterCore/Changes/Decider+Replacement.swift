@@ -47,7 +47,7 @@ extension Decider {
     private func replacement(
         of node: NodeID, with newcomer: NodeID?, _ reason: Change.Reason, _ request: Request?
     ) throws(Obstacle) -> (Change, [Proof]) {
-        let store = storeToRemove(node, changes[node])
+        var store = storeToRemove(node, changes[node])
         let isBack = nodes[node].map { $0.identity.store != store || cluster.isShort($0) } ?? false
         guard
             let name = newcomer ?? (isBack ? node : nil)
@@ -63,15 +63,26 @@ extension Decider {
         for group in cluster.groups(of: node) {
             try refuse(GroupContext(self, group, mover: node).cannotStart(name, insteadOf: node))
         }
+        // A node with data leaves all its groups, and comes in again when that disk is cleared.
+        let isRemoved = tombstones[known.identity.store] != nil
+        let clears = name == node && (!known.blank || isRemoved)
+        if clears { store = known.identity.store }
         let votes = cluster.groups(of: node).filter { group in
             // No member leaves a group in which the node already votes with its new disk.
             let seat = groups[group]?.member(node)?.store ?? store
-            return cluster.isVoter(node, in: group) && seat == store
+            return cluster.isVoter(node, in: group) && (seat == store || clears)
+        }
+        for group in cluster.groups(of: node) where !cluster.isVoter(node, in: group) {
+            if name == node && known.role == .voter { continue }
+            if groups[group]?.has(name) == true && name != node { continue }
+            try refuse(onlyVoters(in: group, for: name))
         }
         let role = votes.isEmpty ? known.role : .voter
         var change = newChange(.replace, node, store, role, reason, request)
         change.newcomer = Change.Newcomer(node: name, store: known.identity.store)
         if let join = changes[name], !join.isStalled { change.requests += join.requests }
+        // It continues a stalled replacement, and so fills the places that this has emptied.
+        if let earlier = changes[node], earlier.isInPlace { change.began = earlier.began }
         try refuse(protection(against: change))
         let proofs = votes.map { proveReplacement(change, in: $0, request) }
         if let refusal = proofs.compactMap(\.refusal).first { throw Obstacle(refusal, proofs) }
@@ -166,19 +177,13 @@ extension Decider {
         if known.liveness != .up || !context.isHeard(name) || known.stopAnnounced {
             return .nodeDown(name)
         }
-        if known.role == .readonly { return .readonly(name) }
+        if known.role == .readonly && !isInPlace { return .readonly(name) }
         if known.leaving { return .busy([name], nil, nil, Change.Kind.leave.rawValue) }
-        if let tombstone = tombstones[known.identity.store] {
+        if let tombstone = tombstones[known.identity.store], !isInPlace {
             return .tombstoned(name, tombstone.reason.rawValue)
         }
         if let conflict = known.conflict { return conflict }
-        if isInPlace {
-            if known.blank || cluster.isShort(known) { return nil }
-            let isBack = known.identity.store != storeToRemove(node, changes[node])
-            return isBack
-                ? Refusal.storeWithData(name)
-                : Refusal.alreadyMember(name)
-        }
+        if isInPlace { return known.blank ? nil : reasonToKeepData(of: known) }
         if let refusal = inadmissible(known) { return refusal }
         let wanted = cluster.groups(of: node)
         if let group = wanted.first(where: { cluster.isVoter(name, in: $0) }) {
@@ -193,6 +198,17 @@ extension Decider {
                 seat.group.map { wanted.contains($0) && seat.want != .givenUp } ?? seat.isDone
             }
         return canTakeOver ? nil : .busy(name, with: change, at: now)
+    }
+
+    /// Why a replacement in place may not clear the node's disk; nil if it may. The proofs of its groups
+    /// show that the others have the same data, but not for a group that nobody else knows.
+    private func reasonToKeepData(of known: NodeState) -> Refusal? {
+        let node = known.identity.node
+        if cluster.isShort(known) { return nil }
+        if !cluster.hasUselessData(known) { return .alreadyMember(node) }
+        if let foreign = foreignness(known) ?? earlierData(known) { return foreign }
+        if !known.strays.isEmpty { return .storeWithData(node) }
+        return cluster.unconfirmedGroups(of: node).first.map { .maybeMember(in: $0, node) }
     }
 }
 

@@ -90,7 +90,9 @@ extension Decider {
             {
                 return accepted(request, joining: node)
             }
-            let givesWay = change.kind == .remove || change.kind == .replace && !hasTakenOut(change)
+            let givesWay =
+                change.kind == .remove || change.kind == .replace && !hasTakenOut(change)
+                || change.isInPlace && newcomer == node
             if owner != node || !change.isStalled || !givesWay {
                 throw Obstacle(.busy(node, with: change, at: now))
             }

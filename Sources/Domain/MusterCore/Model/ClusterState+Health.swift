@@ -50,6 +50,30 @@ extension ClusterState {
         return decider.evidence.searching { Self.health(GroupContext(decider, group, mover: nil)) }
     }
 
+    /// Whether the node is a member of the group on its present disk, and keeps up with the leader. A hold
+    /// makes no difference.
+    package func hasCaughtUp(
+        _ node: NodeID, in group: GroupID, evidence: Evidence, at moment: Timestamp
+    ) -> Bool {
+        let decider = decider(evidence, at: moment)
+        return decider.evidence.searching {
+            let context = GroupContext(decider, group, mover: nil, subject: node)
+            guard context.unusable?.code.isPassing ?? true, let view = context.view(of: node) else {
+                return false
+            }
+            return context.isHealthy(view)
+        }
+    }
+
+    /// The seats of nodes that a change is still bringing into a group, or to their role there.
+    package var comingSeats: [Seat] {
+        seats.all.filter { seat in
+            // A node that replaces itself is out of its groups while its disk is cleared.
+            let returns = seat.want == .out && seat.instead == seat.node && seat.owner != nil
+            return returns || seat.want.isEntry && isOpen(seat)
+        }
+    }
+
     private static func health(_ context: GroupContext) -> GroupHealth {
         let unusable = context.quorumLost ?? context.unusable
         return GroupHealth(

@@ -48,6 +48,42 @@ extension ClusterState {
             && isMemberAnywhere(known.identity)
     }
 
+    /// Whether the node has data with which it cannot be a member: the disk has lost entries, a group has
+    /// the node on another disk, or the server does not work.
+    func hasUselessData(_ known: NodeState) -> Bool {
+        if known.blank { return false }
+        return isShort(known) || boundElsewhere(known.identity) != nil
+            || tombstones[known.identity.store] != nil
+            || known.problems.contains(where: \.code.isAgainstServer)
+    }
+
+    /// Rule 1.7: whether a voter of the group has a removed disk, and the engine needs nobody to add it.
+    func hasAddedItself(_ node: NodeID, to group: GroupID) -> Bool {
+        guard !isPlaced, let store = nodes.look(node, { $0.identity.store }),
+            tombstones[store] != nil, groups[group]?.member(node)?.isOn(store) ?? true
+        else { return false }
+        return votesOnStart(group)
+    }
+
+    /// Rule 6.15: whether a server makes itself a voter of the group as soon as it runs.
+    func votesOnStart(_ group: GroupID) -> Bool {
+        nodes.hasValue { $0.listed(group)?.capabilities.votesOnStart ?? false }
+    }
+
+    /// Rule 1.8: the role of a learner that was removed for silence; nil for any other node. Its own
+    /// settings may never have named that role.
+    func roleBeforeSilence(of node: NodeID) -> Role? {
+        guard let role = nodes[node]?.role, role != .voter, !isMember(node),
+            newestTombstone(of: node)?.reason == .silence
+        else { return nil }
+        return role
+    }
+
+    /// The last removal of any disk of the node; nil if there was none.
+    func newestTombstone(of node: NodeID) -> Tombstone? {
+        tombstones.values.filter { $0.node == node }.max { $0.at < $1.at }
+    }
+
     /// The refusal if a group has the node as a member with another disk; nil otherwise.
     func boundElsewhere(_ identity: NodeIdentity) -> Refusal? {
         isOnOtherDisk(identity.node, than: identity.store)

@@ -95,14 +95,14 @@ extension ClusterState {
     }
 
     /// The number of voters that are to stay in the group. The others are being removed, demoted or
-    /// replaced, are suspect, or are down and have a deadline.
+    /// replaced, are suspect, are down and have a deadline, or have added themselves with a removed disk.
     func stayingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         let staying = voters.filter { node in
             let seat = seats[node, group]
             let goes = seat.map { $0.isExit && $0.owner != nil && $0.instead == nil } ?? false
             let mayBeLost =
                 nodes.look(node) { $0.liveness == .suspect || $0.removal != nil } ?? false
-            return !goes && !mayBeLost
+            return !goes && !mayBeLost && !hasAddedItself(node, to: group)
         }
         return lastingVoters(staying, of: group)
     }

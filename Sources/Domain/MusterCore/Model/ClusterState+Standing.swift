@@ -48,18 +48,32 @@ extension ClusterState {
         }
     }
 
-    /// The groups of which the node has data, and whose members no leader has confirmed since the cluster
-    /// accepted other data. Nobody can tell whether they need that disk.
+    /// The groups of which the node has data, and whose members no leader has confirmed, or none since the
+    /// cluster accepted other data. Nobody can tell whether they need that disk.
     package func unconfirmedGroups(of node: NodeID) -> [GroupID] {
-        guard engineSince != nil, let known = nodes[node], foreignness(known) == nil else {
-            return []
-        }
-        return unseenGroups.filter { known.listed($0)?.applied != nil }
+        guard let known = nodes[node], foreignness(known) == nil else { return [] }
+        let unseen = unreportedGroups(of: node) + (engineSince == nil ? [] : unseenGroups)
+        return unseen.filter { known.listed($0)?.applied != nil }
+    }
+
+    /// The protected groups of which only this node has a working copy.
+    package func groupsKeptOnly(by node: NodeID) -> [ProtectedGroups] {
+        protectedGroups(on: node).filter { !$0.belongsToEngine && $0.copies == [node] }
+    }
+
+    /// Whether the node has come back after Muster had given its disk up, and only a request lets it in.
+    package func waitsForReturn(_ node: NodeID) -> Bool {
+        guard let known = nodes[node], known.liveness == .up, !known.stopAnnounced, !known.leaving,
+            !isMember(node), holder(of: node) == nil, let last = newestTombstone(of: node)
+        else { return false }
+        let wasGivenUp = last.reason == .replaced || last.reason == .silence
+        return known.regressed != nil || wasGivenUp && known.started > last.at
     }
 
     /// Whether a person may be told to empty the disk of the node.
     package func canSpareDisk(of node: NodeID) -> Bool {
         groupsRelying(on: node).isEmpty && unconfirmedGroups(of: node).isEmpty
+            && groupsKeptOnly(by: node).isEmpty
     }
 
     /// The nodes that no group can count on: they do not work, or a person may be told to empty them, too.

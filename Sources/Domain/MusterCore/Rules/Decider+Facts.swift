@@ -145,9 +145,7 @@ extension Decider {
     private func isReplaced(_ identity: NodeIdentity, said: Timestamp) -> Bool {
         let known = nodes[identity.node]
         let isAlone = known.map { $0.liveness == .down && said > $0.livenessSince } ?? false
-        if tombstones[identity.store]?.reason == .replaced {
-            return !isAlone || known.map { cluster.isMemberAnywhere($0.identity) } ?? false
-        }
+        if tombstones[identity.store]?.reason == .replaced { return !isAlone }
         guard let change = changes[identity.node], change.kind == .replace, change.isInPlace,
             change.store == identity.store
         else { return false }
@@ -190,6 +188,8 @@ extension Decider {
 
     private func started(_ up: NodeUp, replaced: StoreID?, said: Timestamp) -> [Event] {
         let node = up.identity.node
+        var up = up
+        up.role = cluster.roleBeforeSilence(of: node) ?? up.role
         var events: [Event] = [.node(.started(up, replaced: replaced))]
         if let known = nodes[node], known.removal != nil {
             events.append(.removal(.cancelled(node, why: .heard)))

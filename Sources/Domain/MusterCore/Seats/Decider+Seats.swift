@@ -47,12 +47,22 @@ extension Decider {
         case .join, .transfer: break
         case .remove, .leave: if !isMember && !isBusy { return [] }
         case .promote, .demote: if groups[group]?.has(change.node) != true { return [] }
-        case .replace: if !isMember && !isAgain { return [] }
+        case .replace:
+            if !isMember && !isAgain && lostMember(of: change, in: group) == nil { return [] }
         }
         let wanted = wishes(
             of: change, in: group, after: isAgain ? earlier?.step : nil,
             owner: owner)
         return isAgain || !wanted.allSatisfy(\.isDone) ? wanted : []
+    }
+
+    /// In a replacement in place: the node's member on another disk than its present one; nil if the group
+    /// has none.
+    private func lostMember(of change: Change, in group: GroupID) -> Change.Newcomer? {
+        guard change.isInPlace, let store = groups[group]?.member(change.node)?.store,
+            store != change.joiner.store
+        else { return nil }
+        return Change.Newcomer(node: change.node, store: store)
     }
 
     /// The seats of a change in a group, each with its first step.
@@ -89,8 +99,11 @@ extension Decider {
         case .replace: break
         }
         let (new, state) = (change.joiner, groups[group] ?? GroupState())
-        // Rule 1.5: a store that lost entries leaves. The node comes in again when it is cleared.
-        if change.isOnOldStore { return [seat(change.own, .out, instead: change.node)] }
+        // Rules 1.4 and 1.5: a node with useless data leaves. It comes in again when it is cleared.
+        if change.isOnOldStore {
+            let member = lostMember(of: change, in: group) ?? change.own
+            return [seat(member, .out, instead: change.node)]
+        }
         let lacksVoter = state.voters.count < Int(state.desired)
         // Rule 1.8: a replica that replaces its own disk stays a learner.
         let votes =

@@ -18,16 +18,22 @@ extension Messages {
             ?? holds(behind: refusal, state)
     }
 
-    /// What to do with a member that has another disk with data. Muster replaces a lost disk only by
-    /// an empty one.
+    /// What to do with a member that has another disk with data. Only a request clears such a disk, and
+    /// none does while its server leads a separate group.
     private static func fullDisk(_ refusal: Refusal, _ state: ClusterState, _ evidence: Evidence?)
         -> String?
     {
         guard refusal.code == .storeChanged, let node = refusal.nodes.first,
             let known = state.nodes[node], !known.blank
         else { return nil }
-        return DiskAdvice(node: node, state: state, evidence: evidence)
-            .sentence(then: "; Muster then replaces the old disk by the empty one")
+        let disk = DiskAdvice(node: node, state: state, evidence: evidence)
+        if !known.strays.isEmpty {
+            return disk.sentence(then: "; Muster then replaces the old disk by the empty one")
+        }
+        let request = CommandText(.replace(node: node, with: node), of: state.id)
+        return disk.reasonToKeep
+            ?? "start it with the disk of its member if that still exists"
+            + (evidence == nil ? ", or let `\(request)` clear this disk" : "")
     }
 
     /// What to look at if members do not keep up.

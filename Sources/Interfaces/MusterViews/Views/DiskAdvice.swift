@@ -29,6 +29,14 @@ struct DiskAdvice {
     ///
     /// - Parameter rest: the end of the sentence if the disk may be emptied.
     func sentence(then rest: String) -> String {
+        if let reasonToKeep { return reasonToKeep }
+        return (evidence == nil ? "if `muster status` says so too, " : "")
+            + "stop the server of \(node.text) and move its data away (only what the group replicates, "
+            + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)" + rest
+    }
+
+    /// Why the disk may not be emptied now; nil if it may.
+    var reasonToKeep: String? {
         let relying = state.groupsRelying(on: node)
         if !relying.isEmpty {
             return "keep the data of \(node.text) for now, because \(names(relying)) would lose "
@@ -43,9 +51,10 @@ struct DiskAdvice {
             return "keep the data of \(node.text), because the leader of \(names(contradicting)) "
                 + "reports this disk as a member"
         }
-        return (evidence == nil ? "if `muster status` says so too, " : "")
-            + "stop the server of \(node.text) and move its data away (only what the group replicates, "
-            + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)" + rest
+        let only = state.groupsKeptOnly(by: node)
+        if only.isEmpty { return nil }
+        return "keep the data of \(node.text), because no other node has a working copy of these "
+            + "protected groups: \(only.named)"
     }
 
     private func names(_ groups: [GroupID]) -> String { Messages.brief(groups.map(\.text)) }

@@ -99,6 +99,7 @@ struct ProblemSearch {
         }
         checkEmptyDisk(id, node)
         checkOtherDisk(id, node)
+        checkReturn(of: id)
         if let conflict = node.conflict {
             add(
                 "node \(id.text): \(Messages.sentence(conflict)); stop the wrong process, "
@@ -112,7 +113,7 @@ struct ProblemSearch {
                 "member \(id.text) does not count: \(Messages.explained(changed, state, evidence))"
                     + Messages.help(advice(on: .node(id)), in: cluster))
             let disk = DiskAdvice(node: id, state: state, evidence: evidence)
-            if disk.mayBeEmptied { ask(for: [.emptyDisk(id)]) }
+            if disk.mayBeEmptied, !node.strays.isEmpty { ask(for: [.emptyDisk(id)]) }
         }
         guard let obstacle = verdicts.obstacle(toRemovalOf: id) else { return }
         if node.removal == nil {
@@ -131,41 +132,13 @@ struct ProblemSearch {
                 "node \(words); no node with the known data is up, so start one if you can\(help)")
         }
         let clear =
-            "; its server belongs to the wrong cluster: start it with an empty data directory"
+            "; its server belongs to the wrong cluster: keep that data, and start the server with "
+            + "another, empty data directory"
         add("member " + words + (advice.isEmpty ? clear : help))
     }
 
     private func advised(_ refusal: Refusal, _ node: NodeID) -> String {
         Messages.advised(refusal, state, advice(on: .removal(node)), in: cluster)
-    }
-
-    /// A late announcement can give the name of a node back to a disk that is gone.
-    private mutating func checkOtherDisk(_ id: NodeID, _ node: NodeState) {
-        guard node.liveness == .down, node.conflict == nil, let known = evidence.nodes[id] else {
-            return
-        }
-        let signs = [(known.identity.store, known.heard), known.rival.map { ($0.store, $0.heard) }]
-        let since = snapshot.now - state.lease
-        for case let (store, heard)? in signs
-        where store != node.identity.store && heard.appended >= since {
-            add(
-                "an agent runs as \(id.text) on disk \(store), but the cluster knows \(id.text) on a "
-                    + "disk that is down; restart that agent if it is the right one, or stop it")
-            return ask(for: [.startAgent(id)])
-        }
-    }
-
-    /// Some views do not name the disk of a member.
-    private mutating func checkEmptyDisk(_ id: NodeID, _ node: NodeState) {
-        guard let group = state.groupOnUnknownDisk(of: id) else { return }
-        let back = CommandText(
-            .add(node: id, role: node.role, groups: .all, wipe: nil), of: cluster)
-        let advice = advice(on: .disk(id))
-        add(
-            "\(id.text) has an empty disk, and \(group.text) does not report on which disk its member "
-                + "was; \(id.text) may have lost its votes, so it must be removed and added again"
-                + Messages.help(advice, in: cluster)
-                + (advice.isEmpty ? "" : ", and then `\(back)`"))
     }
 
     private mutating func check(_ id: NodeID, _ change: ChangeView) {

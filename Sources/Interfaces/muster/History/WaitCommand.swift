@@ -12,10 +12,11 @@ enum WaitCommand {
     static let command = Command(
         "wait", "wait until a node, group, change, request or cluster has a given state",
         discussion: """
-            The conditions are: node/NAME=joined, =empty if it has no replica, or =WORD with a \
-            membership (known, joining, \
+            The conditions are: node/NAME=joined if it has its role and has caught up in all its \
+            groups, =empty if it has no replica, or =WORD with a membership (known, joining, \
             member, leaving, removing, removed) or a status (up, suspect, down); \
-            group/NAME=leader, or =healthy if all voters are healthy; change/NODE=ended if no \
+            group/NAME=leader, or =healthy if all voters are healthy and no member is on its way \
+            into the group; change/NODE=ended if no \
             change of the node is in progress (saga/NODE means the same); request/ID=answered or \
             =ended; cluster/NAME=configured, =thawed, or =quiet if no \
             change, move or removal is in progress or due; seq=NUMBER for a decision.
@@ -155,7 +156,7 @@ struct WaitCondition {
         guard sides.count == 2, let first = path.first else { throw Self.error(text, nil) }
         let kind = first == "saga" ? "change" : first
         let word = String(sides[1])
-        needsEvidence = kind == "group" && word == "healthy"
+        needsEvidence = word == "healthy" || word == "joined"
         if path == ["seq"] {
             guard let number = UInt64(word), number > 0 else {
                 throw CommandError.usage(
@@ -174,7 +175,7 @@ struct WaitCondition {
         switch kind {
         case "node":
             let node: NodeID = try call.name(path[1], "node")
-            check = { Self.check(node, word, $0.state) }
+            check = { Self.check(node, word, $0) }
         case "group":
             let group: GroupID = try call.name(path[1], "group")
             check = { Self.check(group, word, $0) }
@@ -204,20 +205,43 @@ struct WaitCondition {
             "--for cannot be \"\(text)\"", advice: "use " + EscapedText.joined(all, by: ", "))
     }
 
-    private static func check(_ node: NodeID, _ word: String, _ state: ClusterState) -> Outcome {
+    private static func check(
+        _ node: NodeID, _ word: String, _ snapshot: ClusterSnapshot
+    ) -> Outcome {
+        let state = snapshot.state
         // A forgotten node is only known by the tombstone of its disk.
         let isOut = state.tombstones.contains { $0.value.node == node }
         guard let membership = state.membership(of: node) ?? (isOut ? .removed : nil) else {
             return (false, ["unknown"])
         }
         let status = state.nodes[node]?.liveness ?? .unknown
-        let hasJoined = membership == .member && state.changes[node]?.kind != .join
         if word == "empty" {
             let count = state.groups(of: node).count + state.unreportedGroups(of: node).count
             return (count == 0, [counted(count, "replica")])
         }
         let found = [membership.rawValue, status.rawValue]
-        return (word == "joined" ? hasJoined : found.contains(word), found)
+        guard word == "joined" else { return (found.contains(word), found) }
+        guard membership == .member, state.changes[node]?.kind != .join else {
+            return (false, found)
+        }
+        return lack(of: node, snapshot).map { (false, found + [$0]) } ?? (true, found)
+    }
+
+    /// What a member still lacks in one of its groups; nil if it has its role and has caught up.
+    private static func lack(of node: NodeID, _ snapshot: ClusterSnapshot) -> String? {
+        let (state, evidence) = (snapshot.state, snapshot.evidence ?? Evidence())
+        if let group = state.comingSeats.first(where: { $0.node == node })?.group {
+            return "still joins \(group.text)"
+        }
+        for group in state.groups(of: node) {
+            if state.nodes[node]?.role == .voter, !state.isVoter(node, in: group) {
+                return "has no vote in \(group.text)"
+            }
+            if !state.hasCaughtUp(node, in: group, evidence: evidence, at: snapshot.healthTime) {
+                return "has not caught up in \(group.text)"
+            }
+        }
+        return nil
     }
 
     private static func check(
@@ -229,7 +253,11 @@ struct WaitCondition {
         }
         if let refusal = health.unusable { return (false, [Messages.sentence(refusal)]) }
         let (healthy, voters) = (health.healthy.count, health.voters.count)
-        return (voters > 0 && healthy == voters, ["\(healthy) of \(voters) voters healthy"])
+        let coming = snapshot.state.comingSeats.filter { $0.group == id }.map(\.node)
+        return (
+            voters > 0 && healthy == voters && coming.isEmpty,
+            ["\(healthy) of \(voters) voters healthy"] + coming.map { "\($0.text) still joins" }
+        )
     }
 
     private static func checkChange(of node: NodeID, _ state: ClusterState) -> Outcome {

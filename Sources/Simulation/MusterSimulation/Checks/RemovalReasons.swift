@@ -171,7 +171,13 @@ struct RemovalReasons {
     // MARK: A node is gone
 
     private func missing(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) -> String? {
-        guard let progress = before.progress(of: .change(node)), progress.store == store else {
+        // A node that clears its present disk has also left its groups on other disks.
+        let hasLeft = before.seats.of(.change(node)).contains {
+            $0.store == store && $0.want == .out
+        }
+        guard let progress = before.progress(of: .change(node)),
+            progress.store == store || progress.record.isOnOldStore && hasLeft
+        else {
             return "no change of it was under way"
         }
         let change = progress.record

@@ -57,6 +57,10 @@ package struct ScheduleOptions: Sendable {
     var statesServerStart = false
     /// Whether the engine places streams on the members of the first group.
     var hasStreams = false
+    /// Whether nodes start with earlier disks, snapshots and empty disks.
+    var hasReturningDisks = false
+    /// Whether servers fail on a disk that was set back.
+    var failsOnShortLog = false
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])
@@ -129,6 +133,7 @@ package struct ScheduleOptions: Sendable {
         if hasStreams { parts.append("streams") }
         if stoppingOperators > 0 { parts.append("\(stoppingOperators) operators stop nodes") }
         if statesServerStart { parts.append("serverStart") }
+        if failsOnShortLog { parts.append("servers fail on short logs") }
         if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
         if !bad.defects.isEmpty { parts.append(bad.told) }
@@ -287,12 +292,13 @@ package struct WorldFault: Sendable {
         case clockLeap, logShortened, clockBack
         case wrongServer, otherCluster, lateFollowers
         case serverStop, strayCluster, groupRecreated
+        case diskCopied, diskSwapped
 
         /// Faults that occur repeatedly. The schedule sets the times of the others.
         static let drawn = allCases.filter { !planned.contains($0) }
         private static let planned: [Self] = [
             .clockLeap, .logShortened, .clockBack, .wrongServer, .otherCluster, .lateFollowers,
-            .serverStop, .strayCluster, .groupRecreated,
+            .serverStop, .strayCluster, .groupRecreated, .diskCopied, .diskSwapped,
         ]
     }
 

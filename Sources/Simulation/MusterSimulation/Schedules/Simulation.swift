@@ -21,6 +21,8 @@ package struct Simulation: Sendable {
     package var hasStops = false
     /// Whether the engine has protected groups, and people replace nodes all the time.
     package var hasCopies = false
+    /// Whether nodes start with earlier disks, snapshots and empty disks.
+    package var hasReturningDisks = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -102,6 +104,7 @@ package struct Simulation: Sendable {
             if isWeak || hasStops && seed % 5 == 0 { $0.makeWeak(seed) }
             if hasStops { $0.addStops(seed) }
             if hasCopies { $0.addStreams(seed) }
+            if hasReturningDisks { $0.addReturningDisks(seed) }
             if isCalm { $0.makeCalm() }
             $0.only = only
         }

@@ -45,7 +45,7 @@ extension WorldFault.Kind {
         case .staleObservation: "11122428822"
         case .duplicatedInput: "11222484222"
         case .clockLeap, .logShortened, .clockBack, .wrongServer, .otherCluster, .lateFollowers,
-            .serverStop, .strayCluster, .groupRecreated:
+            .serverStop, .strayCluster, .groupRecreated, .diskCopied, .diskSwapped:
             "00000000000"
         }
     }

@@ -12,12 +12,17 @@ extension World {
     mutating func followAdvice(again: Bool) -> Bool {
         let open = state.openAdvice(evidence: heard, at: logNow)
         let next = open.first { each in
+            if options.hasReturningDisks, !isPrinted(each.advice) { return false }
             if case .stray(let node) = each.subject { return isRightToAccept(node) }
             if case .shortLog(let node) = each.subject { return hasAllEntries(node) }
             // Only a person knows which data is the right one.
             if case .adopt(let node?) = each.advice.action { return hasTheRightData(node) }
-            // Here every server returns.
-            if case .server = each.subject { return false }
+            // Here every other server returns.
+            if case .server(let node) = each.subject {
+                guard each.advice.action == .replace(node: node, with: node),
+                    place(of: node).map(hasBrokenServers) == true
+                else { return false }
+            }
             return followed[each.advice].map { again && now - $0 > Self.patience / 3 } ?? true
         }
         guard let next else { return false }

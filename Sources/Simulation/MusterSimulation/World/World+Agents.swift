@@ -33,6 +33,7 @@ struct NodeSeat {
     /// The groups for which a command has started a server on that disk, until it is a member.
     var joining = SortedMap<GroupID, StoreID>()
     var mistakes = NodeMistakes()
+    var disks = NodeDisks()
     /// The groups whose servers have crashed beside the agent.
     var stopped: [GroupID] = []
     /// Until when its agent cannot reach the log.
@@ -186,6 +187,9 @@ extension World {
             // A node that has left stays away until the faults have stopped or somebody starts it.
             crashAgent(index)
         case .halt, .ended:
+            if let start = nodes[index].process?.loop.startToPass {
+                nodes[index].identity.start = start
+            }
             crashAgent(index)
             if nodes[index].epoch > epoch { add(.beginAgent(index), in: dice.time(2000, 4000)) }
         }

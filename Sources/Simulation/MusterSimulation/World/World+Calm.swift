@@ -180,7 +180,7 @@ extension World {
         for change in state.allChanges where !change.waitsForOthers && !waitsForNodes(change) {
             return change.told
         }
-        if let text = misplaced ?? leftOfHistories { return text }
+        if let text = misplaced ?? leftOfHistories ?? nodeWithoutPlace { return text }
         for (node, known) in state.nodes where place(of: node) != nil {
             if known.liveness != .up { return "\(node) is \(known.liveness)" }
             if known.removal != nil { return "a removal of \(node) is pending" }

@@ -96,6 +96,8 @@ extension World {
         case .serverStop: stopServers(node)
         case .strayCluster: beginStray(node)
         case .groupRecreated: deleteGroup(fault.victim)
+        case .diskCopied: copyDisk(node)
+        case .diskSwapped: swapDisk(node)
         }
     }
 
@@ -110,7 +112,7 @@ extension World {
                 add(.beginManager(index), in: dice.time(1, 500))
             }
         case .ownershipOverlap: share()
-        case .nodeCrash, .diskLost, .logShortened: startNode(node)
+        case .nodeCrash, .diskLost, .logShortened, .diskSwapped: startNode(node)
         case .partition: for index in nodes.indices { nodes[index].sides = 1 }
         case .agentCrash: add(.beginAgent(node), in: .milliseconds(1))
         case .otherCluster, .strayCluster: endApart(node)
@@ -306,7 +308,8 @@ extension World {
         case .managerCrash, .managerPause, .managerCut, .journalLag, .producerReplaced:
             " of M\(fault.victim % managers.count)"
         case .nodeCrash, .nodePause, .nodeCut, .diskLost, .agentCrash, .agentCut, .oldIncarnation,
-            .logShortened, .wrongServer, .otherCluster, .serverStop, .strayCluster:
+            .logShortened, .wrongServer, .otherCluster, .serverStop, .strayCluster, .diskCopied,
+            .diskSwapped:
             " of \(nodes[fault.victim % nodes.count].identity.node)"
         case .ownershipOverlap, .partition, .logAway, .massOutage, .drift, .hostileBytes,
             .staleObservation, .duplicatedInput, .clockLeap, .clockBack, .lateFollowers,

@@ -100,7 +100,7 @@ extension World: SimulatedEngine {
         raftAt = now
         for group in groups.keys {
             let (before, leader) = (groups[group]?.losses, groups[group]?.leader)
-            let isShort = hasShortVoter(group)
+            let isShort = hasShortVoter(group) || hasVoterOnOtherDisk(group)
             keepLed(group)
             _ = with(group) { $0.step(to: now, after: elapsed, speed, &$1) }
             shakeLeader(of: group)
@@ -134,6 +134,7 @@ extension World: SimulatedEngine {
         }
         addSpace(of: index, to: &seen)
         seen.protected = protectedGroups(of: nodes[index].identity.node)
+        addBrokenServers(of: index, to: &seen)
         return seen
     }
 

@@ -1,0 +1,46 @@
+internal import MusterCommandLine
+internal import MusterCore
+internal import MusterModel
+
+// Nodes that have started with another disk than their member has.
+
+extension ProblemSearch {
+    /// A late announcement can give the name of a node back to a disk that is gone.
+    mutating func checkOtherDisk(_ id: NodeID, _ node: NodeState) {
+        guard node.liveness == .down, node.conflict == nil, let known = evidence.nodes[id] else {
+            return
+        }
+        let signs = [(known.identity.store, known.heard), known.rival.map { ($0.store, $0.heard) }]
+        let since = snapshot.now - state.lease
+        for case let (store, heard)? in signs
+        where store != node.identity.store && heard.appended >= since {
+            add(
+                "an agent runs as \(id.text) on disk \(store), but the cluster knows \(id.text) on a "
+                    + "disk that is down; restart that agent if it is the right one, or stop it")
+            return ask(for: [.startAgent(id)])
+        }
+    }
+
+    /// Some views do not name the disk of a member.
+    mutating func checkEmptyDisk(_ id: NodeID, _ node: NodeState) {
+        guard let group = state.groupOnUnknownDisk(of: id) else { return }
+        let back = CommandText(
+            .add(node: id, role: node.role, groups: .all, wipe: nil), of: cluster)
+        let advice = advice(on: .disk(id))
+        add(
+            "\(id.text) has an empty disk, and \(group.text) does not report on which disk its member "
+                + "was; \(id.text) may have lost its votes, so it must be removed and added again"
+                + Messages.help(advice, in: cluster)
+                + (advice.isEmpty ? "" : ", and then `\(back)`"))
+    }
+
+    /// Rule 1.7: a node that is back after its disk was given up may need a request.
+    mutating func checkReturn(of id: NodeID) {
+        let advice = advice(on: .node(id))
+        guard !advice.isEmpty, state.waitsForReturn(id), let refusal = state.standingRefusal(of: id)
+        else { return }
+        add(
+            "\(id.text) is up, but is no member: \(Messages.sentence(refusal))"
+                + Messages.help(advice, in: cluster), .notice)
+    }
+}

@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+"""Tests that a member of a real etcd works again, whatever disk it starts with, and that a spare can replace any member.
+
+  test_returning_disks.py MUSTER [-k NAME]      MUSTER is the built program
+"""
+import contextlib
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import unittest
+
+import stoppable
+import test_etcd
+from agents import Members, Writer, post
+from etcd_cluster import NO_ANSWER
+from patience import PATIENCE, wait_for
+from test_agents import Muster
+
+TIMES = ["--heartbeat-interval", "1s", "--lease", "6s", "--stabilization", "1s", "--trust-delay", "1s"]
+
+
+class ReturningDiskTests(unittest.TestCase):
+    @contextlib.contextmanager
+    def managed(self, etcd):
+        """Starts the servers and Muster, and yields a server that does not lead."""
+        with etcd as self.etcd, Muster() as self.muster:
+            for server in etcd.servers:
+                self.muster.beside(etcd, server)
+            self.muster.wait("kv", *(f"node/{server.name}=member" for server in etcd.servers), "group/etcd=leader")
+            self.muster.run("configure", "--cluster", "kv", "--voters-min", "3", *TIMES)
+            self.muster.wait("kv", "group/etcd=healthy")
+            yield next(each for each in etcd.servers if each is not etcd.leader())
+
+    def voter(self, server):
+        """The id of the voter with the server's name, if that server takes a write; None otherwise."""
+        with contextlib.suppress(*NO_ANSWER):
+            # Short, because callers ask again.
+            post(server.client, "kv/put", {"key": "cHJvYmU=", "value": "MQ=="}, timeout=2)
+            # The same.
+            members = post(server.client, "cluster/member/list", {}, timeout=2)["members"]
+            return next((each["ID"] for each in members if each.get("name") == server.name and not each.get("isLearner")), None)
+        return None
+
+    def wait_for_new_voter(self, server, *earlier):
+        wait_for("it votes as a new member", lambda: self.voter(server) not in (None, *earlier))
+        self.muster.wait("kv", f"node/{server.name}=joined", f"change/{server.name}=ended", "group/etcd=healthy")
+        return wait_for("it answers", lambda: self.voter(server))
+
+    def power_off(self, server):
+        self.muster.kill_agent(server.name)
+        process = self.etcd.hook_process(server)
+        self.etcd.kill(server)
+        wait_for("its process has ended", lambda: not os.path.exists(f"/proc/{process}/cwd/."))
+        (self.etcd.agent_folder(server) / "muster-etcd.pid").unlink(missing_ok=True)
+
+    def unmount(self, server, name):
+        """Moves the files of the server and its agent to a folder with this name, and returns it."""
+        data, place = self.etcd.agent_folder(server), self.etcd.folder / name
+        for path in [server.folder / "member", *data.glob("muster-*")]:
+            if path not in self.etcd.neighbours.files:
+                target = place / path.relative_to(data)
+                target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+                path.rename(target)
+        return place
+
+    def mount(self, server, place):
+        shutil.copytree(place, self.etcd.agent_folder(server), dirs_exist_ok=True)
+
+    def follow_status(self, server):
+        """Runs the request that `status` names for the node, once."""
+        pattern = rf"run `muster (replace {server.name} --with {server.name}[^`]*)`"
+        found = wait_for("status names the step", lambda: re.search(pattern, self.muster.run("status", "--cluster", "kv", check=False).stdout))
+        self.muster.run(*shlex.split(found[1]), "--no-wait")
+
+    def test_a_volume_misses_one_boot_and_returns(self):
+        with self.managed(Members(3)) as server:
+            first = wait_for("it takes a write", lambda: self.voter(server))
+            with Writer(self.etcd) as writer:
+                self.power_off(server)
+                volume = self.unmount(server, "volume")
+                self.muster.beside(self.etcd, server)
+                second = self.wait_for_new_voter(server, first)
+
+                self.power_off(server)
+                self.unmount(server, "hidden")
+                self.mount(server, volume)
+                self.muster.beside(self.etcd, server)
+                self.follow_status(server)
+                self.wait_for_new_voter(server, first, second)
+            self.assertEqual(writer.missing(), [])
+            self.assertIn("the data was moved to", self.muster.text_of(server.name))
+            self.assertEqual(self.etcd.voters(), {"e1": True, "e2": True, "e3": True})
+            self.muster.run("verify", "--strict")
+
+    def test_a_machine_is_set_back_to_a_snapshot(self):
+        etcd = Members(3)
+        # A new leader would know nothing of the lost entries, and send them again.
+        for each in etcd.servers:
+            each.options = ["--election-timeout", "10000"]
+        with self.managed(etcd) as server:
+            first = wait_for("it takes a write", lambda: self.voter(server))
+            self.power_off(server)
+            snapshot = self.unmount(server, "snapshot")
+            self.mount(server, snapshot)
+            server.start(self.etcd.servers, "existing")
+            for start in ("2", "3"):
+                self.muster.kill_agent(server.name)
+                self.muster.beside(self.etcd, server)
+                wait_for("it is announced", lambda start=start: self.muster.ask("node", server.name, "--cluster", "kv")["start"] == start)
+            # The leader now knows that the member has more than its snapshot.
+            for _ in range(20):
+                wait_for("it takes a write", lambda: self.voter(server))
+
+            self.power_off(server)
+            self.unmount(server, "discarded")
+            self.mount(server, snapshot)
+            server.start(self.etcd.servers, "existing")
+            self.muster.beside(self.etcd, server)
+            wait_for("the agent goes on", lambda: self.muster.ask("node", server.name, "--cluster", "kv")["start"] == "4")
+            self.assertIsNone(self.muster.agents[server.name].poll())
+            self.assertNotEqual(server.process.wait(PATIENCE), 0)
+            self.assertIn("is out of range", server.log.read_text())
+            server.kill()
+            self.follow_status(server)
+            self.wait_for_new_voter(server, first)
+
+    def test_wait_holds_a_script_until_the_successor_votes(self):
+        with self.managed(Members(3)) as old:
+            spare = self.etcd.new_server()
+            # The hook does not start the server until the test lets it.
+            gate = self.etcd.folder / "gate"
+            (self.etcd.folder / "meet-startMember").write_text(f"while [ ! -e {gate} ]; do sleep 0.1; done\n")
+            self.muster.beside(self.etcd, spare)
+            self.muster.wait("kv", "node/e4=up")
+            self.muster.run("replace", old.name, "--with", "e4", "--cluster", "kv", "--no-wait")
+            wait_for("e4 is to be started", (self.etcd.folder / "meet-startMember.met").exists)
+            for condition in ("node/e4=joined", "group/etcd=healthy"):
+                early = self.muster.run("wait", "--cluster", "kv", "--for", condition, "--timeout", "1s", check=False)
+                self.assertEqual(early.returncode, 8, early.stdout)
+            gate.touch()
+            self.muster.wait("kv", "node/e4=joined", "group/etcd=healthy")
+            self.assertIs(self.etcd.voters()["e4"], True)
+
+    def test_a_spare_replaces_the_only_member_that_its_settings_name(self):
+        with self.managed(PeersWithAuthority(3)) as named:
+            spare = self.etcd.new_server()
+            self.etcd.named[spare.name] = named
+            self.muster.beside(self.etcd, spare)
+            self.muster.wait("kv", "node/e4=up")
+            self.power_off(named)
+            # What the spare has learned outlasts its process.
+            self.muster.kill_agent(spare.name)
+            self.muster.beside(self.etcd, spare)
+            self.muster.wait("kv", f"node/{named.name}=down")
+            self.muster.run("replace", named.name, "--with", "e4", "--cluster", "kv", "--no-wait")
+            self.wait_for_new_voter(spare)
+            self.assertNotIn(named.name, self.etcd.voters())
+
+
+class PeersWithAuthority(Members):
+    """Members that accept only each other at their peer URLs. An agent has no certificate for them."""
+
+    def __init__(self, count):
+        # The one member that the agent of a node knows, by the name of that node.
+        self.named = {}
+        super().__init__(count)
+        key, certificate = self.folder / "peer.key", self.folder / "peer.pem"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
+                        "-keyout", key, "-out", certificate, "-subj", "/CN=peers", "-addext", "subjectAltName=IP:127.0.0.1"],
+                       check=True, capture_output=True, timeout=PATIENCE)
+        options = [f"--peer-cert-file={certificate}", f"--peer-key-file={key}", f"--peer-trusted-ca-file={certificate}", "--peer-client-cert-auth"]
+        for server in self.servers:
+            server.options = options
+        start = self.hooks / "startMember"
+        start.write_text(start.read_text().replace("--log-level warn", "--log-level warn " + shlex.join(options)))
+
+    def new_server(self):
+        server = super().new_server()
+        server.peer = server.peer.replace("http:", "https:")
+        return server
+
+    def agent(self, muster, cluster, server, *more, client=None):
+        words = super().agent(muster, cluster, server, *more, client=client)
+        named = self.named.get(server.name)
+        for other in self.servers:
+            if named and other is not named and other is not server:
+                place = words.index(other.client)
+                del words[place - 1:place + 1]
+        return words
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()
