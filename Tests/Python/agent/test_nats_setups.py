@@ -169,15 +169,17 @@ class ManyConsumersTests(NatsStops, unittest.TestCase):
     COUNT, BATCH = 50_000, 200
 
     def test_fifty_thousand_consumers_are_protected(self):
-        self.begin(4)
-        holder = self.create("wide", storage="memory")
+        self.begin(4, ['server_tags: ["holder"]\n'])
+        holder = self.nodes["n1"]
         for node in self.founders:
             node.agent.send_signal(signal.SIGSTOP)
         with self.engine.connect(holder, patience=PATIENCE) as client:
             for first in range(0, self.COUNT, self.BATCH):
-                for number in range(first, first + self.BATCH):
-                    body = {"stream_name": "wide", "config": {"durable_name": f"reader-{number}", "ack_policy": "explicit"}}
-                    self.engine.send(client, f"$JS.API.CONSUMER.DURABLE.CREATE.wide.reader-{number}", body)
+                # NATS needs longer for each consumer the more its stream has.
+                self.engine.prepare(client, stream := f"wide-{first}", 1, storage="memory", placement={"tags": ["holder"]})
+                for number in range(self.BATCH):
+                    body = {"stream_name": stream, "config": {"durable_name": f"reader-{number}", "ack_policy": "explicit"}}
+                    self.engine.send(client, f"$JS.API.CONSUMER.DURABLE.CREATE.{stream}.reader-{number}", body)
                 for _ in range(self.BATCH):
                     self.engine.answer(client)
         for node in self.founders:

@@ -115,9 +115,9 @@ class SetupTests(Stops, unittest.TestCase):
         del self.nodes["n4"]
         self.wait_for_status("n4", "reconfigEnabled=true")
         self.assertIn("reconfigEnabled=true", self.muster("replace", "n1", "--with", "n4", code=6))
-        removal = self.muster("remove", self.followers()[0].name, "--below-floor", "--reason", "test", "--timeout", "5m", code=None)
-        print(removal, file=sys.stderr)
-        self.assertIn("reconfigEnabled=true", removal)
+        follower = self.followers()[0].name
+        self.assertIn("reconfigEnabled=true", self.muster("remove", follower, "--below-floor", "--reason", "test", "--timeout", "5m", code=None))
+        self.muster("cancel", follower)
         self.assertFalse((spare.data / "version-2").exists())
 
         # The advice works, with permits. One server without the setting is enough to prevent a change.

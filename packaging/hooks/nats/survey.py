@@ -9,7 +9,7 @@ from server import Json
 
 PING = "$SYS.REQ.SERVER.PING.JSZ"
 # How many consumers a slow server lists in a second.
-CONSUMERS_PER_SECOND = 5000
+CONSUMERS_PER_SECOND = 2000
 
 
 @functools.cache

@@ -1,4 +1,5 @@
 """The configuration of an ensemble, and whether Muster can change it."""
+import concurrent.futures
 import contextlib
 import dataclasses
 import time
@@ -100,9 +101,9 @@ def probe_all(address: str) -> None:
     from kazoo import exceptions
 
     try:
-        for other in map(address_in, probe(address).lines.values()):
-            if other != address and zxid(other):
-                probe(other)
+        others = set(map(address_in, probe(address).lines.values())) - {address}
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda other: zxid(other) and probe(other), others))
     except (OSError, exceptions.KazooException) as error:
         server.end(server.TRY_AGAIN, f"a server has not told whether its members can be changed: {error!r}")
 
