@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test mutating func `earlier records of the node do not count`() throws {
-        try read(start: 1, .up)
+        try read(start: 5, .up)
         try read(start: 6, .down)
         try read(start: 7, .up)
         world.wait(.seconds(30))

@@ -32,7 +32,7 @@ extension Decider {
                 guard canStop(order.own) else { return waitForAgent(of: node) }
                 return .act(start(order, [chore(.stopped, order.own, of: order)]))
             }
-            if cluster.groups(of: node).contains(where: { cluster.hasAddedItself(node, to: $0) }) {
+            if cluster.hasAddedItself(known) {
                 return standstill(of: node).map { .wait(wait(for: $0, since: now)) }
                     ?? removeByItself(node, .policy)
             }

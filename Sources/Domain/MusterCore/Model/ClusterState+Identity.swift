@@ -65,6 +65,13 @@ extension ClusterState {
         return votesOnStart(group)
     }
 
+    /// The same for any group.
+    func hasAddedItself(_ known: NodeState) -> Bool {
+        let node = known.identity.node
+        return tombstones.place(holding: known.identity.store) != nil
+            && groups(of: node).contains { hasAddedItself(node, to: $0) }
+    }
+
     /// Rule 6.15: whether a server makes itself a voter of the group as soon as it runs.
     func votesOnStart(_ group: GroupID) -> Bool {
         nodes.hasValue { $0.listed(group)?.capabilities.votesOnStart ?? false }

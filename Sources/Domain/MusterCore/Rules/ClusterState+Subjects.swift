@@ -64,6 +64,7 @@ extension ClusterState {
             return true
         }
         if known.regressed != nil && isMember(identity.node) { return true }
+        if hasAddedItself(known) { return true }
         return !groups.isEmpty && !isMember(identity.node) || isChangeWanted(known, heard)
     }
 
