@@ -49,6 +49,27 @@ struct InventoryTests {
         #expect(told.last?.protected == [whole])
     }
 
+    @Test mutating func `groups are deleted only when they stay missing`() {
+        world.begin()
+        let groups = [group(1, on: 1), group(2, on: 1, 2, 3)]
+        for _ in 0..<3 {
+            for _ in 0..<50 { observe(groups) }
+            observe([])
+        }
+        #expect(told.count == 1)
+        for _ in 0..<50 { observe([]) }
+        #expect(told.last?.protected == [])
+    }
+
+    @Test mutating func `last copies are named, and a new one soon`() {
+        world.begin()
+        let singles = (10..<50).map { group($0, on: 1) }
+        observe(singles + (50..<90).map { group($0, on: 1, 2, 3) })
+        #expect(told.last?.protected.map(\.names.count) == [40, 3])
+        for _ in 0..<50 { observe(singles + [group(99, on: 1), group(50, on: 1, 2, 3)]) }
+        #expect(told.last?.protected.first?.names.last == "s99")
+    }
+
     @Test func `an id beside a name has no effect`() throws {
         let text = """
             {"blank":false,"id":7,"groups":[{"group":"g","state":"leader","term":"1",\

@@ -12,6 +12,13 @@ struct KraftCommandTests {
         "node.id=3\ndirectory.id=\(directory)\nversion=1\ncluster.id=c1\n"
     }
 
+    @Test func `a partition wants its assigned replicas, and those in sync are proved`() {
+        let group = KafkaPartition(topic: "orders", index: 0, replicas: [1, 2, 4], inSync: [4, 1])
+            .protected
+        #expect(group.wanted == 3 && group.isProved)
+        #expect(group.copies.map(\.text) == ["controller-1", "controller-4"])
+    }
+
     @Test func `a disk can be cleared again after the first attempt has failed`() async throws {
         try await TemporaryFolder.with { files in
             try FileManager.default.createDirectory(

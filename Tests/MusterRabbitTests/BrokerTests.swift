@@ -111,10 +111,12 @@ struct BrokerTests {
             guard case .failed(let failure, let reason) = clearing.outcome else {
                 return #expect(Bool(false), "\(clearing)")
             }
-            #expect(failure.code == .preconditionFailed && reason.contains("--wipe"))
+            #expect(failure.code == .preconditionFailed && reason.contains("queue jobs"))
             #expect(stop.ran.isEmpty && clearing.ran.isEmpty)
-            // The request allows the loss.
-            let wiping = try await carryOut(.prepareNode, broker, wipes: true)
+            // A request that names only the disk gives up no queue.
+            #expect(try await carryOut(.prepareNode, broker, wipes: true).ran.isEmpty)
+            let wiping = try await carryOut(
+                .prepareNode, broker, wipes: true, risks: AcceptedRisks(groups: ["jobs"]))
             #expect(wiping.ran == "stopMember quorum\nprepareNode\n", "\(wiping)")
         }
     }

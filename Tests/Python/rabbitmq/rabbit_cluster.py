@@ -170,11 +170,11 @@ class Broker:
         queues = [{"name": name, "vhost": host, "durable": True, "auto_delete": False, "arguments": arguments} for name in names]
         self.ask("definitions", {"queues": queues}, "POST")
 
-    def publish(self, queue, text, host="/", is_persistent=True):
+    def publish(self, queue, text, host="/", is_persistent=True, exchange="amq.default"):
         """Publishes a message. Returns whether it was confirmed, which it is when a majority of the queue has it."""
         body = {"properties": {"delivery_mode": 2 if is_persistent else 1}, "routing_key": queue, "payload": text, "payload_encoding": "string"}
         try:
-            return self.ask(f"exchanges/{name_in_url(host)}/amq.default/publish", body)["routed"]
+            return self.ask(f"exchanges/{name_in_url(host)}/{exchange}/publish", body)["routed"]
         except (urllib.error.URLError, OSError):
             return False
 

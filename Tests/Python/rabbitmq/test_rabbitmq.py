@@ -244,15 +244,11 @@ class Steps(unittest.TestCase):
         self.assertNotIn("problem", muster.node(victim))
 
     def is_forgotten(self, muster, victim, rest):
-        """A removed broker leaves RabbitMQ's cluster and its stream, which still works."""
-        before = {victim.name, rest[0].name, rest[1].name}
+        """A removed broker leaves RabbitMQ's cluster, and the remaining broker without a replica of the stream gets one."""
         until("RabbitMQ's cluster is without it", lambda: victim.name not in rest[0].peers())
-        self.assertEqual(replicas_of_stream(rest[0]), before - {victim.name})
+        until("the stream has three replicas again", lambda: replicas_of_stream(rest[0]) == {each.name for each in rest})
         until("the stream accepts messages", lambda: rest[0].publish("stream", "later"))
-        self.names(muster, f"these streams have lost their replica on the removed broker {victim.name}: stream;")
-        # The stream needs both of its other replicas.
-        rest[0].evaluate(f'begin {MODULE}, Module:forget({{<<"{rest[1].name}">>, false}}) end')
-        self.assertEqual(replicas_of_stream(rest[0]), before - {victim.name})
+        until("its loss is not named", lambda: "have lost their replica" not in muster.status())
         self.assertNotIn("revive", muster.status())
 
     def keeps_the_disk_of_a_member(self, broker):
@@ -300,7 +296,7 @@ class ReleaseTests(Steps):
             if is_old(first):
                 self.confirms_a_leader_that_counts_anew(first)
             muster.loses(second)
-            self.is_forgotten(muster, second, [first, third])
+            self.is_forgotten(muster, second, [first, third, fourth])
             until("the queues have new members", lambda: muster.is_placed(on=[first, third, fourth]))
             self.assertEqual(first.messages("orders"), [*self.TEXTS])
             self.keeps_the_disk_of_a_member(first)

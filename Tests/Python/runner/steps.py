@@ -208,6 +208,9 @@ def of_rabbitmq() -> list[Step]:
         Step("demo-rabbitmq", PYTHON + "rabbitmq/test_rabbit_demo.py {muster}", lanes=2),
         Step("rabbitmq-upgrade", versions.launcher("on_conda_rabbitmq.py", "4.1.3 4.2.5", PYTHON + "rabbitmq/test_rabbit_upgrade.py {muster}")),
         Step("rabbitmq-stops", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_stops.py {muster}"), lanes=2),
+        Step("rabbitmq-copies", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_copies.py {muster}"), lanes=2),
+        Step("rabbitmq-copies-mnesia", PYTHON + "rabbitmq/test_rabbit_copies.py {muster}", lanes=2),
+        Step("rabbitmq-slow-link", versions.launcher("on_conda_rabbitmq.py", "4.2.5", PYTHON + "rabbitmq/test_rabbit_slow_link.py {muster}")),
         *versions.own_steps("rabbitmq"),
     ]
 

@@ -4,12 +4,16 @@ internal import MusterModel
 /// so a lost message is repeated.
 ///
 /// A new risk is published at once. Groups come and go, and copies fall behind and catch up all the time,
-/// so other news waits.
+/// so other news waits. An engine that is starting may list nothing for a moment, so groups count as
+/// deleted only when they have been missing for a while.
 struct InventoryWatch: Sendable {
     private var told: (inventory: Inventory, at: Duration)?
 
     /// The copies that were behind within the last hour.
     private var lags: [Copy: Lag] = [:]
+
+    /// The groups of the last observations by their first names, and since when each has been missing.
+    private var recent: [String: (group: ProtectedGroups, missing: Duration?)]?
 
     private struct Copy: Hashable {
         let group: [String]
@@ -26,7 +30,11 @@ struct InventoryWatch: Sendable {
     private static let pause = Duration.seconds(10)
     /// The same if only names and numbers of groups differ.
     private static let pauseOfNames = Duration.seconds(600)
+    /// How long groups have to be missing in every observation.
+    private static let deletion = Duration.seconds(5)
     private static let namesMax = 3
+    /// The same for last copies, which refusals and the journal have to name.
+    private static let namesOfLastCopiesMax = 100
     /// The room in an input.
     private static let bytesMax = 40_000
 
@@ -39,7 +47,8 @@ struct InventoryWatch: Sendable {
         var present = known
         if let id = seen.id { present.ids = [Inventory.MemberID(id, store: store)] }
         if let groups = seen.protected {
-            present.protected = Self.summary(of: steadied(groups, now: now))
+            let steady = steadied(groups, now: now)
+            present.protected = Self.summary(of: withMissing(steady, of: known.protected, now: now))
         }
         if present == known { return nil }
         if let told {
@@ -47,7 +56,9 @@ struct InventoryWatch: Sendable {
             let isRisk =
                 present.ids != told.inventory.ids
                 || shapes.contains { new in !told.inventory.protected.contains { $0.covers(new) } }
-            let isSame = present.ids == known.ids && shapes == Set(known.protected.map(\.shape))
+            let isSame =
+                present.ids == known.ids && shapes == Set(known.protected.map(\.shape))
+                && present.protected.filter(\.isLastCopy) == known.protected.filter(\.isLastCopy)
             if !isRisk, now - told.at < (isSame ? Self.pauseOfNames : Self.pause) { return nil }
         }
         told = (present, now)
@@ -74,6 +85,26 @@ struct InventoryWatch: Sendable {
         }
     }
 
+    /// The groups, and those that have not been missing for long.
+    ///
+    /// - Parameter recorded: what an earlier agent has seen.
+    private mutating func withMissing(
+        _ groups: [ProtectedGroups], of recorded: [ProtectedGroups], now: Duration
+    ) -> [ProtectedGroups] {
+        let earlier = recent.map { Array($0.values) } ?? recorded.map { ($0, nil) }
+        var next: [String: (group: ProtectedGroups, missing: Duration?)] = [:]
+        for group in groups { next[group.firstName] = (group, nil) }
+        var kept: [ProtectedGroups] = []
+        for (group, missing) in earlier where next[group.firstName] == nil {
+            let since = missing ?? now
+            guard now - since < Self.deletion else { continue }
+            next[group.firstName] = (group, since)
+            kept.append(group)
+        }
+        recent = next
+        return groups + kept
+    }
+
     /// One entry for all groups with the same copies. Those that do not fit count as one group on all their
     /// nodes, which can spare no more nodes than any of them. The engine's own groups always fit.
     private static func summary(of groups: [ProtectedGroups]) -> [ProtectedGroups] {
@@ -83,23 +114,39 @@ struct InventoryWatch: Sendable {
             weakestFirst.filter(\.belongsToEngine) + weakestFirst.filter { !$0.belongsToEngine }
         var room = bytesMax
         let fitting = all.prefix { each in
-            let texts = each.names + (each.copies + each.behind).map(\.text)
+            let texts = each.names.prefix(namesMax) + (each.copies + each.behind).map(\.text)
             room -= texts.reduce(100) { $0 + $1.utf8.count + 3 }
             return room > 0
         }
         let rest = Array(all.dropFirst(fitting.count))
-        guard let weakest = rest.first else { return all }
+        guard let weakest = rest.first else { return named(all, within: room) }
         var last = joined(rest)
         last.copies = Set(rest.flatMap { $0.copies + $0.behind }).sorted()
         (last.kind, last.storage, last.belongsToEngine) = ("", nil, false)
         (last.wanted, last.isProved) = (nil, rest.allSatisfy(\.isProved))
         (last.behind, last.needed) = ([], UInt32(clamping: last.copies.count - weakest.spare))
-        return fitting + [last]
+        return named(fitting + [last], within: 0)
+    }
+
+    /// The entries with their first names. Last copies get more, as long as the bytes last.
+    private static func named(_ entries: [ProtectedGroups], within bytes: Int) -> [ProtectedGroups]
+    {
+        var room = bytes
+        return entries.map { entry in
+            var entry = entry
+            let more = entry.names.dropFirst(namesMax).prefix { name in
+                guard entry.isLastCopy else { return false }
+                room -= name.utf8.count + 3
+                return room > 0
+            }
+            entry.names = Array(entry.names.prefix(namesMax + more.count))
+            return entry
+        }
     }
 
     private static func joined(_ groups: [ProtectedGroups]) -> ProtectedGroups {
         var joined = groups[0]
-        joined.names = Array(groups.flatMap(\.names).sorted().prefix(namesMax))
+        joined.names = Array(Set(groups.flatMap(\.names)).sorted().prefix(namesOfLastCopiesMax))
         joined.count = groups.reduce(0) { $0 + $1.count }
         return joined
     }
@@ -120,6 +167,11 @@ extension ProtectedGroups {
             && needed >= other.needed && copies.allSatisfy(other.copies.contains)
             && (other.copies + other.behind).allSatisfy(isOn)
     }
+
+    fileprivate var firstName: String { names.first ?? "" }
+
+    /// Whether it has a single copy, which outlives a restart.
+    fileprivate var isLastCopy: Bool { copies.count + behind.count == 1 && storage != .memory }
 
     fileprivate var spare: Int { copies.count - Int(needed) }
 }

@@ -1,7 +1,7 @@
-internal import MusterModel
+package import MusterModel
 
 /// A partition of a topic, as a broker knows it.
-struct KafkaPartition: Hashable, Sendable {
+package struct KafkaPartition: Hashable, Sendable {
     var topic: String
     var index: Int32
     /// The numbers of the brokers.
@@ -18,6 +18,13 @@ struct KafkaPartition: Hashable, Sendable {
         var electsUncleanLeaders: Bool
     }
 
+    package init(topic: String, index: Int32, replicas: [Int32], inSync: [Int32]) {
+        self.topic = topic
+        self.index = index
+        self.replicas = replicas
+        self.inSync = inSync
+    }
+
     /// How many replicas must be in sync. Kafka never demands more than the partition has.
     private var needed: Int {
         guard let settings else { return replicas.count == 2 ? 1 : replicas.count / 2 + 1 }
@@ -25,7 +32,7 @@ struct KafkaPartition: Hashable, Sendable {
     }
 
     /// The partition for Muster's proof.
-    var protected: ProtectedGroups {
+    package var protected: ProtectedGroups {
         var group = ProtectedGroups(
             "\(topic)-\(index)", copies: inSync.map(KraftSeat.node),
             behind: replicas.filter { !inSync.contains($0) }.map(KraftSeat.node),
@@ -33,6 +40,8 @@ struct KafkaPartition: Hashable, Sendable {
         // A server keeps its partitions when it loses its vote.
         group.outlivesRemoval = true
         group.kind = "partition"
+        // Kafka takes a replica into the in-sync replicas when it has reached the leader's high watermark.
+        (group.isProved, group.wanted) = (true, UInt32(clamping: replicas.count))
         // If a replica that is behind takes over, the returning one drops what that one lacks.
         let mayBeCut =
             settings?.electsUncleanLeaders ?? true && inSync.count < 2 && replicas.count > 1

@@ -55,6 +55,11 @@ struct BrokerCheck: Sendable {
     func beforeEnd(of own: NodeID) -> EngineCheck {
         if isCutOff, reportsMetadata { return cutOff }
         let store = GroupKind.metadataStore.words
+        // `EndangeredQueues` has the durable ones.
+        let objections =
+            objections
+            + classics.filter { $0.kind == .nonDurableQueue }
+            .map(\.protected).filter { !$0.canSpareMember }
         guard brokers != [own], running.count(where: { $0 != own }) <= brokers.count / 2 else {
             return .answered(harms(to: objections, without: own, isRestart: false))
         }

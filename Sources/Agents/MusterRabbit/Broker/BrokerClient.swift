@@ -59,16 +59,17 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in try answer.count() }
     }
 
-    /// The groups of all quorum queues of the cluster.
-    func groups() async throws(ErlangProblem) -> Set<GroupID> {
-        let answer = try await call("names", .list([]))
+    /// Asks all running brokers which quorum queues exist.
+    func witnesses() async throws(ErlangProblem) -> DeletionWatch.Witnesses {
+        let answer = try await call("witnesses", .list([]))
         return try Self.read { () throws(ErlangTerm.Mismatch) in
+            let fields = try answer.fields(2)
             var groups = Set<GroupID>()
-            for entry in try answer.elements() {
+            for entry in try fields[1].elements() {
                 let pair = try entry.fields(2)
                 groups.insert(try QueueName(pair[0], pair[1]).group)
             }
-            return groups
+            return DeletionWatch.Witnesses(brokers: try fields[0].nodes(), groups: groups)
         }
     }
 
@@ -135,11 +136,37 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in Int(try answer.count()) }
     }
 
+    /// The queues that need the disk of a broker.
+    ///
+    /// - Parameter returns: whether the broker returns with another disk.
+    func lastCopies(on node: NodeID, returns: Bool) async throws(ErlangProblem) -> EndangeredQueues
+    {
+        let answer = try await call("last_copies", .tuple([.text(node.text), .atom("\(returns)")]))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in
+            try EndangeredQueues(answer, on: node, returns: returns)
+        }
+    }
+
+    /// Lets queues continue without their copies on the disk of another broker. They keep their arguments
+    /// and bindings.
+    func giveUp(_ queues: EndangeredQueues) async throws(ErlangProblem) {
+        let names = queues.names.map { ErlangTerm.tuple([.text($0.host), .text($0.queue)]) }
+        if names.isEmpty { return }
+        let order: [ErlangTerm] = [
+            .text(queues.node.text), .atom("\(queues.returns)"), .list(names),
+        ]
+        try expectSuccess(try await call("give_up", .tuple(order)))
+    }
+
+    /// Begins to give the streams that have lost a replica another one on these brokers.
+    func makeUpStreams(on nodes: [NodeID]) async throws(ErlangProblem) {
+        _ = try await call("make_up", .list(nodes.map { .text($0.text) }))
+    }
+
     /// Removes a stopped broker from the streams that can do without it, and from RabbitMQ's cluster
     /// if no queue needs it.
     ///
-    /// - Parameter isLost: whether its disk is lost. Then it stays in its streams, and only
-    ///   quorum queues count.
+    /// - Parameter isLost: whether its disk is lost. Then it stays in its streams.
     /// - Returns: false if it still has members of quorum queues, which have to leave first.
     func forget(_ node: NodeID, isLost: Bool) async throws(ErlangProblem) -> Bool {
         let lost = ErlangTerm.atom(isLost ? "true" : "false")
@@ -166,6 +193,7 @@ final class BrokerClient: Sendable {
         case .atom("has_queues"): throw .failed("it has queues")
         case .atom("has_replicas"):
             throw .failed("RabbitMQ does not delete its replicas of streams")
+        case .atom("has_members"): throw .failed("quorum queues still have a member on it")
         case .atom("needed"): throw .failed("it has queues that no other broker has")
         default: throw .failed("RabbitMQ has answered: \(answer.sentence)")
         }

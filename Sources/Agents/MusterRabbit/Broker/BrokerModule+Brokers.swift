@@ -43,7 +43,9 @@ extension BrokerModule {
         %% The number of classic queues and streams that need the data of a broker.
         held(Text) -> length(held_by(binary_to_atom(Text, utf8))).
 
-        held_by(Node) -> [Q || Q <- durable_queues(), needs(Q, Node)].
+        held_by(Node) -> durable_classics(Node) ++ streams_needing(Node).
+
+        durable_classics(Node) -> [Q || Q <- durable_queues(), is_classic_on(Q, Node)].
 
         %% With Mnesia, the other list lacks the classic queues of a stopped broker.
         durable_queues() ->
@@ -52,39 +54,40 @@ extension BrokerModule {
             _ -> mnesia:dirty_match_object(rabbit_durable_queue, amqqueue:pattern_match_all())
           end.
 
-        %% Removes a stopped broker from its streams, and from the cluster if no queue needs it. If its disk
-        %% is lost, it returns and gets its streams again. Then only quorum queues count, whose members have
-        %% to leave first.
+        %% Removes a stopped broker from its streams, and from the cluster if no queue needs it. RabbitMQ
+        %% would delete its classic queues with it. If its disk is lost, it returns and keeps its streams.
         forget({Text, IsLost}) ->
           Node = binary_to_atom(Text, utf8),
-          Held = [Q || not IsLost, Q <- held_by(Node)],
-          HasLeft = IsLost orelse leave_streams(Node),
+          Held = case IsLost of true -> durable_classics(Node); false -> held_by(Node) end,
+          HasLeft = IsLost orelse leave_streams(Node, Held),
           case {lists:member(Node, nodes_known()), needing(Node), Held} of
             _ when not HasLeft -> has_replicas;
             {false, _, []} -> ok;
             {false, _, _} -> needed;
             {true, [], []} ->
-              Result = forget_known(node(), Node),
+              Result = keeping_streams(Node, fun() -> forget_known(Node) end),
               Result =:= ok andalso not IsLost andalso leave_coordinator(Node),
               Result;
             {true, [], _} -> needed;
             {true, _, _} -> has_members
           end.
 
-        %% Whether a classic queue is on the broker, or a stream has no majority without it.
-        needs(Q, Node) ->
-          Pid = amqqueue:get_pid(Q),
-          case recorded(Q) of
-            [] -> is_pid(Pid) andalso node(Pid) =:= Node;
-            Nodes ->
-              lists:member(Node, Nodes) andalso not is_quorum(Q) andalso
-                length(running(Nodes, Node)) =< length(Nodes) div 2
-          end.
+        %% Early releases delete each stream whose record names a writer on the broker that they forget.
+        keeping_streams(Node, Forget) ->
+          Streams = [Q || Q <- streams(queues()), writer(Q) =:= Node],
+          Ended = spawn(fun() -> ok end),
+          [replace_pid(Q, amqqueue:get_pid(Q), Ended) || Q <- Streams],
+          try Forget() after [replace_pid(Q, Ended, amqqueue:get_pid(Q)) || Q <- Streams] end.
 
-        forget_known(By, Node) ->
+        replace_pid(Q, Old, New) ->
+          change_record(Q, fun(Now) ->
+            case amqqueue:get_pid(Now) of Old -> amqqueue:set_pid(Now, New); _ -> Now end
+          end).
+
+        forget_known(Node) ->
           case is_new() of
-            true -> result(erpc:call(By, rabbit_db_cluster, forget_member, [Node, false], 20000));
-            false -> result(erpc:call(By, rabbit_mnesia, forget_cluster_node, [Node, false], 20000))
+            true -> result(erpc:call(node(), rabbit_db_cluster, forget_member, [Node, false], 20000));
+            false -> result(erpc:call(node(), rabbit_mnesia, forget_cluster_node, [Node, false], 20000))
           end.
 
         %% Lets this broker, which is alone and has no queues, join the cluster of another one.
@@ -95,17 +98,19 @@ extension BrokerModule {
               rabbit:stop(),
               Result = (catch join_stopped(Other)),
               rabbit:start(),
-              result(Result);
+              case Result of {kept, Why} -> Why; _ -> result(Result) end;
             {[_], _} -> has_queues;
             _ -> ok
           end.
 
+        %% The cluster may know an earlier disk of this broker. If that stayed, RabbitMQ could forget it
+        %% during the join, whatever queues it has.
         join_stopped(Other) ->
-          %% The cluster may know an earlier disk of this broker.
-          catch forget_known(Other, node()),
-          case is_new() of
-            true -> rabbit_db_cluster:join(Other, disc);
-            false -> rabbit_mnesia:join_cluster(Other, disc)
+          Earlier = {atom_to_binary(node(), utf8), true},
+          case {erpc:call(Other, module(), forget, [Earlier], 60000), is_new()} of
+            {ok, true} -> rabbit_db_cluster:join(Other, disc);
+            {ok, false} -> rabbit_mnesia:join_cluster(Other, disc);
+            {Why, _} -> {kept, Why}
           end.
 
         """#

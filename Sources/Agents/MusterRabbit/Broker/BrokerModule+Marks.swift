@@ -104,8 +104,10 @@ extension BrokerModule {
             change_options(Q, fun(Old) -> maps:merge(#{muster_incarnation => random_text(8)}, Old) end).
 
         change_options(Q, Change) ->
-          Mark = fun(Now) -> amqqueue:set_options(Now, Change(amqqueue:get_options(Now))) end,
-          Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Mark) end,
+          change_record(Q, fun(Now) -> amqqueue:set_options(Now, Change(amqqueue:get_options(Now))) end).
+
+        change_record(Q, Change) ->
+          Update = fun() -> rabbit_amqqueue:update(amqqueue:get_name(Q), Change) end,
           case has(rabbit_misc, execute_mnesia_transaction, 1) of
             true -> rabbit_misc:execute_mnesia_transaction(Update);
             false -> Update()

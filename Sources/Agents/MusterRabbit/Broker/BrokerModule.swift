@@ -9,13 +9,15 @@
 package enum BrokerModule {
     /// Its name is set when it is loaded.
     package static let text =
-        observation + marks + changes + brokers + streams + ownGroups + check + sizes + common
+        observation + marks + changes + brokers + lastCopies + streams + ownGroups + check + sizes
+        + common
 
     /// `observe`: the broker, and all quorum queues with a member on it. Other brokers are not asked
     /// about their queues, because a frozen one would delay every answer.
     private static let observation = #"""
         -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
-          forget/1, join/1, join_coordinator/1, check/1, sizes/1]).
+          forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
+          make_up/1]).
 
         %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
         %% pile up, and none would end in time.
@@ -52,8 +54,8 @@ package enum BrokerModule {
             has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
             nodes(), partitions(), records(Globals), alarms(),
             [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
-            is_in_maintenance(node()), [stream(Q) || Q <- All, is_stream(Q)],
-            [classic(Q) || Q <- classic_queues(All)], own_groups(nodes_known())}.
+            is_in_maintenance(node()), stream_sights(All), [classic(Q) || Q <- classic_queues(All)],
+            own_groups(nodes_known())}.
 
         %% Without these functions, a queue would only seem to have no majority, or to refuse each change.
         check_release() ->
@@ -71,7 +73,13 @@ package enum BrokerModule {
         started(_) ->
           erlang:phash2({os:getpid(), erlang:system_info(creation), whereis(rabbit_sup)}, 1 bsl 32).
 
-        names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
+        names(_) -> true = rabbit:is_booted(), [name(Q) || Q <- queues(), is_quorum(Q)].
+
+        %% The brokers that answer, and the quorum queues that any of them knows.
+        witnesses(_) ->
+          Brokers = running(nodes_known(), none) -- partitions(),
+          {Nodes, Names} = lists:unzip(answers_of(Brokers, module(), names, [[]], fun erlang:is_list/1)),
+          {Nodes, lists:usort(lists:append(Names))}.
 
         is_quorum(Q) -> amqqueue:get_type(Q) =:= rabbit_quorum_queue.
 
@@ -294,6 +302,14 @@ package enum BrokerModule {
           receive {'DOWN', Ref, _, _, {done, Result}} -> Result
           after Limit -> demonitor(Ref, [flush]), exit(Pid, kill), Late
           end.
+
+        %% {Node, Answer} for the brokers that give a valid answer within a second.
+        answers_of(Nodes, Module, Function, Arguments, IsValid) ->
+          Ask = fun(Node) -> within(1000, silent, fun() -> erpc:call(Node, Module, Function, Arguments) end) end,
+          [Each || {_, Answer} = Each <- lists:zip(Nodes, each(Ask, Nodes)), IsValid(Answer)].
+
+        %% Other brokers have this module if an agent of the same version has called them.
+        module() -> element(2, erlang:fun_info(fun module/0, module)).
 
         %% RabbitMQ 4.3 refuses a function, and the earliest releases know nothing else.
         harmless_query() -> case is_new() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end.

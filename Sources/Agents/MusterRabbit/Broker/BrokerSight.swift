@@ -34,13 +34,17 @@ package struct BrokerSight: Hashable, Sendable {
         package var name: QueueName
         /// The brokers with a replica.
         package var nodes: [NodeID]
-        /// Those whose replicas are behind, if this broker has the writer.
-        package var lagging: [NodeID]
+        /// How many messages its writer has had; nil if none answers, or this broker has no replica.
+        package var position: UInt64?
+        /// The same for each replica that runs, as its own broker says.
+        package var reached: [NodeID: UInt64] = [:]
         /// The removed broker whose replica an agent has deleted; nil if there is none, or if the
-        /// replicas have changed since.
+        /// loss is made up.
         package var lost: NodeID?
         /// How long ago that was.
         package var lossAge = Duration.zero
+        /// How many replicas it had before; 0 without a loss.
+        package var replicasBeforeLoss = 0
     }
 
     /// The member of a queue on this broker.
@@ -107,14 +111,19 @@ extension BrokerSight {
 
 extension BrokerSight.Stream {
     fileprivate init(_ term: ErlangTerm) throws(ErlangTerm.Mismatch) {
-        let fields = try term.fields(5)
+        let fields = try term.fields(6)
         name = try QueueName(fields[0], fields[1])
         nodes = try fields[2].nodes()
-        lagging = try fields[4].nodes()
+        position = fields[4].isUndefined ? nil : try fields[4].count()
+        for entry in try fields[5].elements() {
+            let pair = try entry.fields(2)
+            reached[try pair[0].node()] = try pair[1].count()
+        }
         if fields[3].isUndefined { return }
-        let loss = try fields[3].fields(2)
+        let loss = try fields[3].fields(3)
         lost = try loss[0].node()
         lossAge = .seconds(try loss[1].count())
+        replicasBeforeLoss = Int(clamping: try loss[2].count())
     }
 }
 

@@ -22,6 +22,7 @@ struct GroupKind: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - name: nil for a group that RabbitMQ needs for itself, of which there is only one.
+    ///   - copies: those that have reached a position of the group.
     ///   - needed: nil: a majority.
     func group(
         _ name: QueueName?, copies: [NodeID], behind: [NodeID] = [], needed: UInt32? = nil
@@ -29,6 +30,7 @@ struct GroupKind: Hashable, Sendable {
         var group = ProtectedGroups(
             name?.group.text ?? words, copies: copies, behind: behind, needed: needed)
         (group.kind, group.storage, group.belongsToEngine) = (words, storage, name == nil)
+        group.isProved = true
         return group
     }
 }

@@ -35,9 +35,10 @@ extension BrokerSight {
             found.append(
                 NodeProblem(
                     .wrongServer, "the broker \(own) is in no cluster with \(other.node)",
-                    advice: "run `rabbitmqctl join_cluster \(other.node)` on its machine, after "
-                        + "`stop_app`; this resets the broker, so its own queues, messages, users "
-                        + "and settings are deleted"))
+                    advice:
+                        "if its disk is not mounted, stop the broker and mount it; otherwise the "
+                        + "agent joins it when Muster places a queue there, unless it has queues of "
+                        + "its own; this resets the broker, so its users and settings are deleted"))
         }
         guard isInMaintenance else { return found + problemsOfQueues(after: memory) }
         // RabbitMQ has stopped its members on purpose.
@@ -67,7 +68,8 @@ extension BrokerSight {
                 .other, group: first.name.group,
                 "the members of \(counted(stopped.count, "queue")) do not run on this broker; the "
                     + "first is \(first.name.group)",
-                advice: "restart the broker, or delete a queue whose deletion was interrupted")
+                advice:
+                    "restart the broker; if a client was deleting the queue, it has to repeat that")
         }
     }
 

@@ -10,9 +10,11 @@ internal import Synchronization
 struct FailedDismissal: Sendable {
     var problem: NodeProblem
     var node: NodeID
-    var at: Duration
+    var until: Duration
 
     static let pause = Duration.seconds(60)
+    /// Streams may need the broker only until they have elected a writer.
+    static let pauseForQueues = Duration.seconds(10)
 }
 
 extension RabbitExecutor {
@@ -25,31 +27,56 @@ extension RabbitExecutor {
         let running = [options.node] + sight.connected
         let first = running.filter { roster[$0]?.isActive ?? false }.min()
         guard first == options.node else { return [] }
+        await makeUpStreams(sight, roster)
         // Streams may keep a broker that somebody else has removed from RabbitMQ's cluster.
         let gone = (sight.nodes + sight.streams.flatMap(\.nodes)).first {
             !running.contains($0) && roster[$0]?.membership == .removed
         }
         guard let gone else { return sight.problemsOfLosses }
-        return await dismiss(gone, sight) + sight.problemsOfLosses
+        let risks = roster[gone]?.givenUp ?? AcceptedRisks()
+        return await dismiss(gone, sight, accepting: risks) + sight.problemsOfLosses
     }
 
-    private func dismiss(_ gone: NodeID, _ sight: BrokerSight) async -> [NodeProblem] {
+    /// A broker without quorum queues may be drained, so it gets no streams either.
+    private func makeUpStreams(_ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>)
+        async
+    {
+        guard sight.streams.contains(where: { $0.lost != nil }) else { return }
+        let takers = roster.values.filter { record in
+            record.isActive && record.hasQueue && record.removalDue == nil
+                && !record.problems.contains(where: \.code.isTrouble)
+        }
+        // The next observation tries again.
+        try? await client.makeUpStreams(on: takers.map(\.node))
+    }
+
+    private func dismiss(_ gone: NodeID, _ sight: BrokerSight, accepting risks: AcceptedRisks) async
+        -> [NodeProblem]
+    {
         let now = Self.now
-        if let last = dismissal.withLock({ $0 }), last.node == gone,
-            now - last.at < FailedDismissal.pause
-        {
+        if let last = dismissal.withLock({ $0 }), last.node == gone, now < last.until {
             return [last.problem]
         }
+        var pause = FailedDismissal.pause
         do throws(ErlangProblem) {
             guard sight.keepsMajority(without: gone, seenBy: options.node) else {
                 throw .failed("its metadata has no majority of its \(sight.nodes.count) brokers")
+            }
+            let queues = try await client.lastCopies(on: gone, returns: false)
+            try await client.giveUp(queues.givenUp(by: risks))
+            if case let harms = queues.harms(beyond: risks), !harms.isEmpty {
+                // It stays in the cluster, and leaves only the streams that can do without it.
+                _ = try? await client.forget(gone, isLost: false)
+                pause = FailedDismissal.pauseForQueues
+                throw .failed("without it, \(harms.sentence)")
             }
             // If it still has members of quorum queues, the manager moves them first.
             _ = try await client.forget(gone, isLost: false)
             return []
         } catch {
             let problem = Self.problem(ofStaying: gone, error, sight)
-            dismissal.withLock { $0 = FailedDismissal(problem: problem, node: gone, at: now) }
+            let failed = FailedDismissal(problem: problem, node: gone, until: now + pause)
+            dismissal.withLock { $0 = failed }
             return [problem]
         }
     }
@@ -60,11 +87,12 @@ extension RabbitExecutor {
         guard sight.nodes.contains(gone) else {
             return NodeProblem(
                 .other, "streams still list the removed broker \(gone): \(cause)",
-                advice: "start their other brokers, or run `rabbitmq-streams delete_replica "
-                    + "STREAM \(gone)`")
+                advice: "start their other brokers, and let their replicas catch up")
         }
         return NodeProblem(
             .other, "the removed broker \(gone) is still in RabbitMQ's cluster: \(cause)",
-            advice: "if you do not need its queues, run `rabbitmqctl forget_cluster_node \(gone)`")
+            advice:
+                "start the brokers that do not run; if its disk is lost, give each queue up with "
+                + "`muster remove \(gone) --risk-group NAME --reason TEXT`")
     }
 }

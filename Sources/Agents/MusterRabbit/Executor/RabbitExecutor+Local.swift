@@ -39,19 +39,29 @@ extension RabbitExecutor {
             return .failed(
                 .unsupported, retryable: false, "the agent was given no directory of hooks")
         }
+        if let refusal = await refusalToClear(work.command, sight) { return refusal }
+        if isRunning, let refusal = await refusalByCheck(of: work) { return refusal }
+        return await hooks.clear(folder, work) { isRunning }
+    }
+
+    /// The outcome if the disk has last copies that the request has not given up; nil if it has none.
+    private func refusalToClear(_ command: Command, _ sight: BrokerSight?) async -> CommandOutcome?
+    {
+        if await holdsNoData { return nil }
         do throws(ErlangProblem) {
-            let mayBeLost = if work.command.wipes { true } else { await holdsNoData }
-            if !mayBeLost, let reason = try await whyKept(sight) {
-                return .failed(
-                    .preconditionFailed,
-                    "the data is kept, because \(reason); delete them, or allow their loss: add the "
-                        + "node with --wipe \(work.command.store)")
-            }
+            let copies = try await source(sight).lastCopies(on: options.node, returns: true)
+            let harms = copies.harms(beyond: command.risks)
+            if harms.isEmpty { return nil }
+            return .failed(
+                .preconditionFailed,
+                "the data is kept, because \(harms.sentence); to give a queue up, repeat the request "
+                    + "with --risk-group NAME")
+        } catch .absent where command.wipes {
+            // No broker can tell, and a person has named this disk.
+            return nil
         } catch {
             return .failed(.failed, "nobody knows which queues need the data: \(error)")
         }
-        if isRunning, let refusal = await refusalByCheck(of: work) { return refusal }
-        return await hooks.clear(folder, work) { isRunning }
     }
 
     /// Stops the broker if there is a hook for it. Without one, a broker that has no quorum queue may
@@ -81,18 +91,20 @@ extension RabbitExecutor {
 
     /// The queues that Muster does not move and that would lose messages without the broker's data; nil
     /// if there are none.
-    ///
-    /// - Parameter sight: nil if another broker has to be asked.
     private func whyKept(_ sight: BrokerSight?) async throws(ErlangProblem) -> String? {
-        var source = client
-        if sight == nil {
-            guard let other = try await otherBroker() else {
-                throw .absent("there is no other broker; start this one")
-            }
-            source = client(of: other.node)
-        }
-        let count = try await source.held(by: options.node)
+        let count = try await source(sight).held(by: options.node)
         if count == 0 { return nil }
         return "classic queues or streams have messages only on this broker (\(count))"
+    }
+
+    /// The broker that knows the queues on this disk.
+    ///
+    /// - Parameter sight: nil if the own broker does not answer.
+    private func source(_ sight: BrokerSight?) async throws(ErlangProblem) -> BrokerClient {
+        if sight != nil { return client }
+        guard let other = try await otherBroker() else {
+            throw .absent("there is no other broker; start this one")
+        }
+        return client(of: other.node)
     }
 }

@@ -29,6 +29,7 @@ extension RabbitExecutor {
         do throws(ErlangProblem) {
             let sight = await sight()
             if let sight, try await recordedDisk(sight) == store, sight.nodes.count > 1 {
+                refusedStart.withLock { $0 = nil }
                 if sight.ownGroups.contains(where: \.isReset) {
                     try await client.joinStreamCoordinator()
                 }
@@ -36,8 +37,8 @@ extension RabbitExecutor {
             }
             let other = try await otherBroker()
             if other != nil, sight == nil, await holdsNoData { try await checkStrangers() }
-            if let other, await isOnNewDisk(try await recordedDisk(other.sight)) {
-                try await replaceDisk(at: other.node, isRunning: sight != nil)
+            if let other {
+                try await leaveEarlierDisk(at: other, sight, accepting: work.command.risks)
             }
             if sight == nil, let hooks {
                 let outcome = await hooks.carryOutHere(work) { _ in }
@@ -64,6 +65,33 @@ extension RabbitExecutor {
         } catch {
             return .failed(.failed, "the broker cannot be started: \(error)")
         }
+    }
+
+    /// Why the broker was not started on this disk.
+    var problemOfEarlierDisk: NodeProblem? {
+        let store = folder.mark.identity.store
+        return refusedStart.withLock { $0?.store == store ? $0?.problem : nil }
+    }
+
+    /// Takes what the cluster knows of an earlier disk out of it. That disk may only be unmounted, so
+    /// nothing is changed while it has last copies that no person has given up.
+    ///
+    /// - Parameter sight: nil if the own broker does not answer.
+    private func leaveEarlierDisk(
+        at other: (node: NodeID, sight: BrokerSight), _ sight: BrokerSight?,
+        accepting risks: AcceptedRisks
+    ) async throws(ErlangProblem) {
+        let (own, store) = (options.node, folder.mark.identity.store)
+        let isNew = await isOnNewDisk(try await recordedDisk(other.sight))
+        let willJoin = if let sight { sight.nodes == [own] } else { await holdsNoData }
+        guard isNew || willJoin else { return }
+        var copies = try await client(of: other.node).lastCopies(on: own, returns: true)
+        if sight != nil, !willJoin { copies = copies.ofQuorumQueues }
+        let problem = copies.problemOfEarlierDisk(accepting: risks)
+        refusedStart.withLock { $0 = problem.map { (store, $0) } }
+        if let problem { throw .failed(problem.sentence) }
+        try await client(of: other.node).giveUp(copies)
+        if isNew { try await replaceDisk(at: other.node, isRunning: sight != nil) }
     }
 
     /// Fails if the broker would delete files of others when it joins the cluster.
@@ -140,7 +168,7 @@ extension RabbitExecutor {
         if left > 0 {
             throw .failed(
                 "\(left) queues have a member on the earlier disk of \(options.node), and no majority "
-                    + "of the others; start their other brokers, or delete these queues")
+                    + "of the others; start their other brokers")
         }
         if isRunning { return }
         guard try await client(of: other).forget(options.node, isLost: true) else {

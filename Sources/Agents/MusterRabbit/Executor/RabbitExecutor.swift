@@ -15,10 +15,13 @@ package final class RabbitExecutor: Executor {
     let client: BrokerClient
     private let runtime: ErlangRuntime
     let memory = Mutex(QueueMemory())
-    private let ownGroups = Mutex(OwnGroupMemory())
+    private let protection = Mutex(ProtectionMemory())
+    private let deletions = Mutex(DeletionWatch())
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
+    /// Why the last start on this store was refused; nil if the earlier disk had no last copy.
+    let refusedStart = Mutex<(store: StoreID, problem: NodeProblem)?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
     /// The identity for a new disk that was noticed, until the agent uses it.
     let renewed = Mutex<NodeIdentity?>(nil)
@@ -84,12 +87,10 @@ package final class RabbitExecutor: Executor {
         addSpace(to: &seen)
         // The next observation reports a broker that has just stopped.
         seen.serverStart = try? await client.start()
-        seen.protected =
-            ownGroups.withLock { $0.note(sight, now: now) }
-            + sight.protectedGroups(of: options.node)
+        seen.protected = protection.withLock { $0.note(sight, of: options.node, now: now) }
         // A broker in another cluster knows nothing about the queues of this one.
         if let own = folder.mark.engine, own == sight.cluster {
-            seen.deleted = await deleted(list, roster)
+            seen.deleted = await deleted(list, sight, roster)
         }
         return seen
     }
@@ -102,7 +103,7 @@ package final class RabbitExecutor: Executor {
         }
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
-        return problems
+        return problems + [problemOfEarlierDisk].compactMap(\.self)
     }
 
     private func engine(_ cluster: String?) -> EngineIdentity? {
@@ -111,14 +112,26 @@ package final class RabbitExecutor: Executor {
 
     /// The groups of this node whose queues do not exist any more.
     private func deleted(
-        _ list: [NodeGroup], _ roster: SortedMap<NodeID, MemberRecord>
+        _ list: [NodeGroup], _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) async -> [GroupID] {
         let here = Set(list.map(\.group))
         let known = roster[options.node]?.groups.filter { $0.role != nil }.map(\.group) ?? []
         let gone = known.filter { !here.contains($0) }
-        // The member may also have moved to another broker.
-        guard !gone.isEmpty, let existing = try? await client.groups() else { return [] }
-        return gone.filter { !existing.contains($0) }
+        // A look without an answer proves nothing, so the time begins again.
+        guard !gone.isEmpty, let witnesses = try? await client.witnesses() else {
+            deletions.withLock { $0 = DeletionWatch() }
+            return []
+        }
+        let identity = folder.mark.identity
+        let hasKeptDisk = { (node: NodeID) in
+            guard let record = roster[node], node != identity.node || record.store == identity.store
+            else { return false }
+            return record.groups.contains { $0.role != nil && $0.store == nil }
+        }
+        return deletions.withLock {
+            $0.note(
+                gone, by: witnesses, of: sight.nodes.count, hasKeptDisk: hasKeptDisk, now: Self.now)
+        }
     }
 
     /// The nodes that Muster has now.
@@ -137,8 +150,8 @@ package final class RabbitExecutor: Executor {
         _ problem: NodeProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
         if await isBlank {
-            let problems = [await problemOfStrangers(), problem].compactMap(\.self)
-            return NodeObservation(blank: true, problems: problems)
+            let problems = [await problemOfStrangers(), problemOfEarlierDisk, problem]
+            return NodeObservation(blank: true, problems: problems.compactMap(\.self))
         }
         var groups = memory.withLock { $0.groups }
         if groups.isEmpty {
@@ -152,7 +165,7 @@ package final class RabbitExecutor: Executor {
             blank: false, engine: engine(nil),
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
-            }, groups: reports, problems: [problem])
+            }, groups: reports, problems: [problemOfEarlierDisk, problem].compactMap(\.self))
     }
 
     /// The observation if the broker cannot be asked.

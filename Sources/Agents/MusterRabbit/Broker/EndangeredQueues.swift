@@ -1,0 +1,74 @@
+internal import MusterModel
+
+/// The queues whose confirmed messages may be only on the disk of one broker.
+///
+/// They are read from RabbitMQ immediately before the agent gives the disk up, because the manager does
+/// not know the queues that were declared after the last inventory.
+struct EndangeredQueues: Sendable {
+    let node: NodeID
+    /// Whether the broker returns with another disk. Otherwise it was removed.
+    let returns: Bool
+    private var queues: [Queue] = []
+
+    private struct Queue {
+        var kind: GroupKind
+        var name: QueueName
+        /// Whether it has members on other brokers, of which too few work.
+        var isReplicated: Bool
+
+        /// An empty replica of a stream catches up, but a quorum queue has to drop its other members.
+        var harm: Harm {
+            let replicated: Harm.Effect = kind == .quorumQueue ? .majority : .shortage
+            return Harm(
+                isReplicated ? replicated : .loss, kind: kind.words, names: [name.group.text])
+        }
+    }
+
+    /// The result of `last_copies`.
+    init(_ term: ErlangTerm, on node: NodeID, returns: Bool) throws(ErlangTerm.Mismatch) {
+        (self.node, self.returns) = (node, returns)
+        for entry in try term.elements() {
+            let fields = try entry.fields(4)
+            queues.append(
+                Queue(
+                    kind: try GroupKind(fields[0]), name: try QueueName(fields[1], fields[2]),
+                    isReplicated: try fields[3].bool()))
+        }
+    }
+
+    var names: [QueueName] { queues.map(\.name) }
+
+    /// Those that matter if the broker already runs in the cluster with its new disk. RabbitMQ has then
+    /// started its classic queues and streams again, and the agent does nothing to them.
+    var ofQuorumQueues: EndangeredQueues {
+        var copies = self
+        copies.queues.removeAll { $0.kind != .quorumQueue }
+        return copies
+    }
+
+    /// Those that a request gives up.
+    func givenUp(by risks: AcceptedRisks) -> EndangeredQueues {
+        var copies = self
+        copies.queues.removeAll { !risks.covers($0.harm) }
+        return copies
+    }
+
+    /// What a request has not accepted; empty if it gives all of them up.
+    func harms(beyond risks: AcceptedRisks) -> [Harm] {
+        queues.map(\.harm).filter { !risks.covers($0) }.merged
+    }
+
+    /// Why a broker does not start on a new disk; nil if the request gives all copies up.
+    func problemOfEarlierDisk(accepting risks: AcceptedRisks) -> NodeProblem? {
+        let harms = harms(beyond: risks)
+        if harms.isEmpty { return nil }
+        let others =
+            harms.contains { $0.effect != .loss } ? "let their other brokers catch up, or " : ""
+        return NodeProblem(
+            .other, "without the earlier disk of the broker, \(harms.sentence)",
+            advice:
+                "\(others)stop the broker, mount that disk and restart the agent; if the disk is "
+                + "lost, give each queue up with `muster replace \(node) --with \(node) "
+                + "--risk-group NAME --reason TEXT`")
+    }
+}

@@ -1,0 +1,168 @@
+#!/usr/bin/env python3
+"""Tests with real brokers that no last copy of a queue goes without a person. RabbitMQ and its clients judge.
+
+  test_rabbit_copies.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ may name the programs of a release
+"""
+import pathlib
+import signal
+import sys
+import time
+import unittest
+
+import test_etcd
+from amqp_reader import read_stream
+from patience import PATIENCE
+from rabbit_cluster import RabbitCluster
+from test_rabbitmq import POLICY, Muster, is_old, until
+
+# The arguments of queues that have their only copy on the broker at which they are declared.
+SINGLES = {
+    "legacy": {"x-max-length": 50},
+    "single": {"x-queue-type": "stream", "x-initial-cluster-size": 1},
+    "lone": {"x-queue-type": "quorum", "x-quorum-initial-group-size": 1},
+}
+# A quorum queue that has no majority without that broker.
+PAIR = {"pair": {"x-queue-type": "quorum", "x-quorum-initial-group-size": 2}}
+# Empties the broker's own table of queues for two seconds. With Khepri, only the process of the store may change it.
+EMPTY_TABLE = """begin
+    {Table, Run} = case ets:whereis(rabbit_khepri_queue) of
+        undefined -> {rabbit_queue, fun(Do) -> Do() end};
+        Found -> {Found, fun(Do) -> sys:replace_state(ets:info(Found, owner), fun(State) -> Do(), State end) end}
+    end,
+    Rows = ets:tab2list(Table),
+    Run(fun() -> ets:delete_all_objects(Table) end),
+    Listed = length(rabbit_amqqueue:list()),
+    timer:sleep(2000),
+    Run(fun() -> ets:insert(Table, Rows) end),
+    Listed end"""
+
+
+class CopyTests(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(RabbitCluster(3))
+        self.muster = self.enterContext(Muster())
+        self.muster.environment["MUSTER_CLUSTER"] = "mq"
+        self.first, _, self.victim = self.cluster.brokers
+        # The broker to which clients connect.
+        self.client = self.victim
+        self.first.declare(["orders"], size=None)
+        for broker in self.cluster.brokers:
+            self.muster.beside(broker)
+        until("the queue has its members", self.is_whole)
+        self.muster.run("configure", *POLICY, "--replicas", "3")
+
+    def is_whole(self):
+        listed = self.muster.run("groups", check=False).returncode == 0
+        return listed and len(self.muster.groups().get("orders", {}).get("healthy", [])) == 3
+
+    def declares(self, queues):
+        """Each queue is bound to an exchange, and has one message."""
+        for name, arguments in queues.items():
+            self.victim.ask(f"queues/%2F/{name}", {"durable": True, "node": self.victim.name, "arguments": arguments}, "PUT")
+            self.victim.ask(f"bindings/%2F/e/amq.direct/q/{name}", {"routing_key": name}, "POST")
+            until(f"{name} accepts a message", lambda name=name: self.publishes(name, "old"))
+
+    def publishes(self, name, text):
+        return self.client.publish(name, text, exchange="amq.direct")
+
+    def messages(self, name):
+        """What a client reads before a message that it has just published through the binding."""
+        until(f"{name} accepts a message", lambda: self.publishes(name, "last"))
+        found = read_stream(self.client, name, "last") if name == "single" else self.client.messages(name)
+        return [text for text in found if text != "last"]
+
+    def is_protected(self, name):
+        """Whether the newest inventory of the broker has the queue."""
+        sentences = [each["sentence"] for each in self.muster.events("inventoryChanged") if each["node"] == self.victim.name]
+        return bool(sentences) and name in sentences[-1]
+
+    def powers_off(self):
+        self.muster.ends(self.victim)
+        self.victim.signal(signal.SIGTERM)
+        self.victim.process.wait(PATIENCE)
+
+    def status(self):
+        return " ".join(self.muster.status().split())
+
+    def assert_waits(self, *names):
+        """Status names the queues, and the broker is not started although its agent has the time for several attempts."""
+        until(f"status names {names}", lambda: all(name in self.status() for name in names) or (self.victim.folder / "start").exists())
+        time.sleep(8)
+        self.assertFalse((self.victim.folder / "start").exists())
+        self.assertIn(self.victim.name, self.first.peers())
+
+    def gives_up(self, *names):
+        risks = [word for name in names for word in ("--risk-group", name)]
+        self.muster.request("replace", self.victim.name, "--with", self.victim.name, *risks, "--reason", "the disk is broken", cluster="mq")
+
+    def test_a_volume_that_misses_a_boot_loses_nothing_also_if_the_broker_starts_by_itself(self):
+        queues = {name: SINGLES[name] for name in ("legacy", "single")}
+        self.declares(queues)
+        until("Muster knows the queues", lambda: all(map(self.is_protected, queues)))
+        self.powers_off()
+        volume = self.victim.data.rename(self.victim.folder / "volume")
+        self.victim.data.mkdir()
+        try:
+            self.muster.beside(self.victim)
+            self.assert_waits(*queues)
+            self.victim.start()
+            self.victim.until_started()
+            self.assert_waits(*queues)
+            self.powers_off()
+        finally:
+            self.victim.data.rename(self.victim.folder / "mount-point")
+            volume.rename(self.victim.data)
+        self.victim.start()
+        self.muster.beside(self.victim)
+        self.victim.until_started()
+        # The agent has the time to clear the disk, which it must not do.
+        time.sleep(10)
+        self.assertEqual({name: self.messages(name) for name in queues}, {name: ["old"] for name in queues})
+
+    def test_queues_that_the_manager_does_not_know_are_kept_until_a_person_gives_them_up(self):
+        self.muster.agents[self.victim.name].send_signal(signal.SIGSTOP)
+        queues = SINGLES if is_old(self.first) else SINGLES | PAIR
+        self.declares(queues)
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.assert_waits("the classic queue legacy", "the stream single", "the quorum queue lone", "--risk-group NAME")
+        self.assertNotIn("delete", self.status())
+        self.gives_up("legacy")
+        until("status names only the others", lambda: "the classic queue legacy" not in self.status())
+        self.assert_waits("the stream single", "the quorum queue lone")
+        self.gives_up(*queues)
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        self.assertEqual({name: self.messages(name) for name in queues}, {name: ["old"] if name in PAIR else [] for name in queues})
+        for name, arguments in queues.items():
+            self.assertLessEqual(arguments.items(), self.first.ask(f"queues/%2F/{name}?disable_stats=true")["arguments"].items())
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+    def test_the_queues_of_a_removed_broker_are_empty_elsewhere_when_a_person_has_given_them_up(self):
+        queues = {name: SINGLES[name] for name in ("legacy", "single")}
+        self.declares(queues)
+        until("Muster knows the queues", lambda: all(map(self.is_protected, queues)))
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.powers_off()
+        self.client = self.first
+        self.muster.request("remove", self.victim.name, "--risk-protected", "--reason", "the machine is broken", cluster="mq")
+        until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
+        self.assertEqual({name: self.messages(name) for name in queues}, {name: [] for name in queues})
+
+    def test_a_table_that_is_empty_for_a_moment_deletes_no_group(self):
+        self.declares({"legacy": {}})
+        until("Muster knows the classic queue", lambda: self.is_protected("legacy"))
+        # The agent may publish an inventory again after ten seconds.
+        time.sleep(10)
+        self.assertEqual(self.victim.evaluate(EMPTY_TABLE), 0)
+        self.assertTrue(self.is_protected("legacy"))
+        self.assertEqual(self.muster.events("groupDeleted"), [])
+        for name in ("orders", "legacy"):
+            self.first.ask(f"queues/%2F/{name}", method="DELETE")
+        until("the queues that are really deleted are gone", lambda: not self.muster.groups() and not self.is_protected("legacy"))
+
+
+if __name__ == "__main__":
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main()
