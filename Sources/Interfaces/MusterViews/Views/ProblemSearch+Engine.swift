@@ -18,7 +18,12 @@ extension ProblemSearch {
         for (node, known) in state.nodes {
             if let missing = state.missingCopies(of: node) {
                 let help = Messages.help(advice(on: .lastCopies(node)), in: cluster)
-                add(Messages.sentence(missing) + help)
+                let caution =
+                    known.blank
+                    ? ""
+                    : ". Its server has run on the new disk, so first let clients fetch what it has "
+                        + "received there"
+                add(Messages.sentence(missing) + caution + help)
             }
             guard state.tombstones[known.identity.store] == nil,
                 known.removal != nil || state.changes[node]?.kind.isRemoval == true,
