@@ -44,9 +44,7 @@ extension ClusterState {
         func add(_ subject: OpenAdvice.Subject, _ refusal: Refusal?, _ advice: [Advice]) {
             found += advice.map { OpenAdvice(subject: subject, refusal: refusal, advice: $0) }
         }
-        func ways(to asked: Advice) -> [Advice] {
-            self.ways(to: asked, evidence: evidence, at: moment)
-        }
+        let ways = { self.ways(to: $0, evidence: evidence, at: moment) }
         for (node, known) in nodes {
             let remove = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
             if let refusal = verdicts.obstacle(toRemovalOf: node) {
@@ -70,8 +68,9 @@ extension ClusterState {
                 add(.shortLog(node), known.regressed, [accept].filter(decider.accepts))
             }
             if groupOnUnknownDisk(of: node) != nil {
-                let remove = Advice(.remove(node: node), to: "remove \(node.text)")
-                add(.disk(node), nil, ways(to: remove))
+                add(.disk(node), nil, ways(Advice(.remove(node: node), to: "remove \(node.text)")))
+            } else if isVoterWithoutData(known, evidence, at: decider.now) {
+                add(.disk(node), nil, [replacementInPlace(of: node)].filter(decider.accepts))
             }
         }
         for (node, change) in changes {
@@ -92,6 +91,21 @@ extension ClusterState {
             holder(of: node) == nil
         else { return nil }
         return groups.first { $0.value.member(node).map { $0.store == nil } ?? false }?.key
+    }
+
+    /// Whether a voter has started again on its own disk, but without the data, and does not catch up. The
+    /// disk may have been set back to the time before the node joined.
+    private func isVoterWithoutData(_ known: NodeState, _ evidence: Evidence, at moment: Timestamp)
+        -> Bool
+    {
+        let node = known.identity.node
+        guard known.blank, known.groups.isEmpty, known.liveness == .up, holder(of: node) == nil,
+            known.returned != nil, moment - known.started > lease
+        else { return false }
+        return groups(of: node).contains { group in
+            isVoter(node, in: group) && isMember(known.identity, of: group)
+                && !hasCaughtUp(node, in: group, evidence: evidence, at: moment)
+        }
     }
 
     /// Rule 4.12: why nothing is done with the node; nil if none of its last copies is missing.

@@ -23,7 +23,8 @@ struct Replenishment {
             !decider.hasTakenOut(change)
         else { return nil }
         let harms = decider.protectedGroups(on: node)
-            .filter { $0.copies.contains(node) && isBeingMadeUp($0) }
+            // Its own copy counts also if it is behind, because it may have caught up since that report.
+            .filter(isBeingMadeUp)
             // As for a majority, only a request that names the group accepts this.
             .map { $0.harm(.majority) }.filter { !change.risks.covers($0) }
         return harms.isEmpty ? nil : .copiesPending(harms.subject)

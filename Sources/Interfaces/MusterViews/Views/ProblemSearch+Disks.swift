@@ -21,12 +21,17 @@ extension ProblemSearch {
         }
     }
 
-    /// Some views do not name the disk of a member.
+    /// A member has no data, and Muster cannot tell that by the id of its disk.
     mutating func checkEmptyDisk(_ id: NodeID, _ node: NodeState) {
-        guard let group = state.groupOnUnknownDisk(of: id) else { return }
+        let advice = advice(on: .disk(id))
+        guard let group = state.groupOnUnknownDisk(of: id) else {
+            if advice.isEmpty { return }
+            return add(
+                "voter \(id.text) has started on its own disk, but without its data"
+                    + Messages.help(advice, in: cluster))
+        }
         let back = CommandText(
             .add(node: id, role: node.role, groups: .all, wipe: nil), of: cluster)
-        let advice = advice(on: .disk(id))
         add(
             "\(id.text) has an empty disk, and \(group.text) does not report on which disk its member "
                 + "was; \(id.text) may have lost its votes, so it must be removed and added again"
