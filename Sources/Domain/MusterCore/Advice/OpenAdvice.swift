@@ -99,7 +99,8 @@ extension ClusterState {
         -> Bool
     {
         let node = known.identity.node
-        guard known.blank, known.groups.isEmpty, known.liveness == .up, holder(of: node) == nil,
+        guard known.blank, known.groups.allSatisfy({ $0.applied == nil }), known.liveness == .up,
+            holder(of: node) == nil,
             known.returned != nil, moment - known.started > lease
         else { return false }
         return groups(of: node).contains { group in
