@@ -52,6 +52,25 @@ struct LastCopyCommandTests {
         }
     }
 
+    @Test func `changes tells that a removal waits for the copies of the engine`() async throws {
+        try await Scene.withManager { scene in
+            try await scene.prepare("remove", "n3", "--no-wait")
+            try await scene.waitUntilDecided()
+            let group = #""names":["s"],"copies":["n1"],"behind":["n2"],"needed":1,"wanted":2"#
+            let stopping = Scene.event(
+                "nodeStopping", #"{"cluster":"orders",\#(Scene.identity(3))}"#)
+            try await eventually("the member is being removed") {
+                try await scene.muster("commands").out.contains("removeMember")
+            }
+            let without = Scene.event("groupObserved", Scene.report([1, 2], index: 8))
+            try await scene.publish([Self.inventory(of: 1, group), stopping, without])
+            try await eventually("the wait is shown") {
+                try await scene.muster("changes", "-o", "json").out.contains(
+                    "still making copies of the stream s")
+            }
+        }
+    }
+
     @Test func `a count that the engine does not reach is a problem`() async throws {
         try await Scene.withManager { scene in
             let group =
@@ -59,6 +78,7 @@ struct LastCopyCommandTests {
             let (code, said) = try await status(scene, after: [Self.inventory(of: 1, group)])
             #expect(code == 3 && said.contains("the stream zoned (2 of 3 copies work)"), "\(said)")
             #expect(!said.contains("weaker proof"))
+            #expect(try await scene.muster("why", "APP/zoned").status == 5)
         }
     }
 

@@ -69,12 +69,16 @@ struct SuggestedCommandTests {
                 let run = try await scene.muster.run(words + named)
                 seen.formUnion(suggested(run.out + "\n" + run.err))
             }
+            #expect(seen.count > 5, "\(seen)")
+            for line in seen.sorted() {
+                let problem = try await problem(typing: line, scene)
+                #expect(problem == nil, "\(line)")
+            }
+            // Some of that advice holds only while the node is up.
             let stop = try await scene.muster.run(
                 ["publish", "node-stopping", "--cluster", "orders", "--node", "n2", "--store"]
                     + [Scene.stores[1]])
-            seen.formUnion(suggested(stop.err))
-            #expect(seen.count > 5, "\(seen)")
-            for line in seen.sorted() {
+            for line in suggested(stop.err) {
                 let problem = try await problem(typing: line, scene)
                 #expect(problem == nil, "\(line)")
             }

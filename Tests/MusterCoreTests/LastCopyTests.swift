@@ -31,6 +31,7 @@ struct LastCopyTests {
         for action in [Request.Action.remove(node: one), .replace(node: one, with: one)] {
             #expect(scene.ask(action)?.code == .protectedCopy)
             #expect(scene.ask(action, risking: "another")?.code == .protectedCopy)
+            #expect(scene.ask(action, .protected) == .protectedCopy)
         }
     }
 

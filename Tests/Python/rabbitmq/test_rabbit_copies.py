@@ -106,7 +106,8 @@ class CopyTests(unittest.TestCase):
             self.muster.beside(self.victim)
             self.assert_waits(*queues)
             self.victim.start()
-            self.victim.until_started()
+            # RabbitMQ may take the empty broker back, or refuse its start. Both must lose nothing.
+            until("the start has ended", lambda: self.victim.process.poll() is not None or self.victim.is_started())
             self.assert_waits(*queues)
             self.powers_off()
         finally:
@@ -126,7 +127,7 @@ class CopyTests(unittest.TestCase):
         self.powers_off()
         self.victim.lose_disk()
         self.muster.beside(self.victim)
-        self.assert_waits("the classic queue legacy", "the stream single", "the quorum queue lone", "--risk-group NAME")
+        self.assert_waits("the classic queue legacy", "the stream single", "the quorum queue lone", "--risk-group=NAME")
         self.assertNotIn("delete", self.status())
         self.gives_up("legacy")
         until("status names only the others", lambda: "the classic queue legacy" not in self.status())

@@ -7,7 +7,7 @@ from server import DATA, STATE
 from streams import Group, Positions
 from survey import Look, Survey
 
-POSITIONS, GROUPS = STATE / "positions.json", STATE / "groups.json"
+POSITIONS, GROUPS, MEMBER = STATE / "positions.json", STATE / "groups.json", STATE / "member.json"
 # How long a server with a leader must not list a group before the group counts as deleted.
 SECONDS_OF_DOUBT = 10
 # Listing consumers is much work for the servers. Beyond this number, each thousand adds a second between two surveys.
@@ -17,6 +17,16 @@ CONSUMERS_WITHOUT_PAUSE = 2000
 def is_survey_due(consumer_count: int) -> bool:
     pause = (consumer_count - CONSUMERS_WITHOUT_PAUSE) / 1000
     return not GROUPS.exists() or not 0 <= time.time() - GROUPS.stat().st_mtime < pause
+
+
+def member_id() -> str | None:
+    """The id with which a server last ran on this disk. Muster forgets it while the node has another disk."""
+    return server.recall(MEMBER).get("id")
+
+
+def note_member_id(peer: str) -> None:
+    if member_id() != peer:
+        server.note(MEMBER, {"id": peer}, is_durable=True)
 
 
 def positions() -> Positions:
@@ -63,3 +73,4 @@ def has_files(key: str) -> bool:
 def forget() -> None:
     POSITIONS.unlink(missing_ok=True)
     GROUPS.unlink(missing_ok=True)
+    MEMBER.unlink(missing_ok=True)

@@ -59,16 +59,20 @@ struct EndangeredQueues: Sendable {
     }
 
     /// Why a broker does not start on a new disk; nil if the request gives all copies up.
-    func problemOfEarlierDisk(accepting risks: AcceptedRisks) -> NodeProblem? {
+    func problemOfEarlierDisk(accepting risks: AcceptedRisks, in cluster: ClusterID) -> NodeProblem?
+    {
         let harms = harms(beyond: risks)
         if harms.isEmpty { return nil }
         let others =
             harms.contains { $0.effect != .loss } ? "let their other brokers catch up, or " : ""
+        let request = CommandText(
+            "replace", node.text, options: ["--with", node.text], of: cluster
+        )
+        .overriding(["risk-group=NAME"])
         return NodeProblem(
             .other, "without the earlier disk of the broker, \(harms.sentence)",
             advice:
                 "\(others)stop the broker, mount that disk and restart the agent; if the disk is "
-                + "lost, give each queue up with `muster replace \(node) --with \(node) "
-                + "--risk-group NAME --reason TEXT`")
+                + "lost, give each queue up with `\(request)`")
     }
 }

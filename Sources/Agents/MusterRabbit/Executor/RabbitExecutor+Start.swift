@@ -87,7 +87,7 @@ extension RabbitExecutor {
         guard isNew || willJoin else { return }
         var copies = try await client(of: other.node).lastCopies(on: own, returns: true)
         if sight != nil, !willJoin { copies = copies.ofQuorumQueues }
-        let problem = copies.problemOfEarlierDisk(accepting: risks)
+        let problem = copies.problemOfEarlierDisk(accepting: risks, in: folder.mark.cluster)
         refusedStart.withLock { $0 = problem.map { (store, $0) } }
         if let problem { throw .failed(problem.sentence) }
         try await client(of: other.node).giveUp(copies)

@@ -50,10 +50,12 @@ struct LastCopyGuard {
         return rest == missing ? nil : .node(.copiesMissed(node, rest))
     }
 
-    /// Why nothing may be done with the node; nil if no copy is missing, or these risks cover all.
+    /// Why nothing may be done with the node; nil if no copy is missing, or these risks name all.
+    /// Scripts pass `--risk-protected` out of habit, so it does not count here.
     func refusal(accepting risks: AcceptedRisks = AcceptedRisks()) -> Refusal? {
         let harms = missing.harms
-        return harms.allSatisfy(risks.covers) ? nil : .missesCopy(node, 1, harms.subject)
+        return harms.allSatisfy(AcceptedRisks(groups: risks.groups).covers)
+            ? nil : .missesCopy(node, 1, harms.subject)
     }
 
     private func stillLast(_ disks: [LastCopies.Disk]) -> [LastCopies.Disk] {
@@ -94,8 +96,11 @@ struct LastCopyGuard {
     /// journal has them.
     func waiver(by change: Change) -> Event? {
         guard decider.hasBegun(change) || !decider.cluster.isInAnyGroup(node) else { return nil }
-        let disks = (missing + lastCopiesOnPresentDisk(lostBy: change))
-            .filter { [$0].harms.allSatisfy(change.risks.covers) }
+        let disks =
+            (refusal(accepting: change.risks) == nil ? missing : [])
+            + lastCopiesOnPresentDisk(lostBy: change).filter {
+                [$0].harms.allSatisfy(change.risks.covers)
+            }
         // An agent may know of more copies. It reads what is accepted, also after the node's removal.
         let recorded = known.lastCopies?.risks ?? AcceptedRisks()
         let acceptsMore = known.inventory != nil && recorded.joined(with: change.risks) != recorded

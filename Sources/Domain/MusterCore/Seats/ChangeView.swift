@@ -5,7 +5,7 @@ package import MusterModel
 package struct ChangeView: Sendable {
     package let record: Change
     /// The step for the whole node; nil if there is none.
-    package fileprivate(set) var whole: Step?
+    package var whole: Step?
     /// The step in each group.
     package fileprivate(set) var steps: SortedMap<GroupID, Step>
 

@@ -50,8 +50,7 @@ extension Refusal {
 
     /// The number is 1, which tells this reason from the one before.
     package static let missesCopy = RefusalReason(
-        .protectedCopy, .init("4.12", "only a person gives up the last copy of a protected group"),
-        override: .protected
+        .protectedCopy, .init("4.12", "only a person gives up the last copy of a protected group")
     ) { (_, node: NodeID, _: Int, groups: String) in
         "\(node) has started with another disk, and its earlier disk has the last copy of \(groups). If "
             + "that disk is only not mounted, stop the server and the agent, mount it, and start both"

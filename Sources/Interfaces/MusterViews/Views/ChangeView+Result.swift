@@ -88,6 +88,12 @@ extension ClusterSnapshot {
                     change.wholeWait = wait
                 }
             }
+            // No seat waits for the copies that the engine makes up at the end of a change.
+            if let wait = verdicts[.change(change.node)].wait, wait.refusal?.code == .copiesPending
+            {
+                change.whole = Step(name: .catchUp, since: change.record.began)
+                change.wholeWait = words.sentence(wait, in: nil)
+            }
             return change
         }
     }

@@ -9,8 +9,11 @@ struct WhyCopies {
 
     /// Whether the name is that of a protected group, and of no node or other group.
     func isMeant(in state: ClusterState) -> Bool {
-        state.nodes[NodeID(unchecked: name)] == nil && state.groups[GroupID(unchecked: name)] == nil
-            && isNoted(in: state)
+        // No other name has a slash.
+        name.contains("/")
+            || state.nodes[NodeID(unchecked: name)] == nil
+                && state.groups[GroupID(unchecked: name)] == nil
+                && isNoted(in: state)
     }
 
     /// Whether the state has a note about the group, so that the journal has the story.
