@@ -74,14 +74,14 @@ extension RabbitExecutor {
             _ = try await client.forget(gone, isLost: false)
             return []
         } catch {
-            let problem = Self.problem(ofStaying: gone, error, sight)
+            let problem = self.problem(ofStaying: gone, error, sight)
             let failed = FailedDismissal(problem: problem, node: gone, until: now + pause)
             dismissal.withLock { $0 = failed }
             return [problem]
         }
     }
 
-    private static func problem(
+    private func problem(
         ofStaying gone: NodeID, _ cause: ErlangProblem, _ sight: BrokerSight
     ) -> NodeProblem {
         guard sight.nodes.contains(gone) else {
@@ -89,10 +89,12 @@ extension RabbitExecutor {
                 .other, "streams still list the removed broker \(gone): \(cause)",
                 advice: "start their other brokers, and let their replicas catch up")
         }
+        let request = CommandText("remove", gone.text, of: folder.mark.cluster)
+            .overriding(["risk-group=NAME"])
         return NodeProblem(
             .other, "the removed broker \(gone) is still in RabbitMQ's cluster: \(cause)",
             advice:
                 "start the brokers that do not run; if its disk is lost, give each queue up with "
-                + "`muster remove \(gone) --risk-group NAME --reason TEXT`")
+                + "`\(request)`")
     }
 }
