@@ -122,7 +122,8 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/nginx-log.conf",
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
                 "usr/libexec/muster/spare-servers",
-                "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules", "usr/share/muster/hooks/zookeeper/ensemble.py",
+                "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
+                *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in ("barrier", "config", "listing", "memory", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
