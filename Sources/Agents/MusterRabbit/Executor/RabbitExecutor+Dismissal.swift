@@ -1,3 +1,4 @@
+internal import MusterAgent
 internal import MusterModel
 internal import MusterWire
 internal import Synchronization
