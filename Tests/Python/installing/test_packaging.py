@@ -135,7 +135,7 @@ class InstallTests(unittest.TestCase):
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)
             for path in folder.root.rglob("*"):
                 if path.is_file():
-                    is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/")) or path.name in ("default", "checkStop")
+                    is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/")) or path.name in ("default", "checkStart", "checkStop")
                     self.assertEqual(path.stat().st_mode & 0o777, 0o755 if is_program else 0o644, path)
 
     def test_the_installed_alerts_link_to_the_installed_runbook(self):
