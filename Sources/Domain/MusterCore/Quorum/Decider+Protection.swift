@@ -7,7 +7,7 @@ extension Decider {
     func protection(against change: Change) -> Refusal? {
         let node = change.node
         if let missing = missingCopies(of: node, accepting: change.risks) { return missing }
-        // The other copies on an earlier disk work no longer, so the change takes nothing away.
+        // A disk that the node does not run on serves no copy, so its removal takes none away.
         guard nodes.look(node, { $0.identity.store == change.store }) ?? true else { return nil }
         let affected = protectedGroups(on: node).filter { !$0.outlivesRemoval }
         // The engine has replaced the copies of a removed disk, unless they were the only ones.
