@@ -205,6 +205,82 @@ class VolumeTests(Copies, unittest.TestCase):
         self.assert_nothing_is_lost()
 
 
+class UnreportedStreamTests(Copies, unittest.TestCase):
+    def lose_machine_with_new_stream(self):
+        """Returns a node that has died before any agent could report its stream, and the folder with its volume."""
+        for node in self.founders:
+            node.agent.send_signal(signal.SIGSTOP)
+        holder = self.create("new")
+        self.request("new", "kept")
+        holder.kill()
+        self.nodes = {name: self.nodes[name] for name in sorted(self.nodes, key=holder.name.__eq__)}
+        for node in self.founders:
+            node.agent.send_signal(signal.SIGCONT)
+        return holder, holder.data.rename(holder.home / "volume")
+
+    def assert_volume_returns(self, holder, volume):
+        volume.rename(holder.data)
+        self.start_founder(holder)
+        self.agent(holder)
+        self.settle("the volume is back")
+        self.assertEqual(self.request("$JS.API.STREAM.INFO.new")["state"]["messages"], 1)
+
+    def test_a_node_that_returns_empty_keeps_its_seat_until_its_volume_is_back(self):
+        self.begin()
+        self.muster("configure", "--replacement", "act", "--removal", "act")
+        holder, volume = self.lose_machine_with_new_stream()
+        holder.data.mkdir(mode=0o700)
+        self.agent(holder)
+        self.wait_for_status(holder.name, "APP/new", "--risk-group")
+        holder.kill()
+        holder.data.rename(holder.home / "below-the-volume")
+        self.assert_volume_returns(holder, volume)
+
+    def test_a_silent_node_is_removed_only_by_a_request_that_names_the_stream(self):
+        self.begin(4)
+        self.muster("configure", "--removal", "act", "--lease", "7s", "--heartbeat-interval", "1s", "--removal-delay", "22s")
+        holder, _ = self.lose_machine_with_new_stream()
+        self.wait_for_status(holder.name, "APP/new", "--risk-group")
+        self.assertEqual(self.engine.size(next(iter(self.nodes.values()))), 4)
+        self.muster("remove", self.nodes.pop(holder.name).name, "--risk-group", "APP/new", "--reason", "it has burnt", "--timeout", "5m")
+        self.assertEqual(eventually("its size", lambda: self.engine.size(next(iter(self.nodes.values())))), 3)
+
+    def harms_of_removal(self, gone):
+        def answer():
+            asked = next(node for node in self.nodes.values() if node is not gone)
+            done = self.run_hook(asked, "checkStop", MUSTER_STOP="removeMember", MUSTER_ID=peer)
+            return done.returncode in (0, 69) and [json.loads(done.stdout or "{}").get("harms", [])]
+        peer = json.loads((gone.data / "muster-state/member.json").read_text())["id"]
+        return wait_for("the hook answers", answer, every=1)[0]
+
+    def test_the_log_is_read_from_its_snapshot_and_later_records(self):
+        self.begin()
+        holder = self.create("first")
+        durable = {"durable_name": "reader", "ack_policy": "explicit"}
+        self.request("$JS.API.CONSUMER.DURABLE.CREATE.first.reader", {"stream_name": "first", "config": durable})
+        expected = {"APP/first", "APP/first/reader"}
+        # A server writes a snapshot when it stops.
+        for node in self.founders:
+            self.restart(node)
+            self.settle(f"{node.name} has restarted")
+        self.assertTrue(list(holder.data.glob("jetstream/*/_js_/_meta_/snapshots/snap.*")))
+        for number in range(12):
+            if self.create(name := f"later{number}", storage="memory" if number == 0 else "file") is holder and number > 1:
+                self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{name}.reader", {"stream_name": name, "config": durable})
+                expected |= {f"APP/{name}", f"APP/{name}/reader"}
+        self.request("$JS.API.STREAM.DELETE.later1")
+        holder.kill()
+        self.assertEqual({name for harm in self.harms_of_removal(holder) for name in harm["names"]}, expected)
+
+    def test_with_an_encrypted_log_a_silent_server_may_have_any_stream(self):
+        self.edit_common("jetstream { ", 'jetstream { key: "a secret", ')
+        self.begin()
+        gone = self.followers()[0]
+        self.assertEqual(self.harms_of_removal(gone), [])
+        gone.kill()
+        self.assertEqual(self.harms_of_removal(gone), [{"effect": "loss", "kind": "unlisted stream"}])
+
+
 class CountTests(Copies, unittest.TestCase):
     def test_zone_tags_that_keep_a_stream_at_two_of_three_are_named(self):
         self.edit_common("jetstream { ", 'jetstream { unique_tag: "zone:", ')

@@ -126,6 +126,10 @@ class Survey:
         """A removed server may still run, with copies that are out of date. Without a leader, every server may be a member."""
         return self.leader in (None, peer) or peer in self.followers
 
+    def account_names(self) -> dict[str, str]:
+        """The name of each account, by its id. They differ where an operator signs the accounts."""
+        return {each["id"]: each["name"] for each in self.client.state(accounts=True, limit=1 << 30).get("account_details", [])}
+
     def reaches_majority(self) -> bool:
         return len(self.answering) * 2 > self.size
 
