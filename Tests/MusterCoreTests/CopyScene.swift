@@ -61,6 +61,17 @@ struct CopyScene: Deciding {
         }
     }
 
+    /// The executor of the last command reports that the engine forbids it because of a last copy.
+    mutating func veto(losing name: String) {
+        guard let outstanding = state.seats.all.compactMap(\.step.outstanding).last else { return }
+        var failure = CommandFailure(code: .preconditionFailed, retryable: true, leaderHint: nil)
+        failure.harms = [Harm(.loss, kind: "stream", names: [name])]
+        let report = CommandReport(
+            command: outstanding.id, executor: outstanding.command.executor, detail: "")
+        events = decide(.fact(.commandFailed(report, failure)))
+        state.at = state.at + .seconds(2)
+    }
+
     /// The leader reports that the member has left.
     mutating func observeRemoval(of node: NodeID) {
         guard var seen = evidence.groups[VotingGroup.group]?.view else { return }

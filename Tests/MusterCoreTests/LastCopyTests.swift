@@ -35,6 +35,31 @@ struct LastCopyTests {
         }
     }
 
+    @Test mutating func `a last copy that only the engine's veto names is missing too`() throws {
+        scene.reboot(one)
+        scene.work()
+        scene.veto(losing: "new")
+        scene.work()
+        #expect(scene.commands.isEmpty)
+        #expect(try #require(scene.state.missingCopies(of: one)).sentence.contains("stream new"))
+        #expect(scene.ask(.replace(node: one, with: one), risking: "new") == nil)
+        scene.work()
+        #expect(scene.givenUp == ["new"] && scene.commands.map(\.risks.groups) == [["new"]])
+    }
+
+    @Test mutating func `the advice for a refused removal names the copies that it gives up`()
+        throws
+    {
+        scene.report(CopyScene.stream("audit", on: [one]), by: one)
+        let answer: Refusal? = scene.ask(.remove(node: one))
+        let refusal = try #require(answer)
+        let advice = scene.state.advice(
+            on: refusal, to: Advice(.remove(node: one), overrides: [.belowFloor], to: ""),
+            evidence: scene.evidence, at: scene.state.at)
+        #expect(advice.map(\.riskedGroups) == [["audit"]])
+        #expect(advice.map(\.overrides) == [[.belowFloor]])
+    }
+
     @Test mutating func `a second empty start does not make Muster forget the first disk`() {
         startEmptyWithLastCopy()
         scene.reboot(one)

@@ -84,6 +84,7 @@ enum GoldenMessages {
             ),
             ("commandSucceeded", .commandSucceeded(Sample.commandReport)),
             ("commandFailed", .commandFailed(Sample.commandReport, Sample.failure)),
+            ("commandFailed.veto", .commandFailed(Sample.commandReport, Sample.veto)),
             ("commandFailed.least", .commandFailed(least, unsupported)),
             ("commandOutcomeUnknown", .commandOutcomeUnknown(least)),
         ]

@@ -110,6 +110,11 @@ enum Sample {
     static let commandReport = CommandReport(
         command: commandID, executor: identity, detail: "added as 3")
     static let failure = CommandFailure(code: .notLeader, retryable: true, leaderHint: n2)
+    static let veto = {
+        var veto = CommandFailure(code: .preconditionFailed, retryable: true, leaderHint: nil)
+        veto.harms = [Harm(.loss, kind: "stream", names: ["audit"])]
+        return veto
+    }()
 
     static let refusal = Refusal(
         .floor, group: g1, nodes: [n1, n2], numbers: [2, -3, .min], text: "below")

@@ -61,9 +61,7 @@ extension Executor {
         _ work: Work, progress: @escaping @Sendable (CopyProgress) -> Void
     ) async -> CommandOutcome {
         let command = work.command
-        if let veto = await veto(against: work) {
-            return .failed(.preconditionFailed, "the engine's own check refuses: \(veto)")
-        }
+        if let veto = await veto(against: work) { return veto }
         if command.action.isOnOwnNode { return await carryOutHere(work, progress: progress) }
         guard let require = command.require else {
             return .failed(.rejected, retryable: false, "the command has no preconditions")
@@ -82,12 +80,11 @@ extension Executor {
         }
     }
 
-    /// Why the engine forbids a command that stops, resets or takes out a server; nil if it does not.
-    private func veto(against work: Work) async -> String? {
+    /// The failure if the engine forbids a command that stops, resets or takes out a server.
+    private func veto(against work: Work) async -> CommandOutcome? {
         switch work.command.action {
         case .stopMember, .prepareNode, .removeMember:
-            await check(PlannedOutage(of: work.command.node, by: work))
-                .veto(accepting: work.command.risks)
+            await .veto(by: check(PlannedOutage(of: work.command.node, by: work)), of: work.command)
         case .syncGroup, .startMember, .addMember, .promoteMember, .demoteMember,
             .transferLeadership, .observeGroup:
             nil

@@ -117,7 +117,8 @@ class NatsTests(NatsStops, Permits, unittest.TestCase):
         self.permit(holder, code=6)
         holder.server.kill()
         holder.server.wait()
-        self.permit(holder)
+        # In the last reports, the server still runs.
+        self.permit(holder, "--wait")
 
 
 if __name__ == "__main__":

@@ -23,7 +23,7 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 # The suites that take longest, in this order. Each of the others takes seconds.
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
-STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960"
+STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
 SIMULATED = "MusterSimulationTests"
 
 
@@ -219,6 +219,7 @@ def of_installed_hooks() -> list[Step]:
     return [
         Step("nats-acceptance", NATS_COPIES + " AcceptanceTests"),
         Step("nats-copies", NATS_COPIES + " SlowLinkTests VolumeTests CountTests"),
+        Step("nats-unreported", NATS_COPIES + " UnreportedStreamTests"),
         Step("nats-setups", NATS_SETUPS + " SettingsTests RemovedServerTests"),
         Step("nats-consumers", NATS_SETUPS + " ManyConsumersTests", lanes=2),
         Step("nats-stops", ORDINARY_STOPS + " NatsTests"),

@@ -16,6 +16,14 @@ package enum CommandOutcome: Hashable, Sendable {
         .failed(CommandFailure(code: code, retryable: retryable, leaderHint: hint), detail: detail)
     }
 
+    /// The failure of a command that the engine's own check forbids; nil if it does not.
+    package static func veto(by check: EngineCheck, of command: Command) -> CommandOutcome? {
+        guard let reason = check.veto(accepting: command.risks) else { return nil }
+        var failure = CommandFailure(code: .preconditionFailed, retryable: true, leaderHint: nil)
+        failure.harms = check.harms
+        return .failed(failure, detail: "the engine's own check refuses: \(reason)")
+    }
+
     /// The agent's description of the result.
     package var detail: String {
         switch self {

@@ -132,13 +132,28 @@ extension Decider {
         default: break
         }
         if let asked, let override = refusal.override, !asked.overrides.contains(override) {
-            found.append(
-                Advice(
-                    asked.action, overrides: asked.overrides + [override],
-                    to: override.purpose(
-                        asked.purpose.isEmpty ? "do it nevertheless" : asked.purpose)))
+            found.append(overriding(override, in: asked))
         }
         return found
+    }
+
+    /// The request with that override. It names the groups that a removal would lose, if that is enough,
+    /// because `--risk-protected` also gives up those that nobody has seen yet.
+    private func overriding(_ override: Request.Override, in asked: Advice) -> Advice {
+        var advice = asked
+        advice.purpose = override.purpose(
+            asked.purpose.isEmpty ? "do it nevertheless" : asked.purpose)
+        switch asked.action {
+        case .remove(let node) where override == .protected,
+            .replace(let node, _) where override == .protected:
+            var named = advice
+            named.riskedGroups += harms(ofRemoving: node).riskedGroups
+                .filter { !asked.riskedGroups.contains($0) }
+            if named != advice, accepts(named) { return named }
+        default: break
+        }
+        advice.overrides.append(override)
+        return advice
     }
 
     private func remedies(for refusal: Refusal, of node: NodeID) -> [Advice] {
@@ -153,6 +168,8 @@ extension Decider {
                             ? "was restored from a backup" : "is the right cluster"))
             ]
         case .stray:
+            // Only the node that leads such a group can be adopted.
+            if nodes[node]?.strays.isEmpty != false { return [] }
             let purpose =
                 "go on with the group of \(name), if it was recovered or rebuilt on purpose"
             return [Advice(.adopt(node: node), to: purpose)]

@@ -88,7 +88,8 @@ extension Decider {
             if owner == node && change.kind == .replace && !change.isStalled,
                 newcomer == nil || newcomer == change.joiner.node
             {
-                return accepted(request, joining: node)
+                return request.risks.isEmpty
+                    ? accepted(request, joining: node) : join(request, change)
             }
             let givesWay =
                 change.kind == .remove || change.kind == .replace && !hasTakenOut(change)

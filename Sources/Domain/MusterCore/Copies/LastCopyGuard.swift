@@ -44,6 +44,26 @@ struct LastCopyGuard {
         return events.map(Event.node)
     }
 
+    /// The events that record the last copies for which the engine has vetoed the removal of a disk. A
+    /// group that was created just before its server died is in no report, so only the veto tells of it.
+    func events(after failure: CommandFailure, of command: Command) -> [Event] {
+        let lost = failure.harms.filter { $0.effect == .loss }.merged.map {
+            ProtectedGroups(lastCopies: $0, on: node)
+        }
+        guard command.action == .removeMember, !lost.isEmpty else { return [] }
+        if command.store != known.identity.store {
+            let disk = missing.first { $0.store == command.store }
+            let groups = (disk?.groups ?? []).adding(lost)
+            let disks = missing.filter { $0 != disk } + [.init(command.store, groups: groups)]
+            return disks == missing ? [] : [.node(.copiesMissed(node, disks))]
+        }
+        // The agent of a server that runs reports them itself.
+        guard decider.isDead(node) else { return [] }
+        var inventory = known.inventory ?? Inventory()
+        inventory.protected = inventory.protected.adding(lost)
+        return inventory == known.inventory ? [] : [.node(.inventoryChanged(node, inventory))]
+    }
+
     /// The event that strikes out the groups of which another node has shown a copy since; nil if none has.
     var recovery: Event? {
         let rest = stillLast(missing)
@@ -123,7 +143,20 @@ struct LastCopyGuard {
     }
 }
 
+extension [ProtectedGroups] {
+    fileprivate func adding(_ others: [ProtectedGroups]) -> [ProtectedGroups] {
+        self + others.filter { !contains($0) }
+    }
+}
+
 extension ProtectedGroups {
+    /// The groups that would suffer that loss, because only the disk of the node has them.
+    fileprivate init(lastCopies loss: Harm, on node: NodeID) {
+        self.init(loss.kind, copies: [node])
+        (names, count, kind, storage) = (loss.names, loss.count, loss.kind, .disk)
+        isProved = true
+    }
+
     /// Whether the groups hold the data of users, and a change of Muster can make the engine drop a copy.
     fileprivate var isLostWithItsDisks: Bool { !outlivesRemoval && !belongsToEngine }
 }

@@ -38,7 +38,7 @@ struct StopProof {
     func grant(_ permit: Permit) throws(Obstacle) -> PermitGrant {
         let groups = groupsOfNode.map { GroupContext(decider, $0, mover: node) }
             .filter { !$0.isTooYoung(for: waiting) }
-        try decider.refuse(unknownVotes ?? refusal(by: groups))
+        try decider.refuse(unknownVotes ?? secondGroup ?? refusal(by: groups))
         if !decider.isDryRun, case let silent = nodesWithoutNews(groups), !silent.isEmpty {
             throw Obstacle(.notReported(silent))
         }
@@ -74,6 +74,19 @@ struct StopProof {
             $0.code == .unobserved || $0.code == .accessRefused || $0.code.isAgainstServer
         }
         return cluster.groups.isEmpty && isUnseen ? .noLeader(Term(0)) : nil
+    }
+
+    /// The refusal if the node votes in a group whose members are not the known ones.
+    private var secondGroup: Refusal? {
+        // Most clusters have neither, and a node may have thousands of groups.
+        guard
+            cluster.tombstones[known.identity.store] != nil
+                || cluster.nodes.hasValue({ !$0.strays.isEmpty }), !acceptsOutage
+        else { return nil }
+        return known.groups.map(\.group).first { group in
+            cluster.groups[group] != nil
+                && GroupContext(decider, group, mover: nil).votesInSecondGroup(node)
+        }.map { .votesInStray(in: $0, node) }
     }
 
     /// Whether the server is stopped, and the request accepts that its groups may need it.

@@ -9,17 +9,27 @@ extension Decider {
         if let missing = missingCopies(of: node, accepting: change.risks) { return missing }
         // A disk that the node does not run on serves no copy, so its removal takes none away.
         guard nodes.look(node, { $0.identity.store == change.store }) ?? true else { return nil }
-        let affected = protectedGroups(on: node).filter { !$0.outlivesRemoval }
-        // The engine has replaced the copies of a removed disk, unless they were the only ones.
-        let isOut = tombstones[change.store] != nil
-        let harms = affected.filter { !isOut || $0.copies + $0.behind == [node] }
-            .filter { isShort($0, without: node, since: change.began) }
-            .compactMap { harm(to: $0, byRemovalOf: node) }
+        let harms = harms(ofRemoving: node, on: change.store, since: change.began)
         return Refusal.of(harms, without: node, accepting: change.risks)
             ?? (change.overrides.contains(.protected) ? nil : unknownCopies(on: node))
     }
 
-    /// The same for a command, which also waits while the engine makes up copies.
+    /// What the removal of a node's disk would do to protected groups.
+    ///
+    /// - Parameters:
+    ///   - store: nil: its present disk.
+    ///   - since: when the node began to leave; nil: all others that leave come first.
+    func harms(ofRemoving node: NodeID, on store: StoreID? = nil, since: Timestamp? = nil) -> [Harm]
+    {
+        // The engine has replaced the copies of a removed disk, unless they were the only ones.
+        let isOut = (store ?? nodes[node]?.identity.store).map { tombstones[$0] != nil } ?? false
+        return protectedGroups(on: node)
+            .filter { !$0.outlivesRemoval && (!isOut || $0.copies + $0.behind == [node]) }
+            .filter { isShort($0, without: node, since: since) }
+            .compactMap { harm(to: $0, byRemovalOf: node) }
+    }
+
+    /// Why a command of the change may not do that. It also waits while the engine makes up copies.
     func protection(againstCommandOf change: Change) -> Refusal? {
         protection(against: change) ?? Replenishment(self).refusal(toTakeCopiesBy: change)
     }

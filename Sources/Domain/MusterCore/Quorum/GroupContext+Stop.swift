@@ -29,6 +29,27 @@ extension GroupContext {
             ? refusal : .neededWhenBack(in: group, node)
     }
 
+    /// Rule 2.8: whether the server of the node votes with others in a second group beside the known one.
+    /// That can be the group that clients use, for example after the wrong one was adopted.
+    func votesInSecondGroup(_ node: NodeID) -> Bool {
+        let isInStrayView = nodes.hasValue { known in
+            let members = known.strays.first { $0.group == group }?.configuration.members ?? []
+            let voters = members.filter { $0.role == .voter }.map(\.node)
+            return voters.count > 1 && voters.contains(node)
+                && ownState(known.identity.node) == .leader
+        }
+        if isInStrayView { return true }
+        // The report of its leader may be late. Members that have vanished together can go on together.
+        guard let state = ownState(node), state == .leader || state == .follower,
+            !register.has(node),
+            let store = nodes[node]?.identity.store, let own = cluster.tombstones[store],
+            own.reason == .external
+        else { return false }
+        return cluster.tombstones.values.contains { other in
+            other.node != node && other.reason == .external && other.at == own.at
+        }
+    }
+
     /// Why the view cannot show who is healthy. A stop changes no members, so the engine may do that.
     private var unprovable: Refusal? { unusable.flatMap { $0.isOfReconciliation ? tooEarly : $0 } }
 

@@ -238,8 +238,9 @@ extension Decider {
         if !isKnown && outstanding.command.require != nil {
             return [.command(.inDoubt(report.command, node, group)), isOver]
         }
-        return failure.map {
-            StepMachine(self, seat).failed(outstanding, $0, said: report.detail).all
-        } ?? [isOver]
+        guard let failure else { return [isOver] }
+        let learnt = lastCopyGuard(of: node)?.events(after: failure, of: outstanding.command) ?? []
+        return learnt
+            + StepMachine(self, seat).failed(outstanding, failure, said: report.detail).all
     }
 }

@@ -207,9 +207,9 @@ extension Decider {
         return try atOnce(planRemoval(of: node, .request, request), otherwise: .notMember(node))
     }
 
-    /// A request for a removal that is already running waits for its end. Its overrides count from
-    /// now on.
-    private func join(_ request: Request, _ change: Change) -> Events {
+    /// A request for a removal or replacement that is already running waits for its end. Its overrides
+    /// count from now on.
+    func join(_ request: Request, _ change: Change) -> Events {
         var again = change
         again.accept(request.overrides, risking: request.riskedGroups)
         // A removal for silence ends when the node is heard. A person wants it removed in any case.

@@ -56,6 +56,10 @@ extension StepMachine {
         let givenUp = cluster.nodes.look(node) { $0.lastCopies?.risks } ?? nil
         if [.stopMember, .prepareNode, .removeMember].contains(action) {
             command.risks = change.risks.joined(with: givenUp ?? AcceptedRisks())
+            // Rule 4.12: only their names give up the last copies on an earlier disk.
+            if cluster.nodes.look(node, { $0.identity.store != store }) == true {
+                command.risks.overridesProtection = false
+            }
         } else if case .startMember = action {
             command.risks = ownRisks.joined(with: givenUp ?? AcceptedRisks())
         }

@@ -150,6 +150,8 @@ package struct CommandFailure: Hashable, Sendable {
     package var retryable: Bool
     /// For `notLeader`: the leader that the agent knows.
     package var leaderHint: NodeID?
+    /// For a veto of the engine: what the command would have done to its groups.
+    package var harms: [Harm] = []
 
     /// Why a command was not carried out.
     package enum Code: String, CaseIterable, Hashable, Sendable {

@@ -158,6 +158,15 @@ extension Refusal {
             + "\(list(voters)), term \(term)), which does not follow from the known members"
     }
 
+    /// Nothing can be proved for a group beside the known one.
+    package static let votesInStray = RefusalReason(
+        .stray, text: "votes",
+        .init("7.11", "a server that votes in a separate group gets no permit")
+    ) { (place, node: NodeID) in
+        "the server of \(node) votes in a separate group with the name \(place), and it is not known "
+            + "whether that group can do without it"
+    }
+
     /// The known group works, so it does not continue with the view of the node.
     package static let strayBesideLeader = RefusalReason(.stray, text: "works", stray.rule) {
         (place, node: NodeID, leader: NodeID) in

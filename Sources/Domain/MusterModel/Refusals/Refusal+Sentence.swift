@@ -29,6 +29,8 @@ extension Refusal {
         case .foreign where nodes.count > 1: Self.foreignToMajority
         case .learnerSlot where text == "readonly": Self.lastLearnerSlot
         case .learnerSlot where text == "queue": Self.learnerQueue
+        case .stray where text == "votes": Self.votesInStray
+        case .stray where text == "works": Self.strayBesideLeader
         case .notSeeded where !text.isEmpty: Self.cannotStart
         case .alreadyMember where text == "address": Self.addressTaken
         case .superseded where !text.isEmpty: Self.supersededBy

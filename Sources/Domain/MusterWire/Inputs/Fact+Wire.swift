@@ -156,5 +156,8 @@ extension CommandFailure: WireObject {
         try field("code", &code, "Why it was not carried out.")
         try field("retryable", &retryable, "Whether the same command may succeed later.")
         try field("leaderHint", &leaderHint, "For notLeader: the leader that the agent knows.")
+        try field(
+            "harms", &harms, since: 8, default: [],
+            "If the engine's own check has refused: what the command would have done.")
     }
 }

@@ -131,7 +131,8 @@ package struct RequestOutcome: ResultObject {
         }
         guard let evidence else { return }
         if let refusal, word == .rejected {
-            let asked = Advice(request.action, overrides: request.overrides, to: "")
+            var asked = Advice(request.action, overrides: request.overrides, to: "")
+            asked.riskedGroups = request.riskedGroups
             advice = state.advice(on: refusal, to: asked, evidence: evidence, at: moment)
         }
         if let node = request.action.node {

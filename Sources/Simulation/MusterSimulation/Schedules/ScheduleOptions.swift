@@ -57,6 +57,8 @@ package struct ScheduleOptions: Sendable {
     var statesServerStart = false
     /// Whether the engine places streams on the members of the first group.
     var hasStreams = false
+    /// Whether people create streams all the time, and the engine vetoes the removal of their last copies.
+    var hasNewStreams = false
     /// Whether nodes start with earlier disks, snapshots and empty disks.
     var hasReturningDisks = false
     /// Whether servers fail on a disk that was set back.
@@ -130,7 +132,7 @@ package struct ScheduleOptions: Sendable {
             parts.append("without \(missing.values.map(\.rawValue).joined(separator: " "))")
         }
         if capabilities.votesOnStart { parts.append("votesOnStart") }
-        if hasStreams { parts.append("streams") }
+        if hasStreams { parts.append(hasNewStreams ? "new streams" : "streams") }
         if stoppingOperators > 0 { parts.append("\(stoppingOperators) operators stop nodes") }
         if statesServerStart { parts.append("serverStart") }
         if failsOnShortLog { parts.append("servers fail on short logs") }

@@ -38,6 +38,19 @@ struct SimulatedStreams {
         }
     }
 
+    /// Creates a stream with one copy on that disk.
+    mutating func createSingle(on node: NodeID, _ store: StoreID, at now: Timestamp) {
+        var stream = Stream(name: "new\(all.count)", wanted: 1)
+        stream.copies[node] = Copy(store: store, since: now, lag: .zero)
+        all.append(stream)
+    }
+
+    /// What the engine's own check says before that disk leaves. It knows only where the copies are placed.
+    func check(removalOf node: NodeID, _ store: StoreID) -> EngineCheck {
+        let lost = all.filter { $0.copies.keys == [node] && $0.copies[node]?.store == store }
+        return .answered(lost.map { Harm(.loss, kind: "stream", names: [$0.name]) })
+    }
+
     /// Somebody asks for another number of copies.
     mutating func want(_ count: Int, ofStream index: Int) { all[index].wanted = count }
 
@@ -100,5 +113,6 @@ extension ScheduleOptions {
         if dice.happens(perMille: 500) { return }
         faults = [.nodeCrash, .diskLost, .diskLost, .agentCrash, .managerCrash, .partition]
         faultInterval = .milliseconds(dice.one(of: [4000, 10_000]))
+        hasNewStreams = dice.happens(perMille: 500)
     }
 }

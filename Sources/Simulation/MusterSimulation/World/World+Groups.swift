@@ -183,7 +183,9 @@ extension World: SimulatedEngine {
             throw violation(.noCommandTwice, "\(work.id) is for another start")
         }
         coverage.commands[command.action.name, default: 0] += 1
-        if let outcome = outcomeOnStray(work, index) ?? rejection(of: command) {
+        if let outcome = outcomeOnStray(work, index) ?? rejection(of: command)
+            ?? veto(against: command)
+        {
             return end(work, index, outcome)
         }
         if case .startMember = command.action, let group = command.group {
@@ -195,7 +197,7 @@ extension World: SimulatedEngine {
             let deletions = histories.deletions[copy.group]
             goOn(index, .copy(copy, deletions: deletions), in: dice.time(200, 600))
         case .proposed(let change):
-            try judgeCopies(takenBy: command)
+            if options.hasStreams { try demand(copyJudge.breach(by: command, in: copyScene)) }
             let group = command.group?.text ?? ""
             tell("\(command.action) of \(command.node) is written in \(group)")
             let until = now + .milliseconds(3000)

@@ -4,13 +4,11 @@ internal import MusterFleet
 internal import MusterModel
 internal import MusterTesting
 
-// The people who use `SimulatedStreams`, and the judge of what happens to the copies.
+// The people who use `SimulatedStreams`.
 
 extension World {
     /// The Raft group whose members hold the streams.
     private static let hostGroup = GroupID(unchecked: "g1")
-    /// How long a report about a copy may take to reach a manager's command, without faults.
-    private static let reportDelay = Duration.seconds(6)
 
     private var hosts: SortedMap<NodeID, StoreID> {
         var found = SortedMap<NodeID, StoreID>()
@@ -53,6 +51,11 @@ extension World {
     mutating func useStreams() {
         if isCalm { return }
         add(.streamUser, in: dice.time(1000, 6000))
+        if options.hasNewStreams, dice.happens(perMille: 300), !runningHosts.isEmpty,
+            case let node = dice.one(of: runningHosts), let store = hosts[node]
+        {
+            streams.createSingle(on: node, store, at: now)
+        }
         let members = hosts.keys
         let others = nodes.map(\.identity.node).filter { !members.contains($0) }
         let risked = dice.happens(perMille: 150) ? [dice.one(of: streams.all).name] : []
@@ -67,50 +70,15 @@ extension World {
         }
     }
 
-    // MARK: The judge
-
-    /// - Throws: if the command makes the engine drop a copy that its stream cannot do without, and no person
-    ///   has named that stream.
-    func judgeCopies(takenBy command: Command) throws {
-        guard command.action == .removeMember, command.group == Self.hostGroup else { return }
-        let node = command.node
-        for stream in streams.all
-        where stream.holders.contains(node) && stream.copies[node]?.store == command.store {
-            if command.risks.covers(Harm(.loss, kind: "stream", names: [stream.name])) { continue }
-            if stream.holders == [node], reportedStreams.contains(stream.name) {
-                throw violation(
-                    .lastCopiesStay, "\(node) leaves with the last copy of \(stream.name)")
-            }
-            if let target = longFilledCopy(of: stream, besides: node) {
-                throw violation(
-                    .copiesAreMadeUp, "\(node) leaves while \(target) is filling \(stream.name)")
-            }
-        }
+    /// The failure of a command that the engine forbids; nil if it does not.
+    func veto(against command: Command) -> CommandOutcome? {
+        guard options.hasNewStreams, command.action == .removeMember else { return nil }
+        return .veto(by: streams.check(removalOf: command.node, command.store), of: command)
     }
 
-    /// Notes which streams Muster has been told of, and judges the end of removals and replacements.
-    mutating func noteCopies(_ event: Event, before: ClusterState) {
-        guard options.hasStreams else { return }
-        if case .node(.inventoryChanged(_, let inventory)) = event {
-            reportedStreams.formUnion(inventory.protected.flatMap(\.names))
-        }
-        guard case .node(.removed(let node, let store, _)) = event, before.tombstones[store] == nil,
-            before.changes[node]?.requests.isEmpty == false
-        else { return }
-        for stream in streams.all {
-            guard let target = longFilledCopy(of: stream, besides: node) else { continue }
-            earlyEnd = Breach(
-                .copiesAreMadeUp, "\(node) is removed while \(target) is filling \(stream.name)")
-        }
-    }
-
-    /// A node that stays, and has been filling a copy for so long that Muster must know; nil if none has.
-    private func longFilledCopy(of stream: SimulatedStreams.Stream, besides node: NodeID) -> NodeID?
-    {
-        guard options.faults.isEmpty, stream.holders.count < stream.wanted else { return nil }
-        return stream.copies.first { target, copy in
-            target != node && copy.lag > .zero && now - copy.since > Self.reportDelay
-                && state.changes[target]?.kind.takesOut != true && hosts[target] == copy.store
-        }?.key
+    /// What the judge of the copies sees now.
+    var copyScene: CopyJudge.Scene {
+        CopyJudge.Scene(
+            streams: streams.all, hosts: hosts, state: state, options: options, now: now)
     }
 }

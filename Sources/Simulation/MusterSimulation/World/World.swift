@@ -76,10 +76,7 @@ package struct World {
     var operators: [StoppingOperator] = []
     var outages = Outages()
     var streams = SimulatedStreams()
-    /// The streams that an agent's report has brought into the journal.
-    var reportedStreams: Set<String> = []
-    /// A change that has ended while the engine was still making up its copies.
-    var earlyEnd: Breach?
+    var copyJudge = CopyJudge()
     /// The policy that people want.
     private(set) var wantedPolicy = PolicyPatch()
     var settledSince: Timestamp?
@@ -227,7 +224,7 @@ package struct World {
             step += 1
             try await happen(event)
             witness?(reference.count, groups)
-            try demand(breach ?? earlyEnd ?? condition?(coverage))
+            try demand(breach ?? copyJudge.earlyEnd ?? condition?(coverage))
             if step % 200 == 0 {
                 try compareStates()
                 try demand(deadlock)
@@ -304,7 +301,9 @@ package struct World {
                 narrate(EventNotation.line(event))
                 noteGivenUp(event, before: reference.states[sequence])
                 noteWithdrawal(event)
-                noteCopies(event, before: reference.states[sequence])
+                if options.hasStreams {
+                    copyJudge.note(event, before: reference.states[sequence], in: copyScene)
+                }
                 noteRepair(event, before: reference.states[sequence])
             }
         }
