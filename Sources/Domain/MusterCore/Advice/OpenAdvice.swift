@@ -88,7 +88,8 @@ extension ClusterState {
     /// empty one now; nil if there is none.
     package func groupOnUnknownDisk(of node: NodeID) -> GroupID? {
         guard let known = nodes[node], known.blank, known.groups.isEmpty, known.liveness == .up,
-            holder(of: node) == nil
+            holder(of: node) == nil,
+            !seats.all.contains(where: { $0.node == node && $0.step.added })
         else { return nil }
         return groups.first { $0.value.member(node).map { $0.store == nil } ?? false }?.key
     }

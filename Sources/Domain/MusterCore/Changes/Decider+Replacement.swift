@@ -65,7 +65,7 @@ extension Decider {
         }
         // A node with data leaves all its groups, and comes in again when that disk is cleared.
         let isRemoved = tombstones[known.identity.store] != nil
-        let clears = name == node && (!known.blank || isRemoved)
+        let clears = name == node && (!cluster.isStillBlank(known) || isRemoved)
         if clears { store = known.identity.store }
         let votes = cluster.groups(of: node).filter { group in
             // No member leaves a group in which the node already votes with its new disk.
@@ -183,7 +183,7 @@ extension Decider {
             return .tombstoned(name, tombstone.reason.rawValue)
         }
         if let conflict = known.conflict { return conflict }
-        if isInPlace { return known.blank ? nil : reasonToKeepData(of: known) }
+        if isInPlace { return cluster.isStillBlank(known) ? nil : reasonToKeepData(of: known) }
         if let refusal = inadmissible(known) { return refusal }
         let wanted = cluster.groups(of: node)
         if let group = wanted.first(where: { cluster.isVoter(name, in: $0) }) {

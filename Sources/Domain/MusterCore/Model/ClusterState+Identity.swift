@@ -42,6 +42,12 @@ extension ClusterState {
         known.blank ? boundElsewhere(known.identity) != nil : isShort(known)
     }
 
+    /// Whether the node has started without data, and has got none as a member since.
+    func isStillBlank(_ known: NodeState) -> Bool {
+        known.blank
+            && !(known.groups.contains { $0.applied != nil } && isMemberAnywhere(known.identity))
+    }
+
     /// Whether the node is a member whose store lost acknowledged entries.
     func isShort(_ known: NodeState) -> Bool {
         known.regressed != nil && tombstones[known.identity.store] == nil
@@ -51,7 +57,7 @@ extension ClusterState {
     /// Whether the node has data with which it cannot be a member: the disk has lost entries, a group has
     /// the node on another disk, or the server does not work.
     func hasUselessData(_ known: NodeState) -> Bool {
-        if known.blank { return false }
+        if isStillBlank(known) { return false }
         return isShort(known) || boundElsewhere(known.identity) != nil
             || tombstones[known.identity.store] != nil
             || known.problems.contains(where: \.code.isAgainstServer)

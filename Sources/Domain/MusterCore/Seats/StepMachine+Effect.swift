@@ -107,7 +107,19 @@ extension StepMachine {
     func done() -> Events {
         let next = SeatPlan(seat, context, isStepDone: true).next
         let event = Event.step(.done(node, group, step.name, next: next == .done ? nil : next))
-        return Events(event).then(group.map { desiredAfter(step.name, $0) } ?? [])
+        return Events(event).then(group.map { desiredAfter(step.name, $0) + listing(of: $0) } ?? [])
+    }
+
+    /// A node that has caught up has the group on its disk. A service need not announce that again.
+    private func listing(of group: GroupID) -> [Event] {
+        guard step.name == .catchUp, let known = cluster.nodes[node], known.identity.store == store,
+            known.listed(group) == nil
+        else { return [] }
+        let applied = context.seen.own(node)?.applied ?? context.view(of: node)?.match
+        let listed = ListedGroups(
+            capabilities: decider.capabilities(of: group),
+            groups: [.init(group: group, applied: applied)])
+        return [.node(.groupsAdded(known.identity, version: known.groupsVersion, listed))]
     }
 
     /// Rule 4.3: joins and promotions raise the wanted number of voters. Removals and demotions by
