@@ -46,7 +46,8 @@ let interfaces = [
     module("Interfaces/MusterViews", rules, ["MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
     module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
-    module("Interfaces/MusterGateway", rules, ["MusterRemote", "MusterAgent", "MusterHTTP"]),
+    module(
+        "Interfaces/MusterGateway", rules, ["MusterRemote", "MusterAgent", "MusterHTTP", "CZlib"]),
     module(
         "Interfaces/MusterConsole", ["MusterHTTP", "CConsoleFiles"],
         exclude: ["Page", "CConsoleFiles"]),
@@ -87,6 +88,7 @@ let support = [
     systemLibrary("CLibcurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
     systemLibrary("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
     systemLibrary("CZstd", pkgConfig: "libzstd", apt: "libzstd-dev"),
+    systemLibrary("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     systemLibrary("CLibmicrohttpd", pkgConfig: "libmicrohttpd", apt: "libmicrohttpd-dev"),
 ]
 

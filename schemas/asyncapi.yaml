@@ -832,7 +832,7 @@ components:
     prepareNode:
       name: muster.prepareNode.v1
       title: prepareNode
-      summary: "Clear the store."
+      summary: "Stop the server and clear its data, unless the node is a member."
       traits:
         - "$ref": "#/components/messageTraits/cloudEvent"
         - "$ref": "#/components/messageTraits/clusterKey"

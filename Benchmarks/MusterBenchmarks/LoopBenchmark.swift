@@ -226,7 +226,7 @@ private struct LoopWorld {
             case .stopReading(let partition): reading.remove(partition.topic)
             case .say(let remark) where remark.level == .error || remark.level == .warning:
                 throw BenchmarkFailure(remark.text)
-            case .say, .check, .ended: break
+            case .say, .check, .askInputEnds, .ended: break
             case .restart(let reason), .halt(let reason):
                 throw BenchmarkFailure(reason)
             }

@@ -127,7 +127,7 @@ import Testing
         async throws
     {
         var world = try await world()
-        (world.managers, world.getsHeartbeatEnds) = ([nil, nil], true)
+        (world.managers, world.getsEnds) = ([nil, nil], true)
         try await world.begin(0)
         try world.tell(0, [.assigned([0, 1])])
         let other = TopicPartition(.heartbeats, 1 - world.home(0).partition)

@@ -44,7 +44,7 @@ struct JournalWorld {
     var leaderless: Set<TopicPartition> = []
     /// Whether managers begin with the latest heartbeats only, as with a real log.
     var readsOnlyRecent = false
-    var getsHeartbeatEnds = false
+    var getsEnds = false
     var windowMax = 4
     var queueMax = 20_000
     var recordBytesMax = JournalRecord.bytesMax
@@ -111,7 +111,7 @@ struct JournalWorld {
         var settings = ManagerSettings(identity: identity)
         settings.windowMax = windowMax
         settings.queueMax = queueMax
-        settings.getsHeartbeatEnds = getsHeartbeatEnds
+        settings.getsEnds = getsEnds
         settings.recordBytesMax = recordBytesMax
         settings.turnMax = turnMax
         settings.snapshotEvery = 8
@@ -169,6 +169,8 @@ struct JournalWorld {
             manager.since[partition] = since
         case .read(let partition, let offset): manager.reads[partition] = offset
         case .stopReading(let partition): manager.reads[partition] = nil
+        // No transaction hides inputs here, so the loop does not ask.
+        case .askInputEnds: break
         case .check(let position, let hash):
             let value = log.record(at: position)?.value ?? []
             if SHA256.hash(of: value) != hash { throw violation("a check finds another record") }

@@ -95,13 +95,33 @@ struct CloudEventTests {
 
     @Test(arguments: [
         "application/json", "Application/JSON", "application/json;charset=utf-8",
-        "application/json ; CharSet=UTF-8", " application/json ",
+        "application/json ; CharSet=UTF-8", " application/json ", "text/json",
+        "application/vnd.muster+json", #"application/json; charset="UTF-8""#, "application/json;",
+        #"application/json; note="a;charset=latin1"; v=1"#, #""application/json""#,
     ])
-    func `the JSON content type is accepted in any case and with the charset UTF-8`(type: String)
+    func `each type of JSON is accepted in any case and with any parameters`(type: String)
         throws
     {
         let headers = Self.binary.dropLast() + [Self.header("content-type", type)]
         #expect(try read(Array(headers), Array(#"{"node":"n1"}"#.utf8)).1 == "n1")
+    }
+
+    @Test func `data in base64 is read`() throws {
+        let data = Base64.text(of: Array(#"{"node":"n1"}"#.utf8))
+        let event =
+            #"{"specversion":"1.0","id":"1","source":"s","type":"t","data_base64":"\#(data)"}"#
+        #expect(try read(Self.structured, Array(event.utf8)).1 == "n1")
+    }
+
+    @Test func `quotes around all headers are removed, and those of an id alone stay`() throws {
+        let data = Array(#"{"node":"n1"}"#.utf8)
+        func headers(version: String) -> [Header] {
+            [("specversion", version), ("id", #""a\"b""#), ("source", "s"), ("type", #""t""#)]
+                .map { Self.header("ce_" + $0, $1) }
+        }
+        let quoted = try read(headers(version: #""1.0""#), data).0
+        #expect(quoted.id == #"a"b"# && quoted.type == "t")
+        #expect(try read(headers(version: "1.0"), data).0.id == #""a\"b""#)
     }
 
     @Test func `binary and structured events are recognized without their content type`() throws {
@@ -118,7 +138,7 @@ struct CloudEventTests {
 
     @Test(arguments: [
         "", "text/plain", "application/avro", "application/json;charset=latin1",
-        "application/json; charset=utf-8; a=b", "application/json;", "application/json;v=1",
+        "application/json; a=b; charset=utf-16", "application/jsonl", "/json",
         "application/cloudevents+avro", "application/cloudevents", "json",
         "application/cloudevents+json;charset=utf-16",
     ])
@@ -204,8 +224,16 @@ struct CloudEventTests {
         ),
         (#"{"specversion":"1.0","id":"1","source":"s","type":"t"}"#, "/data", "is missing"),
         (
-            #"{"specversion":"1.0","id":"1","source":"s","type":"t","data_base64":"e30="}"#,
+            #"{"specversion":"1.0","id":"1","source":"s","type":"t","data_base64":"e30"}"#,
             "/data_base64", "base64"
+        ),
+        (
+            #"{"specversion":"1.0","id":"1","source":"s","type":"t","data_base64":"ew=="}"#,
+            "/data_base64", "in the decoded data"
+        ),
+        (
+            #"{"specversion":"1.0","id":"1","source":"s","type":"t","data_base64":"e30=","data":{}}"#,
+            "/data_base64", "either"
         ),
         (
             #"{"specversion":"1.0","id":"1","source":"s","type":"t","#
@@ -278,7 +306,7 @@ struct CloudEventTests {
         // there.
         try JSONReader().read(kept, .exact) { root throws(JSONReadError) in
             #expect(try CloudEvent(reading: root) == expected)
-            #expect(try CloudEvent.structuredData(of: root).found == "an object")
+            #expect(try CloudEvent.withData(of: root) { $0.found } == "an object")
         }
     }
 

@@ -28,6 +28,14 @@ groups:
         annotations:
           summary: "A setting of Muster's topics puts its records at risk."
           runbook_url: file:///usr/share/muster/alerts.md#musterlogunsafe
+      - alert: MusterDecisionsSuspended
+        expr: muster_log_suspended == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Muster decides nothing, because its log is not whole, visible and owned."
+          runbook_url: file:///usr/share/muster/alerts.md#musterdecisionssuspended
       - alert: MusterNoManager
         expr: muster_managers == 0 or muster_inputs_waiting_seconds > 30
         for: 1m

@@ -378,7 +378,8 @@ extension JournalReader.Failure: CustomStringConvertible {
         switch self {
         case .noHeader(let partition):
             "journal partition \(partition) has no header before its decisions: its start is gone or "
-                + "it is no journal; restore the topic, or use another log"
+                + "it is no journal; add its later decisions to a backup that has the start, with "
+                + "`muster backup FILE`, and restore that to a new log"
         case .lost(let partition):
             "journal partition \(partition) is empty, but the topics beside it hold what was decided "
                 + "from it: it was deleted or made anew; restore it from a copy with `muster restore FILE`, or "

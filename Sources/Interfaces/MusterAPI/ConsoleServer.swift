@@ -20,6 +20,7 @@ package struct ConsoleServer: Sendable {
     private let cache: AnswerCache
     private let process: ProcessMetrics
     private let counts = RequestCounts()
+    private let suspension = SuspensionWatch()
     /// The description of the API. It never changes while the server runs.
     private let description: HTTPResponse
 
@@ -58,6 +59,7 @@ package struct ConsoleServer: Sendable {
                 begin()
                 await server.run()
             },
+            Service("judgement") { await suspension.run(on: log) },
             Service("beat") { await beat() },
             Service("survey") { await log.survey.run(on: log) },
         ]
@@ -233,7 +235,7 @@ package struct ConsoleServer: Sendable {
         case .listening: .readiness(false, isVerbose, "the newest heartbeats are being read")
         case .following:
             gateway?.trouble.map { .readiness(false, isVerbose, $0) }
-                ?? .readiness(true, isVerbose, "the projection is up to date")
+                ?? suspension.readiness(isVerbose: isVerbose)
         case .failing(let error, let since):
             .readiness(false, isVerbose, "since \(Messages.moment(since)): \(error.message.text)")
         }

@@ -11,6 +11,8 @@ package final class MonitoringServer: Sendable {
     private let process: ProcessMetrics
     private let write: @Sendable (inout MetricsPage) -> Void
     private let isReady = Mutex(false)
+    /// Why the process decides nothing; nil if it does.
+    private let suspension = Mutex<String?>(nil)
     /// When the log answered last; nil if it is not watched.
     private let answered = Mutex<ContinuousClock.Instant?>(nil)
 
@@ -63,6 +65,9 @@ package final class MonitoringServer: Sendable {
         call.supervisor?.tell(.ready)
     }
 
+    /// Reports why the work is suspended; nil: it goes on.
+    package func setSuspended(because reason: String?) { suspension.withLock { $0 = reason } }
+
     /// Asks the log every few seconds until the task is cancelled.
     private func watch(_ log: any EventLog) async {
         answered.withLock { $0 = .now }
@@ -77,12 +82,13 @@ package final class MonitoringServer: Sendable {
     private func answer(_ request: HTTPRequest) -> HTTPResponse {
         let silence = answered.withLock { $0 }.map { .now - $0 } ?? Duration.zero
         let hasBegun = isReady.withLock { $0 }
-        let isReady = hasBegun && silence <= Self.silenceMax
+        let suspended = suspension.withLock { $0 }
+        let isReady = hasBegun && silence <= Self.silenceMax && suspended == nil
         switch router.route(request) {
         case .answer(let response): return response
         case .readiness(let isVerbose):
             let silent = hasBegun ? "the log does not answer" : "the log has not answered yet"
-            return .readiness(isReady, isVerbose, isReady ? "at work" : silent)
+            return .readiness(isReady, isVerbose, isReady ? "at work" : suspended ?? silent)
         case .metrics:
             var page = MetricsPage()
             process.write(to: &page)

@@ -3,8 +3,8 @@ import MusterHTTP
 import MusterJournal
 import MusterLog
 import MusterLogChoice
+import MusterManager
 import MusterModel
-import MusterReading
 import MusterRuntime
 import MusterViews
 import Synchronization
@@ -49,6 +49,9 @@ extension SharedLog {
         page.add(
             "muster_log_unsafe_settings", .gauge, "Settings of topics that put records at risk.",
             status["unsafeSettings"].amount)
+        let findings = status["logFindings"]?.elements ?? []
+        LogFindingMetrics(findings: findings.map { ($0["aspect"].word, $0["weight"].word) })
+            .write(to: &page)
         // If the log does not answer, the metric is omitted.
         let now = Timestamp(milliseconds: SystemClock.wallMilliseconds())
         guard let reader = try? log(for: .read) else { return }

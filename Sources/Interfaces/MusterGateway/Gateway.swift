@@ -51,7 +51,11 @@ package final class Gateway: Sendable {
         return .direct { [keeper] request, respond in
             do throws(HTTPResponse) {
                 try keeper.charge(grant, Allowance.cost(ofBytes: request.body.count))
-                let events = try PostedEvents(request)
+                let content = try ContentCoding.content(of: request, upTo: LogQuestion.bytesMax) {
+                    count throws(HTTPResponse) in
+                    try keeper.charge(grant, Allowance.cost(ofBytes: count))
+                }
+                let events = try PostedEvents(request, content: content)
                 try keeper.charge(grant, events.all.count)
                 try events.publish(as: grant, to: source, respond)
             } catch {

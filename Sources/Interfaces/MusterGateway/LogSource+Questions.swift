@@ -117,7 +117,9 @@ extension LogSource {
         let (place, since) = (position.partition, max(.zero, question.since))
         var answer = LogAnswer.zero
         switch operation {
-        case .facts, .append: (answer.facts, answer.holder) = (facts, rights.holder)
+        case .facts, .append:
+            (answer.facts, answer.holder) = (facts, rights.holder)
+            answer.isFull = try await log.isFull()
         case .topics: answer.topics = try await log.describeTopics()
         case .report: answer.report = try await log.inspect()
         case .range: answer.range = OffsetRange(try await log.range(of: place))

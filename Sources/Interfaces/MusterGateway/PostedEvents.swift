@@ -12,9 +12,10 @@ struct PostedEvents: Sendable {
     /// Where an event goes whose type has several topics; nil: to the first.
     private let topic: Topic?
 
+    /// - Parameter content: the body, without its content coding.
     /// - Throws: the answer with what is wrong with the first bad event.
-    init(_ request: HTTPRequest) throws(HTTPResponse) {
-        let type = request.header("content-type").map { MediaType($0) }
+    init(_ request: HTTPRequest, content: [UInt8]) throws(HTTPResponse) {
+        let type = request.header("content-type").map { MediaType(QuotedString.content(of: $0)) }
         guard type != .other else {
             throw .problem(
                 415,
@@ -26,11 +27,11 @@ struct PostedEvents: Sendable {
         guard request.query.isEmpty || request.query.map(\.name) == ["topic"] && topic != nil else {
             throw .problem(400, "the only parameter is topic, for example topic=heartbeats")
         }
-        guard isBatch || request.body.count <= CloudEvent.inputBytesMax else {
-            throw Self.response(to: .tooLarge(bytes: request.body.count))
+        guard isBatch || content.count <= CloudEvent.inputBytesMax else {
+            throw Self.response(to: .tooLarge(bytes: content.count))
         }
         do {
-            let body = SavedText.utf8(request.body)
+            let body = SavedText.utf8(content)
             all = isBatch ? try batch(in: body) : [try single(in: body, request.headers)]
         } catch {
             throw .problem(400, "\(error)".replacing("the header ce_", with: "the header ce-"))
@@ -95,7 +96,8 @@ struct PostedEvents: Sendable {
             }
             guard field.name.hasPrefix("ce-") else { return nil }
             // The binding asks for escapes, but some libraries send a percent sign as it is.
-            let value = HTTPTarget.decode(field.value[...]) ?? field.value
+            let plain = QuotedString.content(of: field.value)
+            let value = HTTPTarget.decode(plain[...]) ?? plain
             return Header(
                 name: Array("ce_\(field.name.dropFirst(3))".utf8), value: Array(value.utf8))
         }
@@ -107,9 +109,11 @@ struct PostedEvents: Sendable {
             var found: [InputReader.Incoming] = []
             for value in try root.array().prefix(LogQuestion.recordsMax + 1) {
                 do throws(JSONReadError) {
+                    let event = try CloudEvent(reading: value)
                     found.append(
-                        try incoming(
-                            CloudEvent(reading: value), CloudEvent.structuredData(of: value)))
+                        try CloudEvent.withData(of: value) { data throws(JSONReadError) in
+                            try incoming(event, data)
+                        })
                 } catch  where error.pointer == "/type" {
                     throw JSONReadError(sentence: error.sentence, pointer: value.pointer + "/type")
                 } catch {

@@ -114,6 +114,10 @@ package final class KafkaLog: EventLog {
         try await ask { query throws(LogError) in try query.create(topics) }
     }
 
+    package func takeOver(_ topics: [TopicSettings]) async throws(LogError) {
+        try await ask { query throws(LogError) in try query.takeOver(topics) }
+    }
+
     /// Asks the brokers for the topics and all their settings that matter to Muster.
     package func inspect() async throws(LogError) -> LogReport {
         try await ask { query throws(LogError) in try query.inspect() }

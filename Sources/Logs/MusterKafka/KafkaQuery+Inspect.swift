@@ -28,7 +28,9 @@ extension KafkaQuery {
             findings += values.map { Self.findings(topic, $0) } ?? [Self.hidden(topic)]
             findings += omissions(of: topic, values ?? [:])
         }
-        findings += LogReport.missing(of: details)
+        findings += try LogReport.missing(of: details).map { missing throws(LogError) in
+            try isForbidden(client.name(of: missing.topic)) ? Self.unseen(missing.topic) : missing
+        }
         let order = LogReport.Severity.allCases
         let sorted = order.flatMap { severity in findings.filter { $0.severity == severity } }
         return LogReport(brokers: brokers, topics: details, findings: sorted)
@@ -70,6 +72,14 @@ extension KafkaQuery {
     }
 
     // MARK: Settings
+
+    /// The brokers do not tell such a user whether the topic exists.
+    private static func unseen(_ topic: Topic) -> LogReport.Finding {
+        .init(
+            topic, .unchecked, found: "a name that this user may not see",
+            wanted: "the permission Describe",
+            cost: "nothing is known of it; let an administrator run `muster topics check`")
+    }
 
     private static func hidden(_ topic: Topic) -> LogReport.Finding {
         .init(
@@ -154,7 +164,14 @@ extension KafkaQuery {
             let compacted = Condition(
                 name: "cleanup.policy", isMet: { $0.contains("compact") }, wanted: "compact",
                 cost: "the newest record of a key can be deleted, or old records are never deleted")
-            return topic == .snapshots ? [compacted, room] : [compacted]
+            // Earlier releases have started with this, so it does not block a manager.
+            let lasting = Condition(
+                name: "cleanup.policy",
+                isMet: { !($0.contains("compact") && $0.contains("delete")) },
+                wanted: "compact",
+                cost: "retention deletes the newest record of a key, until the topic is empty",
+                severity: .advice)
+            return topic == .snapshots ? [compacted, lasting, room] : [compacted, lasting]
         case .commands:
             return [kept(hours: 24, cost: "an agent that was stopped for longer misses commands")]
         case .quarantine:

@@ -14,13 +14,47 @@ extension KafkaQuery {
             known.contains { $0.topic == settings.topic && $0.cleanup != settings.cleanup }
         }
         if !absent.isEmpty { try create(absent: absent) }
-        if !changed.isEmpty { try alter(changed) }
+        if !changed.isEmpty { try alter(changed, keepsOwn: true) }
         // Another process may create topics at the same time. Wait until all of them are usable.
         let deadline = ContinuousClock.now + options.timeout * 3
         for settings in wanted {
             for partition in 0..<settings.partitions {
                 try waitForLeader(of: TopicPartition(settings.topic, partition), until: deadline)
             }
+        }
+    }
+
+    /// See `EventLog.takeOver`.
+    func takeOver(_ wanted: [TopicSettings]) throws(LogError) {
+        let counts = try partitionCounts()
+        try grow(wanted.filter { counts[$0.topic] ?? 0 < $0.partitions })
+        try alter(wanted, keepsOwn: false)
+        let deadline = ContinuousClock.now + options.timeout * 3
+        for settings in wanted {
+            try waitForLeader(
+                of: TopicPartition(settings.topic, settings.partitions - 1), until: deadline)
+        }
+    }
+
+    /// Adds partitions, until the topics have as many as these settings.
+    private func grow(_ wanted: [TopicSettings]) throws(LogError) {
+        if wanted.isEmpty { return }
+        var buffer = [CChar](repeating: 0, count: 256)
+        var requests: [OpaquePointer?] = wanted.map { settings in
+            rd_kafka_NewPartitions_new(
+                client.name(of: settings.topic), Int(settings.partitions), &buffer, buffer.count)
+        }
+        defer { for request in requests { rd_kafka_NewPartitions_destroy(request) } }
+        try run(
+            RD_KAFKA_ADMIN_OP_CREATEPARTITIONS,
+            { rd_kafka_CreatePartitions(client.handle, &requests, requests.count, $0, $1) },
+            {
+                rd_kafka_CreatePartitions_result_topics(
+                    rd_kafka_event_CreatePartitions_result($0), &$1)
+            }
+        ) { result throws(LogError) in
+            let code = rd_kafka_topic_result_error(result)
+            if code != RD_KAFKA_RESP_ERR_NO_ERROR { throw client.error(code) }
         }
     }
 
@@ -46,10 +80,12 @@ extension KafkaQuery {
     /// librdkafka before 2.2 has no incremental change. Its request resets every setting that it
     /// does not contain to the broker's default. Therefore the request repeats all settings that
     /// were set for the topic.
-    private func alter(_ changed: [TopicSettings]) throws(LogError) {
+    ///
+    /// - Parameter keepsOwn: false: all settings become those of a new topic.
+    private func alter(_ changed: [TopicSettings], keepsOwn: Bool) throws(LogError) {
         var resources: [OpaquePointer?] = []
         defer { for resource in resources { rd_kafka_ConfigResource_destroy(resource) } }
-        let own = try configurations(of: changed.map(\.topic), isOwnOnly: true)
+        let own = keepsOwn ? try configurations(of: changed.map(\.topic), isOwnOnly: true) : []
         for settings in changed {
             let resource = rd_kafka_ConfigResource_new(
                 RD_KAFKA_RESOURCE_TOPIC, client.name(of: settings.topic))
@@ -79,7 +115,13 @@ extension KafkaQuery {
         let deadline = ContinuousClock.now + options.timeout
         while ContinuousClock.now < deadline {
             let found = try describe()
-            if wanted.allSatisfy(found.contains) { return }
+            let isSeen = wanted.allSatisfy { settings in
+                found.contains {
+                    $0.topic == settings.topic && $0.cleanup == settings.cleanup
+                        && $0.partitions >= settings.partitions
+                }
+            }
+            if isSeen { return }
             usleep(20_000)
         }
         throw .unavailable(

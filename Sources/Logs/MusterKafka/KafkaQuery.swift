@@ -70,7 +70,7 @@ final class KafkaQuery: Sendable {
     }
 
     /// Whether this user may not see the topic with this name; nil: any topic.
-    private func isForbidden(_ name: String? = nil) throws(LogError) -> Bool {
+    func isForbidden(_ name: String? = nil) throws(LogError) -> Bool {
         try metadata { found in
             UnsafeBufferPointer(start: found.topics, count: Int(found.topic_cnt)).contains {
                 $0.err == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED

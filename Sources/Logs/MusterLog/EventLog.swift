@@ -60,6 +60,13 @@ package protocol EventLog: AnyObject, Sendable {
     func heldBack(_ partition: TopicPartition, since moment: Timestamp)
         async throws(LogError) -> Range<Offset>?
 
+    /// Whether the disk of the log has no room for further records, as far as the backend can tell.
+    func isFull() async throws(LogError) -> Bool
+
+    /// Gives existing topics these settings and at least so many partitions. It is for topics that the
+    /// brokers have created for a publisher, with their own defaults.
+    func takeOver(_ topics: [TopicSettings]) async throws(LogError)
+
     /// Creates the topics that do not exist. If the retention of an existing topic differs, it is
     /// changed.
     ///
@@ -107,6 +114,11 @@ extension EventLog {
     {
         nil
     }
+
+    package func isFull() async throws(LogError) -> Bool { false }
+
+    /// The default for backends in which only Muster creates topics.
+    package func takeOver(_ topics: [TopicSettings]) async throws(LogError) {}
 
     package var generation: Hash? { nil }
 

@@ -59,9 +59,11 @@ package struct LogReport: Sendable {
     package enum Severity: String, Hashable, Sendable, CaseIterable {
         /// No manager starts with this log.
         case blocking
+        /// Managers run, but decide nothing while it lasts.
+        case suspending
         /// The topic does not exist. A manager creates it when it starts.
         case missing
-        /// The settings of the topic are hidden from this user. A manager starts nevertheless.
+        /// The topic or its settings are hidden from this user. That is no fault of the log.
         case unchecked
         /// The log works, but with a disadvantage.
         case advice

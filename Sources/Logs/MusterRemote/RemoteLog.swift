@@ -70,6 +70,8 @@ package final class RemoteLog: EventLog {
         try required(await ask(.report).report)
     }
 
+    package func isFull() async throws(LogError) -> Bool { try await ask(.facts).isFull }
+
     /// As the server has seen them within the last seconds.
     package func partitionCounts() async throws(LogError) -> [Topic: Int32] {
         try required(await ask(.facts).facts).counts

@@ -1,4 +1,5 @@
 import Dispatch
+import Glibc
 package import MusterLog
 package import MusterModel
 import MusterRuntime
@@ -115,6 +116,13 @@ package final class SQLiteLog: EventLog {
 
     package func describeTopics() async throws(LogError) -> [TopicSettings] {
         try await ask { table throws(LogError) in try table.topics() }
+    }
+
+    /// With less than a megabyte, SQLite may be unable to extend its files.
+    package func isFull() -> Bool {
+        var disk = statvfs()
+        return statvfs(file.path, &disk) == 0
+            && UInt64(disk.f_bavail) * UInt64(disk.f_frsize) < 1 << 20
     }
 
     package var library: String { "SQLite \(Database.version)" }

@@ -177,7 +177,7 @@ struct ReplayedManager {
             answers.append(.began(beginning(ask, partition)))
         case .halt(let reason), .restart(let reason):
             trouble = reason
-        case .read, .stopReading, .check, .say, .ended:
+        case .read, .stopReading, .check, .say, .ended, .askInputEnds:
             break
         }
     }

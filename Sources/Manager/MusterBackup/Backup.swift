@@ -34,15 +34,13 @@ package struct Backup {
         _ log: any EventLog, to path: String, withInputs: Bool, now: Timestamp,
         progress: (UInt64, UInt64) -> Void
     ) async throws -> Summary {
-        guard let header = try await JournalHeaders(of: log).header else {
-            throw ProjectionError.empty(log: log.url)
-        }
+        let (partitions, isWhole) = try await journal(of: log, continuing: path)
         let file = try BackupFile(path, isWritten: true)
         let earlier = try await file.content() ?? BackupFile.Content()
         try await file.check(earlier.blocks.values.joined())
         var backup = Backup(log: log, file: file, content: earlier)
         backup.content.head.hasInputs = withInputs || earlier.head.hasInputs
-        backup.content.head.partitions = Int32(clamping: header.partitions)
+        backup.content.head.partitions = partitions
         guard [0, backup.content.head.partitions].contains(earlier.head.partitions) else {
             throw BackupError.diverged(path, reason: "the log has another number of partitions")
         }
@@ -54,6 +52,7 @@ package struct Backup {
             for (place, range) in spans {
                 try await backup.copy(place, range) { progress(UInt64($0), total) }
             }
+            if !isWhole { try await backup.checkChains(after: earlier) }
         } catch {
             // This frees the space of the new blocks. The earlier ones are valid in any case.
             try? await file.commit(earlier.head)
@@ -61,6 +60,32 @@ package struct Backup {
         }
         try await file.commit(backup.content.head)
         return backup.summary
+    }
+
+    /// The number of partitions of the journal, and whether it has its beginning. If it has lost that, an
+    /// earlier backup may have it, and the two together are whole.
+    private static func journal(of log: any EventLog, continuing path: String) async throws
+        -> (partitions: Int32, isWhole: Bool)
+    {
+        do {
+            guard let header = try await JournalHeaders(of: log).header else {
+                throw ProjectionError.empty(log: log.url)
+            }
+            return (Int32(clamping: header.partitions), true)
+        } catch JournalReader.Failure.noHeader where BackupLog.isBackup(path) {
+            return (try await BackupLog.open(path).content.head.partitions, false)
+        }
+    }
+
+    /// Without its header, only the chains of its decisions show that a journal is that of the backup.
+    private func checkChains(after earlier: BackupFile.Content) async throws {
+        let before = try await ProjectionLoader().load(BackupLog(file, earlier)).reader
+        let after = try await ProjectionLoader().load(BackupLog(file, content)).reader
+        guard after.acceptedCount > before.acceptedCount || after.voidCount == before.voidCount
+        else {
+            throw BackupError.diverged(
+                file.path, reason: "the decisions in the log do not follow it")
+        }
     }
 
     private var summary: Summary {

@@ -35,7 +35,8 @@ extension BackupError: CustomStringConvertible {
             "the backup \(path) cannot be continued: \(reason); keep it, and name a new file"
         case .occupied(let log, let reason):
             "the backup cannot be restored to \(log): \(reason); name a new log, or stop the "
-                + "managers and delete all topics of this one"
+                + "managers, continue the backup from this one with `muster backup`, and delete all "
+                + "its topics"
         }
     }
 }

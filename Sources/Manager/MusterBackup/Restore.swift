@@ -124,15 +124,9 @@ package struct Restore {
         let total = parts.reduce(0) { $0 + $1.mark.count - min($1.mark.count, $1.count) }
         if total == 0 { return }
         try await checkOtherTopics(log, known)
-        let missing = TopicSettings.standard(
-            partitions: known[.journal] ?? Int32(parts.count), replication: replication
-        ).filter { known[$0.topic] == nil }
-        if !missing.isEmpty { try await log.createTopics(missing) }
-        if let finding = try await log.checkedTopics().findings.first(where: {
-            $0.severity == .blocking
-        }) {
-            throw LogError.topicUnsafe(log: log.url, finding)
-        }
+        let wanted = TopicSettings.standard(
+            partitions: known[.journal] ?? Int32(parts.count), replication: replication)
+        try await TopicPreparation(log: log, wanted: wanted).run(known)
         for index in parts.indices where parts[index].count == 0 {
             try await append([parts[index].header], index, log)
         }

@@ -30,6 +30,7 @@ MUSTER = "muster"
 CASES = {
     "MusterDown": ('up{job="muster"}', "0x300", "1x300"),
     "MusterLogUnreadable": ("muster_log_readable", "0x300", "1x300"),
+    "MusterDecisionsSuspended": ("muster_log_suspended", "1x300", "0x300"),
     "MusterLogUnsafe": ("muster_log_unsafe_settings", "1x300", "0x300"),
     "MusterNoManager": ("muster_managers", "0x300", "1x300"),
     "MusterMajorityLost": ('muster_cluster_health{cluster="c"}', "4x300", "2x300"),

@@ -6,6 +6,7 @@
 import base64
 import concurrent.futures
 import contextlib
+import gzip
 import http.client
 import json
 import pathlib
@@ -263,6 +264,28 @@ class PublishingTests(ServedCase):
             jsonschema.validate(json.loads(body), described["requestBody"]["content"][headers["content-type"]]["schema"])
             jsonschema.validate(receipts, described["responses"]["200"]["content"]["application/json"]["schema"])
             self.wait_until_known(mode)
+
+    def test_base64_other_types_quotes_and_gzip(self) -> None:
+        def encoded(sent: dict) -> tuple[bytes, dict[str, str]]:
+            data = base64.b64encode(json.dumps(sent.pop("data")).encode()).decode()
+            return json.dumps(sent | {"data_base64": data, "datacontenttype": "text/json"}).encode(), {"Content-Type": STRUCTURED}
+
+        def quoted(sent: dict) -> tuple[bytes, dict[str, str]]:
+            headers = {f"ce-{name}": f'"{value}"' for name, value in sent.items() if name != "data"}
+            return json.dumps(sent["data"]).encode(), headers | {"Content-Type": 'application/vnd.node+json; charset="utf-8"'}
+
+        def packed(sent: dict) -> tuple[bytes, dict[str, str]]:
+            text = json.dumps([sent]).encode()
+            return gzip.compress(text[:20]) + gzip.compress(text[20:]), {"Content-Type": BATCH, "Content-Encoding": "gzip"}
+
+        for form in (encoded, quoted, packed):
+            sent, node = node_up(form.__name__), self.log.credential("node", form.__name__)
+            status, receipts = self.log.ask(node, "POST", "/api/v1/publish", *form(dict(sent)))
+            self.assertEqual((status, receipts[0]["id"]), (200, sent["id"]), receipts)
+            self.wait_until_known(form.__name__)
+        body, headers = packed(node_up("packed"))
+        for bad, coding, status in ((body[:-4], "gzip", 400), (b"[]", "gzip", 400), (body, "br", 415), (gzip.compress(bytes(200 << 20)), "gzip", 413)):
+            self.assertEqual(self.log.ask(node, "POST", "/api/v1/publish", bad, headers | {"Content-Encoding": coding})[0], status)
 
     def test_a_bad_record_of_an_agent_fails_alone(self) -> None:
         events = [event("fromALaterRelease"), node_up("other"), node_up("mixed"), {**node_up("mixed"), "subject": ""}]

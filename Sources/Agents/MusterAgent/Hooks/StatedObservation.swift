@@ -70,6 +70,10 @@ struct StatedObservation {
                 group.plain.leader ?? group.leaderID.flatMap { owners[$0.text]?.node } ?? own
             seen.groups.append(group.report)
         }
+        if !groups.isEmpty, groups.allSatisfy({ $0.plain.state == .stopped }) {
+            seen.problems.insert(
+                NodeProblem(.serverDown, "its server is stopped", advice: "start it"), at: 0)
+        }
         seen.protected = protected?.map { group in
             let members = named(group.members)
             var found = ProtectedGroups(

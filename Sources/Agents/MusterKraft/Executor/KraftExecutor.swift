@@ -212,6 +212,12 @@ package final class KraftExecutor: Executor {
                 // It has just failed. The others will elect another one.
             }
         }
+        // Kafka 3.9 accepts the upgrade of a static quorum, but its voters still have no disks.
+        if sight.quorum?.voters.allSatisfy({ $0.seat.directory == StoreID(high: 0, low: 0) })
+            == true
+        {
+            throw .refused(.versionRefused, KafkaError.staticQuorum)
+        }
         return sight
     }
 

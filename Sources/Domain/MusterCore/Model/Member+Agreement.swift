@@ -13,7 +13,7 @@ extension Member {
 
 extension GroupState.Configuration {
     /// Whether a list of members, in node order, may describe this configuration.
-    func agrees(with other: [Member]) -> Bool {
+    package func agrees(with other: [Member]) -> Bool {
         members.count == other.count && zip(members, other).allSatisfy { $0.agrees(with: $1) }
     }
 }

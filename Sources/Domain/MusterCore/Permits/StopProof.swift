@@ -85,7 +85,9 @@ struct StopProof {
         else { return nil }
         return known.groups.map(\.group).first { group in
             cluster.groups[group] != nil
-                && GroupContext(decider, group, mover: nil).votesInSecondGroup(node)
+                && GroupContext(decider, group, mover: nil)
+                    .mayVoteInSecondGroup(
+                        node, evenIfNeeded: request.overrides.contains(.alreadyDown))
         }.map { .votesInStray(in: $0, node) }
     }
 

@@ -29,24 +29,31 @@ extension GroupContext {
             ? refusal : .neededWhenBack(in: group, node)
     }
 
-    /// Rule 2.8: whether the server of the node votes with others in a second group beside the known one.
-    /// That can be the group that clients use, for example after the wrong one was adopted.
-    func votesInSecondGroup(_ node: NodeID) -> Bool {
+    /// Rule 2.8: whether the server of the node may vote with others in a second group beside the known
+    /// one. That can be the group that clients use, for example after the wrong one was adopted.
+    ///
+    /// - Parameter evenIfNeeded: whether a server that has no leader now may stop in any case.
+    func mayVoteInSecondGroup(_ node: NodeID, evenIfNeeded: Bool) -> Bool {
         let isInStrayView = nodes.hasValue { known in
             let members = known.strays.first { $0.group == group }?.configuration.members ?? []
             let voters = members.filter { $0.role == .voter }.map(\.node)
             return voters.count > 1 && voters.contains(node)
                 && ownState(known.identity.node) == .leader
         }
-        if isInStrayView { return true }
-        // The report of its leader may be late. Members that have vanished together can go on together.
-        guard let state = ownState(node), state == .leader || state == .follower,
-            !register.has(node),
-            let store = nodes[node]?.identity.store, let own = cluster.tombstones[store],
-            own.reason == .external
+        let hasLeader = ownState(node) == .leader || ownState(node) == .follower
+        return isInStrayView || isLeftWithOthers(node) && (hasLeader || !evenIfNeeded)
+    }
+
+    /// Whether the group went on with another history, and left this node and others in the earlier one.
+    /// They can go on together until Muster has stopped them, also if they are down just now.
+    private func isLeftWithOthers(_ node: NodeID) -> Bool {
+        guard !register.has(node), let store = nodes[node]?.identity.store,
+            let own = cluster.tombstones[store], own.reason == .external, !own.stopped,
+            cluster.breaks.contains(where: { $0.group == group && $0.at == own.at })
+                || cluster.engineSince == own.at
         else { return false }
         return cluster.tombstones.values.contains { other in
-            other.node != node && other.reason == .external && other.at == own.at
+            other.node != node && other.reason == .external && other.at == own.at && !other.stopped
         }
     }
 

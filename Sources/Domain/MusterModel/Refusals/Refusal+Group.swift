@@ -161,9 +161,10 @@ extension Refusal {
     /// Nothing can be proved for a group beside the known one.
     package static let votesInStray = RefusalReason(
         .stray, text: "votes",
-        .init("7.11", "a server that votes in a separate group gets no permit")
+        .init("7.11", "a server that may vote in a separate group gets no permit"),
+        override: .alreadyDown
     ) { (place, node: NodeID) in
-        "the server of \(node) votes in a separate group with the name \(place), and it is not known "
+        "the server of \(node) may vote in a separate group with the name \(place), and it is not known "
             + "whether that group can do without it"
     }
 

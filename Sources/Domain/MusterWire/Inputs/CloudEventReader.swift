@@ -40,7 +40,9 @@ package final class CloudEventReader {
                 root throws(JSONReadError) -> Result in
                 if let event { return try body(event, root) }
                 let event = try CloudEvent(reading: root)
-                return try body(event, try CloudEvent.structuredData(of: root))
+                return try CloudEvent.withData(of: root) { data throws(JSONReadError) in
+                    try body(event, data)
+                }
             }
         } catch {
             var error = error

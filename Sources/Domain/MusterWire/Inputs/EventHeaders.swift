@@ -42,7 +42,7 @@ package struct EventHeaders {
     ) throws(JSONReadError) {
         if Self.are(name, CloudEvent.contentTypeHeader) {
             if contentType != nil { throw Self.repeated(name) }
-            contentType = try Self.text(name, value)
+            contentType = QuotedString.content(of: try Self.text(name, value))
         } else if let attribute = Self.attribute(name) {
             let text = try Self.text(name, value)
             if let index = Self.index(of: attribute) {
@@ -87,8 +87,11 @@ package struct EventHeaders {
 
     /// The event of a record in binary mode.
     func event() throws(JSONReadError) -> CloudEvent {
-        try CloudEvent(mode: .binary) { attribute throws(JSONReadError) -> String? in
-            values[attribute.rawValue]
+        // Some clients write each header as a JSON string. Otherwise an id may have quotes of its own.
+        let areQuoted = values[CloudEvent.Attribute.specVersion.rawValue]?.hasPrefix("\"") == true
+        return try CloudEvent(mode: .binary) { attribute throws(JSONReadError) -> String? in
+            let isQuotable = areQuoted || attribute == .type || attribute == .time
+            return values[attribute.rawValue].map { isQuotable ? QuotedString.content(of: $0) : $0 }
         } refuse: { attribute, trouble in
             JSONReadError(
                 sentence: "the header \(attribute.headerName) \(trouble)")
@@ -132,38 +135,10 @@ package struct EventHeaders {
                 sentence: "batches of events are not read; publish each event as a record")
         case .other:
             throw JSONReadError(
-                sentence: "the content type must be \(CloudEvent.dataContentType) (with ce_ "
-                    + "headers) or \(CloudEvent.structuredContentType), without parameters but "
-                    + "charset=utf-8; found \(JSONExcerpt.quoted(contentType ?? ""))")
-        }
-    }
-}
-
-/// A content type.
-package enum MediaType: Hashable {
-    /// The data of an event.
-    case json
-    /// A structured event.
-    case cloudEvent
-    /// Several events.
-    case batch
-    /// Another type, or a parameter other than `charset=utf-8`.
-    case other
-
-    /// Parses a content type. Its case does not matter (RFC 9110).
-    package init(_ text: String) {
-        if NameOrder.areEqual(text, CloudEvent.dataContentType) {
-            self = .json
-            return
-        }
-        let parts = text.lowercased().split(separator: ";", omittingEmptySubsequences: false)
-            .map { $0.split { $0 == " " || $0 == "\t" }.joined(separator: " ") }
-        let isPlain = parts.count == 1 || parts.count == 2 && parts[1] == "charset=utf-8"
-        switch parts[0] {
-        case "application/cloudevents-batch+json": self = .batch
-        case "application/json" where isPlain: self = .json
-        case "application/cloudevents+json" where isPlain: self = .cloudEvent
-        default: self = .other
+                sentence:
+                    "the content type must be one of JSON, such as \(CloudEvent.dataContentType) "
+                    + "(with ce_ headers), or \(CloudEvent.structuredContentType), in the charset "
+                    + "utf-8; found \(JSONExcerpt.quoted(contentType ?? ""))")
         }
     }
 }

@@ -44,7 +44,7 @@ extension Fact: WireUnion {
         case .nodeUp(var up):
             try field.kind(
                 "muster.nodeUp.v1", &up,
-                "A process of a node has started. It is the first message of each start, and is repeated with a higher groupsVersion when the node's groups change. Only nodeGroups may precede it."
+                "A process of a node has started. It is the first message of each start, and is repeated with a higher groupsVersion when the service itself changes the node's groups. A group to which Muster adds the node needs no repetition. Only nodeGroups may precede it."
             )
             field.set(&self, to: .nodeUp(up))
         case .nodeGroups(var identity, var version, var listed):

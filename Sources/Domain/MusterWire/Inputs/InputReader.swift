@@ -53,7 +53,9 @@ package final class InputReader {
     package func read(_ topic: Topic, causeEvent: [UInt8]) throws(JSONReadError) -> Incoming {
         try events.json.read(causeEvent, .journaled) { root throws(JSONReadError) in
             let event = try CloudEvent(reading: root)
-            return try Self.incoming(event, try CloudEvent.structuredData(of: root), on: topic)
+            return try CloudEvent.withData(of: root) { data throws(JSONReadError) in
+                try Self.incoming(event, data, on: topic)
+            }
         }
     }
 

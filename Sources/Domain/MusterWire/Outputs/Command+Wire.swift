@@ -43,7 +43,11 @@ extension Command.Action: WireUnion {
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         switch self {
-        case .prepareNode: field.kind("prepareNode", "Clear the store.")
+        case .prepareNode:
+            field.kind(
+                "prepareNode",
+                "Stop the server and clear its data, unless the node is a member. Then publish nodeUp with a new store and blank: true."
+            )
         case .syncGroup(var source, var scope):
             field.kind("syncGroup", "Copy the group's data to the node.")
             try field("source", &source, "The node from which it is copied.")

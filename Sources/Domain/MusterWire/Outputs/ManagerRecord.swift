@@ -13,6 +13,8 @@ package struct ManagerRecord: Hashable, Sendable {
     package var interval: Duration
     /// Its journal partitions, in order.
     package var partitions: [Int32]
+    /// What only this manager knows to be wrong with the log; empty if nothing is.
+    package var warning = ""
 
     package init(
         manager: Identifier, version: String, host: String, group: String, started: Timestamp,
@@ -73,5 +75,8 @@ extension ManagerRecord: WireObject {
         try field("started", &started, "When it started.")
         try field("interval", &interval, "How often it publishes this record.")
         try field("partitions", &partitions, "Its journal partitions, in order.")
+        try field(
+            "warning", &warning, since: 8, default: "",
+            "What only this manager knows to be wrong with the log.")
     }
 }

@@ -15,6 +15,7 @@ package struct AccessFolder: Sendable {
     private static let certificate = "certificate.pem"
     private static let key = "key.pem"
     private static let note = "server"
+    private static let journal = "journal"
     private static let bytesMax = 64 << 20
 
     package init(_ path: String) { self.path = path }
@@ -89,6 +90,17 @@ package struct AccessFolder: Sendable {
         let fingerprint = certificate.flatMap(OwnCertificate.fingerprint)
         // If the folder is a copy that nobody can change, no credentials are made in it.
         try? write(Array("\(url)\n\(fingerprint ?? "")\n".utf8), to: Self.note)
+    }
+
+    /// The file with the identity of the first journal that was served with this folder.
+    package var journalPath: String { "\(path)/\(Self.journal)" }
+
+    /// The journal that was served before, if it is not this one. The first call notes this one.
+    package func earlierJournal(than present: String) -> String? {
+        // A folder that nobody can change remembers nothing.
+        let noted = try? content(of: Self.journal) { Array("\(present)\n".utf8) }
+        let known = String(decoding: noted?.prefix(64) ?? [], as: UTF8.self).filter(\.isHexDigit)
+        return known.isEmpty || known == present ? nil : known
     }
 
     // MARK: Files

@@ -21,19 +21,25 @@ package struct WaitWords {
         }
     }
 
+    private var awaited: AwaitedMessage { AwaitedMessage(state: state) }
+
     /// The reason of a wait, as a sentence without a full stop.
     ///
     /// - Parameter group: the group of the matter; nil: none.
     package func sentence(_ wait: Wait, in group: GroupID? = nil) -> String {
         switch wait.reason {
-        case .refusal(let refusal): Messages.sentence(refusal)
-        case .command(let outstanding): Self.progress(of: outstanding)
-        case .doubt(let outstanding): "the outcome of command \(outstanding.id) is unknown"
+        case .refusal(let refusal):
+            Messages.sentence(refusal)
+                + (awaited.message(after: refusal).map { "; Muster waits for \($0)" } ?? "")
+        case .command(let outstanding): awaited.sentence(for: outstanding)
+        case .doubt(let outstanding):
+            "the outcome of command \(outstanding.id) is unknown; Muster waits for "
+                + awaited.view(of: outstanding.command.group)
         case .attempt(let number): "attempt \(number)" + Self.time(of: wait, " at ")
         case .stalled(let refusal): Messages.sentence(refusal) + Self.nextAttempt(wait)
         case .repeated(let series): failures(series, in: group) + Self.nextAttempt(wait)
         case .removalDelay: "its removal delay runs" + Self.time(of: wait, " until ")
-        case .view(let group): "the leader of \(group.text) has not reported since the last step"
+        case .view(let group): "since the last step, Muster waits for \(awaited.view(of: group))"
         case .seat(let seat):
             "first, \(Messages.wish(seat))" + (seat.group.map { " \($0.text)" } ?? "")
         case .turn(let limit):
@@ -47,7 +53,8 @@ package struct WaitWords {
         case .setback(let setback): Self.failure(setback) + Self.nextAttempt(wait)
         case .mode(let rule): mode(rule)
         case .unreported(let groups):
-            "the members of these groups are not reported: " + Messages.brief(groups.map(\.text))
+            "no leader has sent a groupObserved with the members of these groups: "
+                + Messages.brief(groups.map(\.text))
         case .away(let nodes):
             "these nodes are neither up nor removed: " + Messages.brief(nodes.map(\.text))
         case .moves: "moves are in progress"
@@ -65,13 +72,6 @@ package struct WaitWords {
         if setback.isCancelled { return "its last move was cancelled" }
         let what = setback.isOfLeader ? "take over the leadership" : "get a replica"
         return "\(setback.node.text) could not \(what): \(Messages.sentence(setback.refusal))"
-    }
-
-    private static func progress(of outstanding: Outstanding) -> String {
-        let (agent, id) = (outstanding.command.executor.node.text, outstanding.id)
-        return outstanding.succeeded == nil
-            ? "the agent of \(agent) has not reported the outcome of command \(id)"
-            : "the agent of \(agent) has carried out command \(id), and its effect is not observed yet"
     }
 
     private static func nextAttempt(_ wait: Wait) -> String {

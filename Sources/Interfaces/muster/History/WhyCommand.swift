@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterCore
 import MusterJournal
+import MusterLog
 import MusterModel
 import MusterRuntime
 import MusterViews
@@ -46,7 +47,7 @@ enum WhyCommand {
             let chain = try await WhyChain.find(subject, query, state, isWhole: isWhole)
             // Nobody can act on a copy.
             let isCopy = !call.texts(CommonOptions.copies.name).isEmpty
-            let evidence = isCopy ? nil : try await query.evidence(of: state)
+            let evidence = isCopy ? nil : try await presentEvidence(of: state, query)
             let named = query.namesCluster ? state.id : nil
             var page = WhyPage(
                 subject: subject, state: state, chain: chain, isWhole: isWhole, cluster: named,
@@ -64,6 +65,18 @@ enum WhyCommand {
     }
 
     /// A member may be older than the newest decisions. A short journal is then read completely.
+    /// Nil for an auditor, who may read the journal but not the heartbeats. The history needs none.
+    private static func presentEvidence(of state: ClusterState, _ query: Query) async throws
+        -> Evidence?
+    {
+        do {
+            return try await query.evidence(of: state)
+        } catch LogError.permission(_, let reason) {
+            query.call.output.note("the present advice is left out, because \(reason)")
+            return nil
+        }
+    }
+
     private static func seats(
         of group: GroupID, _ chain: WhyChain, _ query: Query, _ state: ClusterState,
         _ evidence: Evidence?

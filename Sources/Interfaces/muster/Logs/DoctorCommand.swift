@@ -84,7 +84,12 @@ struct Checkup: ResultObject {
             try await call.withLog(for: call.flag("write") ? .publish : .read) { log in
                 if let holder = try await (log as? RemoteLog)?.holder() {
                     note("rights", .ok, "\(log.url) accepts the credential of the \(holder)")
-                    if holder.role.isOfCluster { return }
+                    if holder.role.isOfCluster {
+                        if let full = try await LogJudgement.Finding.fullDisk(of: log) {
+                            note(full)
+                        }
+                        return
+                    }
                 }
                 await look(at: log, since: start)
             }
@@ -102,8 +107,13 @@ struct Checkup: ResultObject {
     private mutating func look(at log: any EventLog, since start: ContinuousClock.Instant) async {
         let took = DurationText.text(milliseconds: (.now - start).milliseconds)
         note("log", .ok, "\(log.url) answers, in \(took)")
-        if let full = LogWriting(url: log.url).fullDisk { note("log", .failed, full) }
-        await lookAtTopics(log)
+        let projection: Result<Projection, any Error>
+        do {
+            projection = .success(try await ProjectionLoader().load(log))
+        } catch {
+            projection = .failure(error)
+        }
+        let judgement = await lookAtTopics(log, try? projection.get())
         await lookAtRights(log)
         if call.flag("write"), !(log is RemoteLog) {
             await lookAtClockByWriting(log)
@@ -111,17 +121,48 @@ struct Checkup: ResultObject {
             do { try await lookAtClock(log) } catch { fail("clock", error) }
         }
         do {
-            try await lookAtJournal(log)
+            try await lookAtJournal(
+                Query(call: call, log: log, projection: projection.get()), judgement)
         } catch {
             fail("journal", error)
             note("lag", .skipped, "unknown without a journal")
         }
-        do { try await lookAtManagers(log) } catch { fail("managers", error) }
-        do { try await lookAtQuarantine(log) } catch { fail("quarantine", error) }
+        do { try await lookAtManagers(log, judgement) } catch { fail("managers", error) }
+        do {
+            try await lookAtQuarantine(log)
+        } catch LogError.permission {
+            note("quarantine", .skipped, "this user may not read it")
+        } catch {
+            fail("quarantine", error)
+        }
     }
 
     private mutating func note(_ check: String, _ verdict: Verdict, _ sentence: String) {
         findings.append(Finding(check: check, verdict: verdict, sentence: sentence))
+    }
+
+    /// A manager may start after this check, so its absence is only a warning here.
+    private mutating func note(_ finding: LogJudgement.Finding) {
+        let check =
+            switch finding.aspect {
+            case .journal: "journal"
+            case .inputs: "lag"
+            case .ownership, .managers: "managers"
+            case .space: "log"
+            case .settings: "topics"
+            case .rights: "rights"
+            }
+        let isWarning = finding.weight == .warning || finding.aspect == .managers
+        note(check, isWarning ? .warning : .failed, finding.sentence)
+    }
+
+    /// Notes the findings about these aspects, and returns whether there are none.
+    private mutating func note(_ aspects: LogJudgement.Aspect..., of judgement: LogJudgement?)
+        -> Bool
+    {
+        let found = judgement?.findings.filter { aspects.contains($0.aspect) } ?? []
+        for finding in found { note(finding) }
+        return found.isEmpty
     }
 
     private mutating func fail(_ check: String, _ error: any Error, topic: Topic? = nil) {
@@ -130,9 +171,15 @@ struct Checkup: ResultObject {
         note(check, .failed, (topic.map { "\($0.name): " } ?? "") + text)
     }
 
-    private mutating func lookAtTopics(_ log: any EventLog) async {
+    /// - Returns: the judgement of the log; nil if there is none.
+    private mutating func lookAtTopics(_ log: any EventLog, _ projection: Projection?) async
+        -> LogJudgement?
+    {
         do {
-            let report = try await log.checkedTopics()
+            let now = Timestamp(milliseconds: call.context.now())
+            let judgement = try await LogJudgement(of: log, projection, now: now)
+            let report = judgement.report
+            _ = note(.space, of: judgement)
             let brokers =
                 report.brokers.isEmpty ? "" : ", brokers " + report.brokers.joined(separator: ", ")
             note("versions", .ok, "\(program), \(log.library)\(brokers)")
@@ -140,9 +187,12 @@ struct Checkup: ResultObject {
             if report.findings.isEmpty {
                 note("topics", .ok, "all eight topics have the required settings")
             }
+            _ = note(.rights, of: judgement)
+            return judgement
         } catch {
             note("versions", .ok, "\(program), \(log.library)")
             fail("topics", error)
+            return nil
         }
     }
 
@@ -161,7 +211,7 @@ struct Checkup: ResultObject {
                 : "\(topic) has \(finding.found), wanted is \(finding.wanted)"
             let verdict: Verdict =
                 switch finding.severity {
-                case .blocking, .missing: .failed
+                case .blocking, .suspending, .missing: .failed
                 case .unchecked: .skipped
                 case .advice: .warning
                 }
@@ -182,6 +232,8 @@ struct Checkup: ResultObject {
                 readable.append(topic.name)
             } catch LogError.topicMissing {
                 continue
+            } catch LogError.permission(_, let reason) {
+                note("rights", .warning, "\(topic.name): \(reason)")
             } catch {
                 fail("rights", error, topic: topic)
             }
@@ -243,29 +295,32 @@ struct Checkup: ResultObject {
         }
     }
 
-    private mutating func lookAtJournal(_ log: any EventLog) async throws {
-        let query = Query(call: call, log: log, projection: try await LogCheck.projection(of: log))
+    private mutating func lookAtJournal(_ query: Query, _ judgement: LogJudgement?) async throws {
         let troubles = JournalTrouble.all(in: query.projection)
         for trouble in troubles { note("journal", .failed, trouble.sentence.text) }
-        if troubles.isEmpty {
+        if note(.journal, of: judgement), troubles.isEmpty {
             let clusters = counted(query.projection.clusters.count, "cluster")
             note("journal", .ok, "\(clusters), each chain unbroken as far as it was read")
         }
-        let now = Timestamp(milliseconds: call.context.now())
-        let backlog = try await Backlog.measure(query)
-        let problems = backlog.problems(now: now)
-        for problem in problems { note("lag", .failed, problem.sentence) }
-        if problems.isEmpty {
-            note("lag", .ok, "\(counted(backlog.count, "input")) behind the newest checkpoints")
+        let areVisible = note(.inputs, of: judgement)
+        do {
+            let backlog = try await Backlog.measure(query)
+            let problems = backlog.problems(now: Timestamp(milliseconds: call.context.now()))
+            for problem in problems { note("lag", .failed, problem.sentence) }
+            if areVisible, problems.isEmpty {
+                note("lag", .ok, "\(counted(backlog.count, "input")) behind the newest checkpoints")
+            }
+        } catch LogError.permission {
+            note("lag", .skipped, "this user may not read the inputs")
         }
     }
 
-    private mutating func lookAtManagers(_ log: any EventLog) async throws {
+    private mutating func lookAtManagers(_ log: any EventLog, _ judgement: LogJudgement?)
+        async throws
+    {
+        guard note(.ownership, .managers, of: judgement) else { return }
         let now = Timestamp(milliseconds: call.context.now())
-        let found = try await LiveManagers.find(in: log, now: now)
-        if found.isMissing, let last = found.lastReport {
-            note("managers", .warning, LogWriting(url: log.url).silence(since: last))
-        } else if found.managers.isEmpty {
+        if try await LiveManagers.find(in: log, now: now).managers.isEmpty {
             note(
                 "managers", .warning,
                 "none is listed; the last one ended a moment ago, or has version 0.1")

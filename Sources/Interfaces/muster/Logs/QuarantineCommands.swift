@@ -2,7 +2,6 @@ import MusterCommandLine
 import MusterLog
 import MusterLogChoice
 import MusterModel
-import MusterReading
 import MusterRuntime
 import MusterViews
 import MusterWire
@@ -24,8 +23,8 @@ enum QuarantineCommands {
             empty: "the quarantine is empty")
     ) { call in
         try await call.withLog(for: .read) { log in
-            let since = call.timestamp("since") ?? .zero
-            try call.show(list: try await inputs(log).filter { $0.appended >= since })
+            try call.show(
+                list: try await QuarantinedInput.all(in: log, since: call.timestamp("since")))
         }
         return .ok
     }
@@ -42,7 +41,8 @@ enum QuarantineCommands {
     ) { call in
         let id = call.argument("INPUT") ?? ""
         try await call.withLog(for: .read) { log in
-            guard let found = try await inputs(log).last(where: { $0.id == id }) else {
+            guard let found = try await QuarantinedInput.all(in: log).last(where: { $0.id == id })
+            else {
                 throw CommandError(
                     .notFound, "no input in quarantine has the id \"\(id)\"",
                     advice: "`muster quarantine list` lists the inputs")
@@ -51,49 +51,6 @@ enum QuarantineCommands {
         }
         return .ok
     }
-
-    private static func inputs(_ log: any EventLog) async throws -> [QuarantinedInput] {
-        var found: [QuarantinedInput] = []
-        let json = JSONReader()
-        for partition in try await log.partitions(of: .quarantine) {
-            try await log.read(TopicPartition(.quarantine, partition)) { record in
-                // Records that were not written by Muster are ignored.
-                guard let value = record.value,
-                    let read = try? json.read(
-                        value, .input,
-                        { root throws(JSONReadError) in try QuarantineRecord(reading: root) })
-                else { return }
-                found.append(QuarantinedInput(record: read, appended: record.appended))
-            }
-        }
-        return found.sorted { $0.appended < $1.appended }
-    }
-}
-
-private struct QuarantinedInput: ResultObject {
-    let record: QuarantineRecord
-    let appended: Timestamp
-
-    var id: String { "\(record.position)" }
-
-    static let form = ResultForm<QuarantinedInput>([
-        .init("id", "the input's position: TOPIC/PARTITION/OFFSET", title: "input") { $0.id },
-        .init("quarantined", "the time of the quarantine") { $0.appended },
-        .init("length", "number of bytes of the key, the headers and the value", title: "bytes") {
-            Int(clamping: $0.record.length)
-        },
-        .init("pointer", "the place of the error in the value, as a JSON Pointer", title: "at") {
-            $0.record.pointer
-        },
-        .init(
-            "byteOffset", "the offset of the error in bytes, if the value is not JSON",
-            title: "byte"
-        ) {
-            $0.record.byteOffset.map { Int(clamping: $0) }
-        },
-        .init("reason", "the error") { $0.record.reason },
-        .init("sha256", "the hash of the value", .wide, title: "sha-256") { $0.record.sha256 },
-    ])
 }
 
 private struct QuarantinePage: ResultObject {

@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterJournal
 import MusterLog
 import MusterLogChoice
 import MusterManager
@@ -83,12 +84,12 @@ enum TopicCommands {
     }
 
     private static let check = Command(
-        "check", "check the settings of the topics",
+        "check", "check the topics, and that the log is whole, visible and owned",
         discussion: """
             Prints each problem with its consequence. A manager does not start if a problem is \
             blocking. It creates missing topics, and writes a warning about other problems to its \
-            log. The command ends with exit code 3 if a problem is blocking or a topic is missing, \
-            and with exit code 7 if this user may not see all settings.
+            log. The command ends with exit code 3 if a problem is blocking or suspends decisions, \
+            or if a topic is missing. It ends with 7 if this user may not see all topics and settings.
             """,
         examples: [
             .init("topics check", "check the topics before the first start and after each change")
@@ -99,11 +100,18 @@ enum TopicCommands {
             empty: "all topics have the required settings")
     ) { call in
         try await call.withLog(for: .read) { log in
-            let findings = try await LogCheck.findings(of: log)
+            let findings = try await judgement(of: log, call).rows
             try call.show(list: findings)
             if findings.contains(where: { $0.severity == .unchecked }) { return .notPermitted }
             return findings.allSatisfy { $0.severity == .advice } ? .ok : .unhealthy
         }
+    }
+
+    /// The judgement of a log, also if its journal cannot be read. The judgement then says why.
+    static func judgement(of log: any EventLog, _ call: Invocation) async throws -> LogJudgement {
+        let projection = try? await ProjectionLoader().load(log)
+        return try await LogJudgement(
+            of: log, projection, now: Timestamp(milliseconds: call.context.now()))
     }
 }
 
@@ -177,7 +185,8 @@ extension LogReport.Finding: ResultObject {
         .init(
             "severity", "the severity of the problem",
             tones: [
-                "blocking": .bad, "missing": .bad, "unchecked": .warning, "advice": .warning,
+                "blocking": .bad, "suspending": .bad, "missing": .bad, "unchecked": .warning,
+                "advice": .warning,
             ]
         ) { $0.severity },
         .init("found", "the current value") { $0.found },

@@ -12,8 +12,6 @@ import MusterWire
 struct Backlog {
     var count: UInt64 = 0
     var oldest: Timestamp?
-    /// Inputs that cannot be read because of an open transaction of another client.
-    var heldBack: [(partition: TopicPartition, offsets: Range<Offset>)] = []
 
     /// Managers write a checkpoint every few seconds. Older inputs were not handled.
     private static let limit: Duration = .seconds(20)
@@ -22,17 +20,12 @@ struct Backlog {
     ///   others may not have been read.
     static func measure(_ query: Query, only: Int32? = nil) async throws -> Backlog {
         var backlog = Backlog()
-        let long = Timestamp(milliseconds: query.call.context.now()) - limit
         // Each journal partition has a share of the input partitions.
         let shares = query.shares
-        for topic in Topic.allCases where topic.isInput {
+        for topic in [Topic.events, .requests] {
             for number in try await query.log.partitions(of: topic)
             where only == nil || number % shares == only {
                 let partition = TopicPartition(topic, number)
-                if let held = try await query.log.heldBack(partition, since: long) {
-                    backlog.heldBack.append((partition, held))
-                }
-                if topic == .heartbeats { continue }
                 let range = try await query.log.range(of: partition)
                 let passed = query.projection.checkpoints.compactMap { $0.positions[partition] }
                 let next = max(range.lowerBound, passed.max() ?? .zero)
@@ -81,20 +74,12 @@ struct Backlog {
     }
 
     func problems(now: Timestamp) -> [Problem] {
-        var problems = heldBack.map { partition, offsets in
-            let place = "\(partition.topic.name) \(partition.partition)"
-            return Problem(
-                sentence: "an open transaction of another client blocks the inputs in \(place) "
-                    + "from offset \(offsets.lowerBound) on: no manager can read them before it "
-                    + "ends; find the transaction with `kafka-transactions.sh find-hanging`")
-        }
-        if let oldest, now - oldest > Self.limit {
-            let what = counted(count, "input") + (count == 1 ? " waits" : " wait")
-            problems.append(
-                Problem(
-                    sentence: what + ", the oldest since \(Messages.moment(oldest)); check that a "
-                        + "manager runs and can write to the log"))
-        }
-        return problems
+        guard let oldest, now - oldest > Self.limit else { return [] }
+        let what = counted(count, "input") + (count == 1 ? " waits" : " wait")
+        return [
+            Problem(
+                sentence: what + ", the oldest since \(Messages.moment(oldest)); check that a "
+                    + "manager runs and can write to the log")
+        ]
     }
 }

@@ -2,8 +2,8 @@ import MusterAPI
 import MusterCommandLine
 import MusterJournal
 import MusterLogChoice
+import MusterManager
 import MusterModel
-import MusterReading
 import MusterViews
 import MusterWire
 

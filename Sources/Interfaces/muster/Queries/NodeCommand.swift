@@ -11,7 +11,8 @@ enum NodeCommand {
         "node", "show the details of a node",
         discussion: """
             Shows the identity of the node, its role and lag in each group, copies in progress, \
-            the current step of its change, its pending removal and its last \(eventsMax) events.
+            the current step of its change, its pending removal and its last \(eventsMax) events. \
+            If its messages get something wrong or leave it out, the command names that too.
             """,
         examples: [.init("node n1", "show the details of n1")],
         arguments: [CommonOptions.node], options: [CommonOptions.cluster],
@@ -19,20 +20,38 @@ enum NodeCommand {
     ) { call in
         let name: NodeID = try call.name(argument: "NODE", "node")
         return try await Query.run(call) { query in
-            let state = try query.cluster()
+            let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
+            let unreadable = try await QuarantinedInput.mistakes(of: name, in: cluster, query)
+            let state: ClusterState
+            do {
+                state = try query.cluster()
+            } catch let error as CommandError {
+                throw explained(error, by: unreadable)
+            }
             let snapshot = try await query.snapshot(of: state)
+            let mistakes = unreadable + PublisherMistake.all(of: name, in: snapshot)
             guard let view = NodeView(state, name, HeardGroups(snapshot)) else {
-                throw Query.unknown(name, in: state)
+                throw explained(Query.unknown(name, in: state), by: mistakes)
             }
             try call.show(
                 NodePage(
-                    view: view, snapshot: snapshot,
+                    view: view, snapshot: snapshot, mistakes: mistakes,
                     events: try await events(of: name, query, state)))
             return .ok
         }
     }
 
     private static let eventsMax = 10
+
+    /// The error for an unknown node, with the mistake of its publisher that may be the reason.
+    private static func explained(_ error: CommandError, by mistakes: [PublisherMistake])
+        -> CommandError
+    {
+        guard error.exitCode == .notFound, let first = mistakes.first else { return error }
+        return CommandError(
+            .notFound, error.message,
+            advice: "a message of this node is wrong: \(first.mistake); \(first.consequence)")
+    }
 
     /// The last events about the node, without requested observations, which change nothing.
     private static func events(
@@ -56,6 +75,7 @@ enum NodeCommand {
 private struct NodePage: ResultObject {
     let view: NodeView
     let snapshot: ClusterSnapshot
+    let mistakes: [PublisherMistake]
     let events: [PastEvent]
 
     private var evidence: NodeEvidence? { snapshot.evidence?.nodes[view.record.node] }
@@ -83,6 +103,10 @@ private struct NodePage: ResultObject {
             .init("problems", "the problems that its agent reports", .table("problems")) {
                 $0.view.record.problems
             },
+            .init(
+                "mistakes", "what its messages get wrong or leave out, and the consequence",
+                .table("its messages")
+            ) { $0.mistakes },
             .init("tombstone", "the completed removal of the node", .facts("removed")) {
                 $0.snapshot.state.tombstones[$0.view.record.store]
             },

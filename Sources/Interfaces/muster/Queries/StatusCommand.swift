@@ -3,6 +3,7 @@ import MusterCommandLine
 import MusterCore
 import MusterJournal
 import MusterLog
+import MusterManager
 import MusterModel
 import MusterReading
 import MusterRuntime
@@ -37,24 +38,23 @@ enum StatusCommand {
             let agents = try await UnannouncedAgent.all(
                 query, of: states, named: named, only: partition)
             if let named, isNew, agents.isEmpty { throw Query.unknown(named) }
-            let settings = try await unsafeSettings(query.log)
+            let judgement = try await LogJudgement(
+                of: query.log, query.projection, now: Timestamp(milliseconds: call.context.now()))
             var found = try await problems(query, states, backlog, agents)
-            found.problems += LogReport.sentences(settings).map {
-                Problem(sentence: "\($0); `muster topics check` lists what to change")
+            // A log without clusters needs no manager yet.
+            let ofLog = judgement.findings.filter {
+                !states.isEmpty || $0.aspect != .managers || $0.weight == .warning
             }
+            found.problems.insert(
+                contentsOf: ofLog.map(Problem.init), at: found.problems.count(where: \.isLoss))
             let status = Status(
                 query: query, states: states, backlog: backlog, problems: found.problems,
-                unknown: found.unknown, unsafeSettings: settings.count,
+                unknown: found.unknown, judgement: judgement,
                 quarantined: try await quarantined(query.log),
                 now: Timestamp(milliseconds: call.context.now()))
             try call.show(status)
             return status.isWell ? .ok : .unhealthy
         }
-    }
-
-    /// A tool may change the settings of topics while managers run.
-    private static func unsafeSettings(_ log: any EventLog) async throws -> [LogReport.Finding] {
-        try await log.checkedTopics().findings.filter { $0.severity == .blocking }
     }
 
     /// Nil if the user may read the journal and the inputs, but not the quarantine.
@@ -72,13 +72,6 @@ enum StatusCommand {
         let now = Timestamp(milliseconds: query.call.context.now())
         var problems: [Problem] = []
         var unknown: Set<ClusterID> = []
-        let writing = LogWriting(url: query.log.url)
-        if let full = writing.fullDisk { problems.append(Problem(sentence: full)) }
-        if !states.isEmpty, case let live = try await LiveManagers.find(in: query.log, now: now),
-            live.isMissing, let last = live.lastReport
-        {
-            problems.append(Problem(sentence: writing.silence(since: last)))
-        }
         problems += backlog.problems(now: now)
         problems += JournalTrouble.all(in: query.projection).map {
             Problem(cluster: $0.cluster, sentence: $0.sentence.text)
@@ -115,7 +108,7 @@ private struct Status: ResultObject {
     let problems: [Problem]
     /// The clusters of which nobody is heard who could tell whether they work.
     let unknown: Set<ClusterID>
-    let unsafeSettings: Int
+    let judgement: LogJudgement
     /// Nil if the user has no permission to read the quarantine.
     let quarantined: UInt64?
     let now: Timestamp
@@ -161,7 +154,10 @@ private struct Status: ResultObject {
             .hidden
         ) { $0.quarantined ?? 0 },
         .init("unsafeSettings", "number of settings of topics that put records at risk", .hidden) {
-            $0.unsafeSettings
+            $0.judgement.report.findings.count { $0.severity == .blocking }
+        },
+        .init("logFindings", "what is wrong with the log itself, the worst first", .hidden) {
+            $0.judgement.findings
         },
         .init("quarantine", "a sentence about the inputs in quarantine") { status -> String? in
             guard let count = status.quarantined else { return "no permission to read it" }

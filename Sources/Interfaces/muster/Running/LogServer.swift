@@ -5,6 +5,7 @@ import MusterGateway
 import MusterHTTP
 import MusterLog
 import MusterLogChoice
+import MusterModel
 import MusterReading
 import MusterRemote
 import MusterRuntime
@@ -58,6 +59,22 @@ enum LogServer {
         return console.services(server) {
             call.logger.notice("serving the log at \(url)", ["access": .text(folder.path)])
             begin()
+        }
+    }
+
+    /// Gives the warning for a journal other than the one that the folder of `--access` has served. After a
+    /// failed restore, a manager begins an empty journal, which looks well.
+    static func warningOfNewJournal(_ call: Invocation) throws -> @Sendable (Identifier) -> String?
+    {
+        if call.text(address.name) == nil { return { _ in nil } }
+        let folder = try folder(call)
+        return { journal in
+            folder.earlierJournal(than: "\(journal)").map { earlier in
+                "this log has a new journal: the clients of \(folder.path) have known the journal "
+                    + "\(earlier), and its decisions are not here; if a restore has failed, stop the "
+                    + "manager and restore again; if the new journal is wanted, delete "
+                    + "\(folder.journalPath) and restart the manager"
+            }
         }
     }
 

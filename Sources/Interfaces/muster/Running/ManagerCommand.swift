@@ -44,17 +44,16 @@ enum ManagerCommand {
         exitCodes: [.notPermitted, .interrupted, .terminated]
     ) { call in
         try confirmNewLog(call)
-        var options = ManagerOptions()
-        options.partitions = Int32(clamping: call.number("partitions") ?? 4)
-        options.replication = try call.replication()
-        options.group = call.text("manager-group") ?? options.group
-        options.checkpointInterval =
-            call.duration("checkpoint-interval") ?? options.checkpointInterval
-        options.allowsShortRemovalDelay = call.flag("allow-short-removal-delay")
-        options.version = call.program.version
+        var options = try options(call)
         let counts = Mutex(ManagerCounts())
+        let judgement = Mutex<LogJudgement?>(nil)
         let monitoring = try MonitoringServer(call) { page in
             counts.withLock { $0 }.write(to: &page)
+            LogFindingMetrics(judgement.withLock { $0 }).write(to: &page)
+        }
+        options.onJudgement = { new in
+            judgement.withLock { $0 = new }
+            monitoring.setSuspended(because: new.suspensions.first?.sentence)
         }
         options.onTurn = { loop, partitions in
             counts.withLock { $0 = ManagerCounts(loop: loop, partitions: partitions) }
@@ -83,6 +82,19 @@ enum ManagerCommand {
             ) { try await manager.run() }
             return .ok
         }
+    }
+
+    private static func options(_ call: Invocation) throws -> ManagerOptions {
+        var options = ManagerOptions()
+        options.partitions = Int32(clamping: call.number("partitions") ?? 4)
+        options.replication = try call.replication()
+        options.group = call.text("manager-group") ?? options.group
+        options.checkpointInterval =
+            call.duration("checkpoint-interval") ?? options.checkpointInterval
+        options.allowsShortRemovalDelay = call.flag("allow-short-removal-delay")
+        options.version = call.program.version
+        options.warning = try LogServer.warningOfNewJournal(call)
+        return options
     }
 
     /// Asks a person before a log is created that nothing names. Other callers cannot answer, and

@@ -58,9 +58,23 @@ enum ServeCommand {
     /// The command line decides if a file, perhaps the manager's, has the other address.
     private static func servesLog(_ call: Invocation) throws(CommandError) -> Bool {
         guard call.text(LogServer.address.name) != nil else { return false }
+        if try isOfManager(call) { return false }
         guard case .line = call.configuration["listen"].origin else { return true }
         guard case .line = call.configuration[LogServer.address.name].origin else { return false }
         throw .usage("--serve-log also serves the console", advice: "omit --listen")
+    }
+
+    /// The manager of a SQLite log runs on this machine and reads the same file, so it needs the port.
+    ///
+    /// - Throws: unless the console has an address of its own.
+    private static func isOfManager(_ call: Invocation) throws(CommandError) -> Bool {
+        guard case .file(let path, _) = call.configuration[LogServer.address.name].origin,
+            call.text("log")?.hasPrefix("sqlite:") == true
+        else { return false }
+        guard case .builtIn = call.configuration["listen"].origin else { return true }
+        throw .usage(
+            "serve-log in \(path) is the address of the manager, which serves the console too",
+            advice: "use that console, or give this one another address with --listen")
     }
 
     private static func tokens(_ call: Invocation) throws -> TokenFile? {

@@ -9,6 +9,8 @@ package struct LogAnswer: Sendable {
     package var facts: LogFacts?
     /// Whose credential the client has shown.
     package var holder: Holder?
+    /// Whether the disk of the log is full. It comes with the facts.
+    package var isFull = false
     package var topics: [TopicSettings] = []
     package var report: LogReport?
     package var range: OffsetRange?
@@ -67,6 +69,7 @@ extension LogAnswer: WireObject {
         try field("batches", &batches, default: [], "The records, by partition.")
         try field("atEnd", &isAtEnd, default: false, "Whether no more records exist.")
         try field("receipts", &receipts, default: [], "The results of the appends.")
+        try field("full", &isFull, default: false, "Whether the disk of the log is full.")
     }
 }
 

@@ -19,6 +19,10 @@ package enum LoopInput: Sendable {
     case outOfRange(Position, kept: Range<Offset>)
     /// Where the partitions of the heartbeats end now; nil if some heartbeats cannot be read.
     case heartbeatEnds(SortedMap<TopicPartition, Offset>?)
+    /// Where facts and requests end, including those that an open transaction hides.
+    ///
+    /// - Parameter asked: the journal partition for which `askInputEnds` has asked; nil: none.
+    case inputEnds(SortedMap<TopicPartition, Offset>, asked: Int32?)
     /// The fate of the appends in flight is unknown.
     case producerReplaced
     /// Finish what is in flight, write a checkpoint and end.
@@ -61,6 +65,8 @@ package enum LoopEffect: Sendable {
     case append(token: UInt64, NewRecord)
     /// Ask the log (not a cache) for the end of a journal partition.
     case askJournalEnd(ask: UInt64, partition: Int32)
+    /// Ask the log where the facts and requests of a journal partition end.
+    case askInputEnds(partition: Int32)
     /// Find the inputs of the partition. Heartbeats are needed from `since`, or from `lookBack`
     /// before the newest one if that is earlier.
     case begin(ask: UInt64, partition: Int32, since: Timestamp?, lookBack: Duration)

@@ -198,6 +198,7 @@ extension ManagerLoop {
                 let answer = current?.firstAnswer(to: subjects[next...].dropLast(known))
                 if let soonest = current?.due { due = min(due ?? soonest, soonest) }
                 guard let answer else { break }
+                if awaitsInputs(before: answer.events, index) { return due }
                 next = answer.place + 1
                 let subject = subjects[answer.place]
                 let at = max(time, ahead(index).at)

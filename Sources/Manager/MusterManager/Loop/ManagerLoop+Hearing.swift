@@ -148,7 +148,7 @@ extension ManagerLoop {
         for index in pipelines.indices where !pipelines[index].sought.isEmpty {
             pipelines[index].sought = []
         }
-        if settings.getsHeartbeatEnds, let shortest = pipelines.indices.map(lease).min() {
+        if settings.getsEnds, let shortest = pipelines.indices.map(lease).min() {
             heartbeats.awaitEnds(ifSlowerThan: shortest, now: now)
         }
         lookAroundIfLive(owned.keys)

@@ -50,6 +50,7 @@ extension ManagerLoop {
                     offset: last.position.offset, hash: last.contentHash)
             }
         }
+        if !part.sight.isClear { goOnIfInputsAreRead(of: own) }
         if !part.isLive { lookAroundIfLive([own]) }
     }
 

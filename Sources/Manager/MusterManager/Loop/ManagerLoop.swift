@@ -94,6 +94,7 @@ package struct ManagerLoop {
         var publishes = false
         /// Tells this period of work from all others. It knows no report from before.
         var listener: UInt64?
+        var sight = InputSight()
 
         var isLive: Bool { journalEnd == nil ? false : backlog.isEmpty && publishes }
     }
@@ -163,6 +164,7 @@ package struct ManagerLoop {
         case .began(let beginning): begin(beginning)
         case .outOfRange(let position, let kept): rescue(position, kept)
         case .heartbeatEnds(let ends): expectHeartbeats(upTo: ends)
+        case .inputEnds(let ends, let asked): expectInputs(upTo: ends, asked: asked)
         case .producerReplaced:
             for index in pipelines.indices where !pipelines[index].inFlight.isEmpty { reset(index) }
         case .stop: stop()
@@ -187,7 +189,9 @@ package struct ManagerLoop {
     }
 
     func isLive(_ index: Int) -> Bool {
-        !heartbeats.isBehind && owned[reader.clusters.span[index].partition]?.isLive ?? false
+        !heartbeats.isBehind
+            && owned.look(reader.clusters.span[index].partition) { $0.isLive && $0.sight.isClear }
+                ?? false
     }
 
     mutating func token() -> UInt64 {
@@ -303,8 +307,8 @@ package struct ManagerSettings: Sendable {
     package var recordBytesMax = JournalRecord.bytesMax
     /// A shorter interruption never counts as a standstill.
     package var standstillMin: Duration = .seconds(2)
-    /// Whether the driver regularly gives `LoopInput.heartbeatEnds`.
-    package var getsHeartbeatEnds = false
+    /// Whether the driver regularly gives `LoopInput.heartbeatEnds`, and answers `askInputEnds`.
+    package var getsEnds = false
     /// Whether removal delays of less than a minute are accepted, for tests and demonstrations.
     package var allowsShortRemovalDelay = false
 

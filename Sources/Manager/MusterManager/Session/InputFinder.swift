@@ -1,5 +1,6 @@
 internal import MusterLog
 internal import MusterModel
+internal import MusterRuntime
 
 /// Asks the log where a manager begins to read, and where the heartbeats end.
 struct InputFinder: Sendable {
@@ -77,6 +78,26 @@ struct InputFinder: Sendable {
         }
         let before = try await log.readOne(Position(place, Offset(offset.value - 1)))?.appended
         return (offset, min(from, before ?? from))
+    }
+
+    /// Where facts and requests end, including those that an open transaction of another client hides.
+    ///
+    /// - Parameter partition: the journal partition that they belong to; nil: any.
+    func inputEnds(of partition: Int32?) async throws(LogError) -> SortedMap<TopicPartition, Offset>
+    {
+        // No record is newer than that, so each open transaction counts.
+        let ever = Timestamp(milliseconds: SystemClock.wallMilliseconds()) + .seconds(24 * 60 * 60)
+        var ends = SortedMap<TopicPartition, Offset>()
+        for topic in [Topic.events, .requests] {
+            for number in try await log.partitions(of: topic)
+            where number % shares == partition ?? number % shares {
+                let place = TopicPartition(topic, number)
+                // In this order, because a transaction may end between the two answers.
+                let hidden = try await log.heldBack(place, since: ever)?.upperBound
+                ends[place] = max(hidden ?? .zero, try await log.range(of: place).upperBound)
+            }
+        }
+        return ends
     }
 
     /// Where the partitions of the heartbeats end; nil if an open transaction of another client has

@@ -72,13 +72,13 @@ extension Manager {
         _ identity: ManagerIdentity, _ request: StopRequest
     ) async throws -> ManagerSession.Outcome {
         let loaded = try await patiently("reading the journal", request) {
-            try await LogCheck.projection(of: log)
+            try await Projection.forManager(of: log)
         }
         // A log that cannot be read stays as it is.
         guard let projection = loaded, try await canWrite(identity, request) else { return .ended }
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
-        settings.getsHeartbeatEnds = true
+        settings.getsEnds = true
         settings.checkpointInterval = options.checkpointInterval
         let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
@@ -100,8 +100,11 @@ extension Manager {
             guard let range else { break }
             reader.assign(snapshots, from: range.upperBound)
         }
+        let warning = projection.reader.header.flatMap { options.warning($0.log) }
+        if let warning { logger.warning(warning) }
         let session = ManagerSession(
-            of: self, reader, ManagerPresence(log, identity, group: options.group),
+            of: self, reader,
+            ManagerPresence(log, identity, group: options.group, warning: warning),
             shares: Int32(clamping: projection.reader.header?.partitions ?? 1))
         request.observe { [leaving = session.leaving] _ in leaving.open() }
         if request.cause == nil { options.onReady() }

@@ -1,7 +1,7 @@
 package import MusterJournal
 package import MusterLog
 internal import MusterLogChoice
-internal import MusterModel
+package import MusterModel
 package import MusterRuntime
 internal import MusterWire
 
@@ -69,6 +69,11 @@ package struct ManagerOptions: Sendable {
     /// Called after each round of the loop with its counters and the number of its partitions. It
     /// must return quickly.
     package var onTurn: @Sendable (LoopCounts, Int) -> Void = { _, _ in }
+    /// Gets each judgement of the log. It must return quickly.
+    package var onJudgement: @Sendable (LogJudgement) -> Void = { _ in }
+    /// Gets the identity of the journal when it has been read, and returns a warning that only this process
+    /// can know; nil if it has none.
+    package var warning: @Sendable (Identifier) -> String? = { _ in nil }
     /// Gets the live projection whenever `onTurn` is called.
     package var onProjection: (@Sendable (borrowing JournalReader) -> Void)?
 

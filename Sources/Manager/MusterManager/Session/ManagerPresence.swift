@@ -17,12 +17,13 @@ final class ManagerPresence: Sendable {
     /// How long the record of a manager that died is kept.
     private static let restMax: Duration = .seconds(60 * 60)
 
-    init(_ log: any EventLog, _ identity: ManagerIdentity, group: String) {
+    init(_ log: any EventLog, _ identity: ManagerIdentity, group: String, warning: String?) {
         self.log = log
-        record = Mutex(
-            ManagerRecord(
-                manager: identity.id, version: identity.version, host: SystemName.host,
-                group: group, started: Self.now, interval: Self.interval, partitions: []))
+        var first = ManagerRecord(
+            manager: identity.id, version: identity.version, host: SystemName.host,
+            group: group, started: Self.now, interval: Self.interval, partitions: [])
+        first.warning = warning ?? ""
+        record = Mutex(first)
     }
 
     private static var now: Timestamp { Timestamp(milliseconds: SystemClock.wallMilliseconds()) }

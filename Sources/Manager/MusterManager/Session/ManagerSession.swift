@@ -14,6 +14,7 @@ final class ManagerSession: Sendable {
     private let reader: any LogReader
     private let presence: ManagerPresence
     private let finder: InputFinder
+    private let watch: LogWatch
     private let mailbox = Mailbox<Message>()
     /// Opened when the partitions are to go to another manager and the loop is to end in order.
     let leaving = Latch()
@@ -53,6 +54,7 @@ final class ManagerSession: Sendable {
         logger = manager.logger
         self.reader = reader
         self.presence = presence
+        watch = LogWatch(of: manager, finder, presence) { [mailbox] in mailbox.send(.input($0)) }
     }
 
     static var now: Duration { .nanoseconds(SystemClock.bootNanoseconds()) }
@@ -68,7 +70,7 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.followReplacements() }
             tasks.addTask { await self.watchTopics() }
             tasks.addTask { await self.watchHeartbeats() }
-            tasks.addTask { await self.watchSettings() }
+            tasks.addTask { await self.watch.run() }
             tasks.addTask { await self.presence.run() }
             let outcome = try await drive(loop)
             await reader.close()
@@ -115,12 +117,8 @@ final class ManagerSession: Sendable {
     private func followAssignments(_ member: String) async {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { [self] in
-                await HandOver(length: Self.handOver) { [mailbox, presence, finder] assigned in
-                    // Partitions that were added to the topic later have no clusters.
-                    let partitions = assigned.filter { $0 < finder.shares }
-                    presence.works(on: partitions)
-                    mailbox.send(.input(.assigned(partitions)))
-                }.follow(log.assignments(group: options.group, member: member))
+                await HandOver(length: Self.handOver) { [watch] in watch.assign($0) }
+                    .follow(log.assignments(group: options.group, member: member))
             }
             tasks.addTask { [self] in await leaving.wait() }
             await tasks.next()
@@ -231,20 +229,6 @@ final class ManagerSession: Sendable {
         }
     }
 
-    /// Logs each setting that becomes unsafe. The manager continues, because a stop would not
-    /// protect the records.
-    private func watchSettings() async {
-        var known: [String] = []
-        // A cancellation ends the loop.
-        while (try? await Task.sleep(for: .seconds(30))) != nil {
-            // `watchTopics` reports a log that does not answer.
-            guard let report = try? await log.checkedTopics() else { continue }
-            let sentences = LogReport.sentences(report.findings.filter { $0.severity == .blocking })
-            for sentence in sentences where !known.contains(sentence) { logger.error(sentence) }
-            known = sentences
-        }
-    }
-
     // MARK: The loop
 
     private func drive(_ start: ManagerLoop) async throws -> Outcome {
@@ -298,6 +282,7 @@ final class ManagerSession: Sendable {
             case .append(let token, let record): append(record, token)
             case .askJournalEnd(let ask, let partition):
                 tasks.addTask { await self.askEnd(ask, partition) }
+            case .askInputEnds(let partition): tasks.addTask { await self.askInputEnds(partition) }
             case .begin(let ask, let partition, let since, let lookBack):
                 questions.append(
                     .init(ask: ask, partition: partition, since: since, lookBack: lookBack))
@@ -362,6 +347,13 @@ final class ManagerSession: Sendable {
             try await log.range(of: TopicPartition(.journal, partition))
         }
         if let range { mailbox.send(.input(.journalEnd(ask: ask, range.upperBound))) }
+    }
+
+    private func askInputEnds(_ partition: Int32) async {
+        let ends = await asking("reading the end of the inputs") {
+            try await finder.inputEnds(of: partition)
+        }
+        if let ends { mailbox.send(.input(.inputEnds(ends, asked: partition))) }
     }
 
     private func check(_ position: Position, _ hash: Hash) async {

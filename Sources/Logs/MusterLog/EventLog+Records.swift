@@ -1,4 +1,3 @@
-package import MusterLog
 package import MusterModel
 
 extension EventLog {
@@ -13,7 +12,7 @@ extension EventLog {
     }
 
     /// The same without a copy of each record: `body` gets its batch and its index there.
-    func readInPlace(
+    package func readInPlace(
         _ partition: TopicPartition, since moment: Timestamp?,
         _ body: (RecordBatch, Int) throws -> Void
     ) async throws {

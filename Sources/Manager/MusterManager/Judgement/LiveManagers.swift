@@ -19,6 +19,9 @@ package struct LiveManagers {
     /// reported: the first release does not.
     package private(set) var lastReport: Timestamp?
 
+    /// For each partition, until when a manager is known to have worked on it.
+    private var workedUntil: [Int32: Timestamp] = [:]
+
     /// Whether no manager writes to the log. Either none runs, or it cannot write.
     package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && lastReport != nil }
 
@@ -31,7 +34,7 @@ package struct LiveManagers {
     /// Reads the recent reports and checkpoints.
     package static func find(in log: any EventLog, now: Timestamp) async throws -> LiveManagers {
         var result = LiveManagers()
-        result.managers = try await reported(log, now)
+        try await result.readReports(log, now)
         if result.managers.isEmpty {
             for number in try await log.partitions(of: .snapshots) {
                 let place = TopicPartition(.snapshots, number)
@@ -48,19 +51,31 @@ package struct LiveManagers {
         return result
     }
 
-    private static func reported(_ log: any EventLog, _ now: Timestamp) async throws -> [Found] {
+    private mutating func readReports(_ log: any EventLog, _ now: Timestamp) async throws {
         let json = JSONReader()
         var found: [[UInt8]: Found] = [:]
         let place = TopicPartition(.snapshots, 0)
         try await log.read(place, since: now - ManagerRecord.ageMax) { record in
-            guard let key = record.key, isReport(record), record.appended - now <= skewMax else {
-                return
+            guard let key = record.key, Self.isReport(record),
+                record.appended - now <= Self.skewMax
+            else { return }
+            for partition in found[key]?.record.partitions ?? [] {
+                workedUntil[partition] = record.appended
             }
             // Records that only a later version can read are not listed.
             let said = record.value.flatMap { try? ManagerRecord($0, reader: json) }
             found[key] = said.map { Found(record: $0, heard: record.appended) }
         }
-        return found.values.filter { now - $0.heard <= $0.record.interval * 3 }
+        managers = found.values.filter { now - $0.heard <= $0.record.interval * 3 }
+    }
+
+    /// The partitions on which none of the running managers has worked since that moment.
+    ///
+    /// - Parameter count: the number of partitions of the journal.
+    func orphans(of count: Int32, since moment: Timestamp) -> [Int32] {
+        guard managers.contains(where: { $0.record.started < moment }) else { return [] }
+        let owned = Set(managers.flatMap(\.record.partitions))
+        return (0..<count).filter { !owned.contains($0) && workedUntil[$0] ?? .zero < moment }
     }
 
     private static func isReport(_ record: LogRecord) -> Bool {

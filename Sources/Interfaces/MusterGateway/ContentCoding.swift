@@ -1,0 +1,60 @@
+import CZlib
+import MusterHTTP
+
+/// Reads the body of a request that has a `Content-Encoding`.
+enum ContentCoding {
+    /// The body without its coding.
+    ///
+    /// - Parameters:
+    ///   - limit: the most bytes that the result may have. No more than that is ever unpacked.
+    ///   - charge: gets the number of unpacked bytes, also if the body is refused.
+    static func content(
+        of request: HTTPRequest, upTo limit: Int, charge: (Int) throws(HTTPResponse) -> Void
+    ) throws(HTTPResponse) -> [UInt8] {
+        switch request.header("content-encoding")?.lowercased() ?? "" {
+        case "", "identity": return request.body
+        case "gzip", "x-gzip":
+            let (content, isComplete) = gunzip(request.body, upTo: limit + 1)
+            try charge(content.count)
+            if content.count > limit {
+                throw .problem(413, "a request may have \(limit) bytes after it is unpacked")
+            }
+            guard isComplete else { throw .problem(400, "the body is not complete gzip") }
+            return content
+        default:
+            throw .problem(415, "the only content encoding is gzip").with("Accept-Encoding", "gzip")
+        }
+    }
+
+    /// The unpacked bytes up to a limit, and whether the input has ended with the end of a member.
+    private static func gunzip(_ packed: [UInt8], upTo limit: Int) -> ([UInt8], isComplete: Bool) {
+        // zlib keeps a pointer to the stream, so it must not move.
+        let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
+        stream.initialize(to: z_stream())
+        defer { stream.deallocate() }
+        let onlyGzip = MAX_WBITS + 16
+        guard
+            inflateInit2_(stream, onlyGzip, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size))
+                == Z_OK
+        else { return ([], false) }
+        defer { inflateEnd(stream) }
+        var (input, result) = (packed, Z_OK)
+        let content = [UInt8](unsafeUninitializedCapacity: limit) { output, count in
+            input.withUnsafeMutableBufferPointer { input in
+                (stream.pointee.next_in, stream.pointee.avail_in) = (
+                    input.baseAddress, uInt(input.count)
+                )
+                (stream.pointee.next_out, stream.pointee.avail_out) = (
+                    output.baseAddress, uInt(limit)
+                )
+                // A file may have several members.
+                repeat {
+                    result = inflate(stream, Z_FINISH)
+                } while result == Z_STREAM_END && stream.pointee.avail_in > 0
+                    && inflateReset(stream) == Z_OK
+            }
+            count = limit - Int(stream.pointee.avail_out)
+        }
+        return (content, result == Z_STREAM_END)
+    }
+}

@@ -1,0 +1,187 @@
+internal import MusterCore
+internal import MusterModel
+
+/// Compares what a node has published with what docs/guides/protocol.md asks for.
+struct PublisherReview {
+    let node: NodeID
+    let state: ClusterState
+    let evidence: Evidence
+    let now: Timestamp
+
+    /// A node may have thousands of groups, and makes the same mistake in each.
+    private static let groupsMax = 3
+
+    var mistakes: [PublisherMistake] {
+        guard let known = state.nodes[node] else { return unannounced }
+        let groups = Set(
+            state.groups(of: node) + evidence.groups.keys.filter { ownReport($0) != nil })
+        let ofGroups = groups.sorted().lazy.map { mistakes(in: $0, known) }.filter { !$0.isEmpty }
+        return heartbeats(known) + announcement(known) + ofGroups.prefix(Self.groupsMax).joined()
+            + commands(known)
+    }
+
+    private func isRecent(_ heard: Evidence.Heard) -> Bool {
+        now - heard.appended <= max(state.lease, (state.policy ?? Policy()).observationAgeMax)
+    }
+
+    private func ownReport(_ group: GroupID) -> MemberEvidence.OwnReport? {
+        evidence.groups[group]?.members[node]?.own.flatMap { isRecent($0.heard) ? $0 : nil }
+    }
+
+    // MARK: The node
+
+    private var unannounced: [PublisherMistake] {
+        guard let heard = evidence.nodes[node], isRecent(heard.heard) else { return [] }
+        return [
+            PublisherMistake(
+                "nodeUp",
+                "heartbeats come from this node, but no nodeUp has come on the topic events",
+                "Muster does not know the node, and ignores its messages")
+        ]
+    }
+
+    private func heartbeats(_ known: NodeState) -> [PublisherMistake] {
+        guard !known.stopAnnounced, now - known.started > state.lease else { return [] }
+        let heard = evidence.nodes[node]
+        let last = heard.map { ($0.identity.store, $0.identity.start, $0.boot, $0.heard) }
+        let rival = heard?.rival.map { ($0.store, $0.start, $0.boot, $0.heard) }
+        let silence = "they do not count, so the node is down unless others do, and may be removed"
+        for case let (store, start, boot, moment)? in [last, rival] where isRecent(moment) {
+            let wrong =
+                store != known.identity.store
+                ? "store \(store)"
+                : start != known.identity.start
+                    ? "start \(start)" : boot != known.boot ? "boot \(boot)" : nil
+            if let wrong {
+                return [
+                    PublisherMistake(
+                        "heartbeat", "some have \(wrong), which the last nodeUp has not", silence)
+                ]
+            }
+        }
+        let hasNeverBeaten = heard.map { $0.heard.position.partition.topic != .heartbeats } ?? false
+        let isAlive = evidence.groups.keys.contains { ownReport($0) != nil }
+        guard hasNeverBeaten || isAlive && heard.map({ isRecent($0.heard) }) != true else {
+            return []
+        }
+        return [
+            PublisherMistake(
+                "heartbeat", "none has come on the topic heartbeats within a lease",
+                "the node counts as suspect, then as down, and may be removed")
+        ]
+    }
+
+    private func announcement(_ known: NodeState) -> [PublisherMistake] {
+        guard let group = state.groupOnUnknownDisk(of: node), ownReport(group)?.applied != nil
+        else { return [] }
+        return [
+            PublisherMistake(
+                "nodeUp",
+                "it has blank: true and no groups, but the server has data of \(group.text)",
+                "Muster takes the disk for lost, and advises to remove the member")
+        ]
+    }
+
+    // MARK: Its groups
+
+    private func mistakes(in group: GroupID, _ known: NodeState) -> [PublisherMistake] {
+        guard let own = ownReport(group) else { return missingReport(about: group, known) }
+        if state.groups[group] == nil, !known.groups.isEmpty, known.listed(group) == nil {
+            return [
+                PublisherMistake(
+                    "nodeUp", "its groups lack \(group.text), about which the node reports",
+                    "Muster takes the group for deleted, and ignores these reports")
+            ]
+        }
+        guard own.state == .leader else { return [] }
+        guard let seen = evidence.groups[group]?.view, seen.leader.node == node,
+            isRecent(seen.heard)
+        else {
+            return [
+                PublisherMistake(
+                    "groupObserved", "the node leads \(group.text), but its reports have no view",
+                    "Muster does not know who is healthy, and changes nothing in the group")
+            ]
+        }
+        return mistakes(in: seen, of: group).map { PublisherMistake("groupObserved", $0, $1) }
+    }
+
+    /// An agent that cannot observe its server says so itself.
+    private func missingReport(about group: GroupID, _ known: NodeState) -> [PublisherMistake] {
+        guard known.liveness == .up, !known.stopAnnounced, known.problems.isEmpty,
+            now - known.started > state.lease, known.listed(group) != nil || !known.blank,
+            evidence.nodes[node]?.answersQuestions != true
+        else { return [] }
+        return [
+            PublisherMistake(
+                "groupObserved",
+                "none about \(group.text) has come lately with the store and start of the last nodeUp",
+                "Muster does not know whether the server runs; if it leads, the group is not changed"
+            )
+        ]
+    }
+
+    private func mistakes(in seen: GroupEvidence.Observation, of group: GroupID) -> [(
+        String, String
+    )] {
+        let (view, name) = (seen.view, "the view of \(group.text)")
+        var found: [(String, String)] = []
+        if !view.confirmed {
+            found.append(
+                ("\(name) is not confirmed", "no proof rests on it, so the group is not changed"))
+        }
+        let known = state.groups[group]
+        let isInJournal =
+            known?.configuration?.agrees(with: view.members.map(\.member)) == true
+            && known?.leader == node && known?.term == seen.term
+        if !isInJournal, seen.heard.position.partition.topic == .heartbeats {
+            found.append(
+                (
+                    "\(name) has a leader, a term or members that have come only on the topic heartbeats",
+                    "a change counts only on the topic events, so Muster waits for it"
+                ))
+        }
+        let added = view.members.map(\.member).filter {
+            $0.store == nil && state.nodes[$0.node]?.blank == true
+        }
+        if !added.isEmpty {
+            found.append(
+                (
+                    "\(name) has no store for \(Messages.brief(added.map(\.node.text)))",
+                    "after a lost disk, such a member needs `muster remove` and `muster add`"
+                ))
+        }
+        if !view.missing.isEmpty {
+            found.append(
+                (
+                    "\(name) lacks \(view.missing.names)",
+                    "proofs are weaker: \(view.missing.sentence)"
+                ))
+        }
+        return found
+    }
+
+    // MARK: Its commands
+
+    private func commands(_ known: NodeState) -> [PublisherMistake] {
+        let late = state.seats.all.compactMap(\.step.outstanding).filter { outstanding in
+            let isOwn = outstanding.command.executor.node == node
+            let isAnswered = outstanding.succeeded != nil
+            let since =
+                outstanding.succeeded
+                ?? min(outstanding.issued + state.lease * 3, outstanding.command.notAfter)
+            // A copy takes long, and tells of its progress in heartbeats.
+            if case .syncGroup = outstanding.command.action, !isAnswered { return false }
+            return isOwn && known.liveness == .up
+                && now > since + (isAnswered ? state.lease : .zero)
+        }
+        return late.prefix(Self.groupsMax).map { outstanding in
+            PublisherMistake(
+                outstanding.succeeded == nil
+                    ? "commandSucceeded"
+                    : outstanding.command.action == .prepareNode ? "nodeUp" : "groupObserved",
+                AwaitedMessage(state: state).sentence(for: outstanding),
+                "the change of \(outstanding.command.node.text) does not go on")
+        }
+    }
+}

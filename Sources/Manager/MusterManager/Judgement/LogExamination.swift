@@ -1,0 +1,147 @@
+internal import MusterJournal
+internal import MusterLog
+internal import MusterModel
+internal import MusterRuntime
+internal import MusterWire
+
+/// The checks behind a `LogJudgement`.
+struct LogExamination {
+    typealias Finding = LogJudgement.Finding
+
+    let log: any EventLog
+    let report: LogReport
+    let now: Timestamp
+
+    /// The transactions of services end within this time.
+    private static let transactionMax = Duration.seconds(10)
+    /// Managers hand a partition over within this time.
+    private static let handOverMax = Duration.seconds(15)
+
+    func findings(_ projection: Projection?) async throws -> [Finding] {
+        let full = try await Finding.fullDisk(of: log)
+        let found = settings + (full.map { [$0] } ?? [])
+        // Without a journal, nothing else can be judged. Managers give their partitions up then.
+        let broken = try await asking("whether the journal is whole", brokenJournal)
+        if broken.contains(where: { $0.aspect == .journal }) { return found + broken }
+        let lost = try await asking("whether inputs were deleted") {
+            try await lostInputs(projection)
+        }
+        let hidden = try await asking("whether inputs are hidden", hiddenInputs)
+        let unowned = try await asking("whether managers work on the log") {
+            try await ownership(isFull: full != nil)
+        }
+        return found + broken + lost + hidden + unowned
+    }
+
+    /// The findings of a check, or the warning that this user may not make it.
+    private func asking(_ question: String, _ check: () async throws -> [Finding]) async throws
+        -> [Finding]
+    {
+        do {
+            return try await check()
+        } catch LogError.permission(_, let reason) {
+            let sentence = "it is not known \(question): \(reason)"
+            return [Finding(aspect: .rights, weight: .warning, sentence: sentence)]
+        } catch LogError.topicMissing
+            where report.findings.contains(where: { $0.severity == .missing })
+        {
+            // The findings about the settings name the topic.
+            return []
+        }
+    }
+
+    private var settings: [Finding] {
+        LogReport.Severity.allCases.flatMap { severity in
+            let isProblem = severity == .blocking || severity == .missing
+            return LogReport.sentences(report.findings.filter { $0.severity == severity }).map {
+                Finding(aspect: .settings, weight: isProblem ? .problem : .warning, sentence: $0)
+            }
+        }
+    }
+
+    // MARK: Whole
+
+    private func brokenJournal() async throws -> [Finding] {
+        var areAllFromStart = true
+        let partitions = try await log.partitions(of: .journal)
+        for number in partitions where areAllFromStart {
+            let range = try await log.range(of: TopicPartition(.journal, number))
+            areAllFromStart = range.lowerBound == .zero && !range.isEmpty
+        }
+        // That is much cheaper to ask than the headers.
+        if areAllFromStart && !partitions.isEmpty { return [] }
+        do {
+            _ = try await JournalHeaders(of: log)
+            return []
+        } catch let failure as JournalReader.Failure {
+            return [Finding(aspect: .journal, weight: .suspends, sentence: failure.description)]
+        }
+    }
+
+    private func lostInputs(_ projection: Projection?) async throws -> [Finding] {
+        guard let projection, case let lost = try await LostInputs.all(in: projection, of: log),
+            !lost.isEmpty
+        else { return [] }
+        return [Finding(aspect: .inputs, weight: .problem, sentence: LostInputs.advice(lost))]
+    }
+
+    // MARK: Visible
+
+    private func hiddenInputs() async throws -> [Finding] {
+        var found: [Finding] = []
+        for topic in Topic.allCases where topic.isInput {
+            for number in try await log.partitions(of: topic) {
+                let place = TopicPartition(topic, number)
+                guard let held = try await log.heldBack(place, since: now - Self.transactionMax)
+                else { continue }
+                let sentence =
+                    "an open transaction of another client blocks the inputs in \(topic.name) "
+                    + "\(number) from offset \(held.lowerBound) on: no manager can read them before "
+                    + "it ends; find the transaction with `kafka-transactions.sh find-hanging`"
+                found.append(Finding(aspect: .inputs, weight: .suspends, sentence: sentence))
+            }
+        }
+        return found
+    }
+
+    // MARK: Owned
+
+    private func ownership(isFull: Bool) async throws -> [Finding] {
+        guard let count = try await log.journalPartitionCount() else { return [] }
+        let live = try await LiveManagers.find(in: log, now: now)
+        if live.isMissing, let last = live.lastReport {
+            return [Finding(aspect: .managers, weight: .problem, sentence: silence(last, isFull))]
+        }
+        var found = Set(live.managers.map(\.record.warning)).subtracting([""]).sorted().map {
+            Finding(aspect: .managers, weight: .warning, sentence: $0)
+        }
+        let orphans = live.orphans(of: count, since: now - Self.handOverMax)
+        if !orphans.isEmpty, let group = live.managers.first?.record.group {
+            let sentence = unowned(orphans, group: group)
+            found.append(Finding(aspect: .ownership, weight: .suspends, sentence: sentence))
+        }
+        return found
+    }
+
+    /// A manager that cannot write leaves the same log as one that does not run.
+    private func silence(_ last: Timestamp, _ isFull: Bool) -> String {
+        let known = "no manager has reported since \(RFC3339.text(milliseconds: last.milliseconds))"
+        if isFull { return known + "; while the disk is full, one may run nevertheless" }
+        return known + ", so no decisions are made: either none runs, or it cannot write to the "
+            + "log; start one with `muster manager`, or read the output of the one that runs; "
+            + "`muster doctor --write` tries to write"
+    }
+
+    private func unowned(_ partitions: [Int32], group: String) -> String {
+        let numbers = partitions.map(String.init).joined(separator: ", ")
+        let known =
+            "managers run, but none works on partition \(numbers) of the journal, so nothing is "
+            + "decided for the clusters there"
+        guard !report.brokers.isEmpty,
+            let journal = report.topics.first(where: { $0.topic == .journal })
+        else { return known + "; read the output of the managers" }
+        let name = journal.name.dropLast(Topic.journal.name.count) + group
+        return known + "; another program may use their consumer group: find it with "
+            + "`kafka-consumer-groups.sh --describe --members --group \(name)`, and give it another group"
+    }
+}
