@@ -67,7 +67,9 @@ extension ClusterState {
             !isMember(node), holder(of: node) == nil, let last = newestTombstone(of: node)
         else { return false }
         let wasGivenUp = last.reason == .replaced || last.reason == .silence
-        return known.regressed != nil || wasGivenUp && known.started > last.at
+        // It may have come back while its replacement was under way.
+        let cameLate = known.returned.map { $0 + (policy ?? Policy()).catchUpTimeout > last.at }
+        return known.regressed != nil || wasGivenUp && (known.started > last.at || cameLate == true)
     }
 
     /// Whether a person may be told to empty the disk of the node.

@@ -7,6 +7,8 @@ struct CopyJudge {
 
     /// The streams that an agent's report has brought into the journal.
     private var reported: Set<String> = []
+    /// The streams of which a person has given up the last copy. An older one is worth no more.
+    private var givenUp: Set<String> = []
     /// A change that has ended while the engine was still making up its copies.
     private(set) var earlyEnd: Breach?
 
@@ -32,7 +34,7 @@ struct CopyJudge {
             let isKnown =
                 reported.contains(stream.name)
                 || scene.options.hasNewStreams && stream.copies.count == 1
-            if stream.holders == [node], isKnown {
+            if stream.holders == [node], isKnown, !givenUp.contains(stream.name) {
                 return Breach(
                     .lastCopiesStay, "\(node) leaves with the last copy of \(stream.name)")
             }
@@ -48,6 +50,9 @@ struct CopyJudge {
     mutating func note(_ event: Event, before: ClusterState, in scene: Scene) {
         if case .node(.inventoryChanged(_, let inventory)) = event {
             reported.formUnion(inventory.protected.flatMap(\.names))
+        }
+        if case .node(.copiesGivenUp(_, let waiver)) = event {
+            givenUp.formUnion(waiver.disks.flatMap(\.groups).flatMap(\.names))
         }
         guard case .node(.removed(let node, let store, _)) = event, before.tombstones[store] == nil,
             before.changes[node]?.requests.isEmpty == false

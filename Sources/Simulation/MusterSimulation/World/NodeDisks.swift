@@ -20,6 +20,10 @@ struct NodeDisks {
     }
 
     var images: [Image] = []
+    /// The last state of each disk that is gone. Only earlier snapshots of it can return.
+    var lost: [Image] = []
+    /// The groups in which the journal has seen the node vote. It has to return to these.
+    var votedIn: Set<GroupID> = []
     /// The disk with which the servers fail at each start; nil if they work.
     var broken: StoreID?
 }
@@ -52,11 +56,23 @@ extension ScheduleOptions {
 extension World {
     /// Takes a snapshot of a node's disk.
     mutating func copyDisk(_ index: Int) {
+        nodes[index].disks.images.append(image(of: index))
+    }
+
+    func image(of index: Int) -> NodeDisks.Image {
         let node = nodes[index]
-        nodes[index].disks.images.append(
-            NodeDisks.Image(
-                identity: node.identity, servers: node.servers,
-                journal: Array(node.journal.prefix(node.durable))))
+        return NodeDisks.Image(
+            identity: node.identity, servers: node.servers,
+            journal: Array(node.journal.prefix(node.durable)))
+    }
+
+    mutating func noteVoters(_ event: Event) {
+        guard case .group(.configurationObserved(let group, _, let members, _)) = event else {
+            return
+        }
+        for member in members where member.role == .voter {
+            if let index = place(of: member.node) { nodes[index].disks.votedIn.insert(group) }
+        }
     }
 
     /// Stops a node, and gives it an earlier disk, a snapshot or an empty disk. This is skipped if the
@@ -85,7 +101,8 @@ extension World {
         nodes[index].servers = image.servers
         (nodes[index].journal, nodes[index].durable) = (image.journal, image.journal.count)
         nodes[index].begun = [:]
-        for later in nodes[index].disks.images where later.identity.store == identity.store {
+        for later in nodes[index].disks.images + nodes[index].disks.lost
+        where later.identity.store == identity.store {
             for (group, server) in later.servers {
                 let left = image.servers[group]?.log ?? 0
                 noteShorter(index, group, from: server.log ?? 0, to: left, isByFault: true)
@@ -138,7 +155,10 @@ extension World {
                 return "the cluster does not listen to the present start of \(node)"
             }
             if !state.isMember(node) { return "\(node) is no member" }
-            for (group, model) in groups where !state.isPlaced {
+            for (group, model) in groups
+            where !state.isPlaced
+                && (seat.disks.votedIn.contains(group) || model.members[node] != nil)
+            {
                 if model.members[node]?.store != store || seat.servers[group]?.isRunning != true {
                     return "\(node) is no working member of \(group)"
                 }

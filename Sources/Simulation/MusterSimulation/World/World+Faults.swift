@@ -178,6 +178,7 @@ extension World {
 
     /// Puts an empty disk into a node that does not run.
     mutating func replaceDisk(_ index: Int) {
+        if options.hasReturningDisks { nodes[index].disks.lost.append(image(of: index)) }
         let node = nodes[index].identity.node
         nodes[index].identity = NodeIdentity(node: node, store: identifier(), start: Incarnation(0))
         nodes[index].servers = SortedMap()

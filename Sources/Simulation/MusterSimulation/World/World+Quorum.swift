@@ -81,8 +81,13 @@ extension World {
         var last: UInt64 = 0
         if let index = place(of: node), nodes[index].identity.store == store {
             last = nodes[index].servers[model.id]?.log ?? 0
-        } else if let known = model.progress[node], now - known.contact <= unseen {
-            last = known.match
+        }
+        // Nobody can know yet that it has lost its disk, or has got an older state of it.
+        let isOnThatDisk = place(of: node).map { nodes[$0].identity.store == store } ?? false
+        if let known = model.progress[node], now - known.contact <= unseen,
+            !isOnThatDisk || options.hasReturningDisks
+        {
+            last = max(last, known.match)
         }
         return model.commit - min(model.commit, last)
     }

@@ -301,6 +301,7 @@ package struct World {
                 narrate(EventNotation.line(event))
                 noteGivenUp(event, before: reference.states[sequence])
                 noteWithdrawal(event)
+                if options.hasReturningDisks { noteVoters(event) }
                 if options.hasStreams {
                     copyJudge.note(event, before: reference.states[sequence], in: copyScene)
                 }
