@@ -24,7 +24,7 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
-DISK_SEEDS = "87000191,87000199,87000357,87000371"
+DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371"
 SIMULATED = "MusterSimulationTests"
 
 
@@ -127,7 +127,7 @@ def of_claims() -> list[Step]:
         claim("simulation", simulation(150)),
         claim("simulation-copies", "{muster} simulate --copies --kept 292,405 --seed {seed} --schedules 16 --jobs 2"),
         claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
-        claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --kept 860000090 --seed {{seed}} --schedules 16 --jobs 2"),
+        claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
