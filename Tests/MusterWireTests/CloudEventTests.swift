@@ -238,7 +238,7 @@ struct CloudEventTests {
         (
             #"{"specversion":"1.0","id":"1","source":"s","type":"t","#
                 + #""datacontenttype":"a","data":1}"#,
-            "/datacontenttype", "must be application/json"
+            "/datacontenttype", "must be JSON"
         ),
         (
             #"{"specversion":"1.0","id":"1","source":"s","type":"t","data":{"node":7}}"#,

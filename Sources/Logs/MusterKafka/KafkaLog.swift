@@ -114,6 +114,7 @@ package final class KafkaLog: EventLog {
         try await ask { query throws(LogError) in try query.create(topics) }
     }
 
+    /// Adds partitions, and then replaces the settings.
     package func takeOver(_ topics: [TopicSettings]) async throws(LogError) {
         try await ask { query throws(LogError) in try query.takeOver(topics) }
     }

@@ -115,6 +115,7 @@ extension EventLog {
         nil
     }
 
+    /// The default for backends that do not know their disks.
     package func isFull() async throws(LogError) -> Bool { false }
 
     /// The default for backends in which only Muster creates topics.

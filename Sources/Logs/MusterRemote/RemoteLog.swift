@@ -70,6 +70,7 @@ package final class RemoteLog: EventLog {
         try required(await ask(.report).report)
     }
 
+    /// The disk of the server.
     package func isFull() async throws(LogError) -> Bool { try await ask(.facts).isFull }
 
     /// As the server has seen them within the last seconds.

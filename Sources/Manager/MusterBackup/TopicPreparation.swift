@@ -14,12 +14,12 @@ struct TopicPreparation {
     func run(_ known: [Topic: Int32]) async throws {
         let missing = wanted.filter { known[$0.topic] == nil }
         if !missing.isEmpty { try await create(missing) }
-        let unsafe = try await blocking().map(\.topic)
+        let unusable = try await blocking().map(\.topic)
         // They keep their replicas, so they must not demand more of them.
-        let foreign = wanted.filter { $0.topic.isInput && unsafe.contains($0.topic) }
+        let foreign = wanted.filter { $0.topic.isInput && unusable.contains($0.topic) }
             .map { TopicSettings($0.topic, partitions: $0.partitions, cleanup: $0.cleanup) }
         if !foreign.isEmpty { try await log.takeOver(foreign) }
-        if !unsafe.isEmpty, let finding = try await blocking().first {
+        if !unusable.isEmpty, let finding = try await blocking().first {
             throw LogError.topicUnsafe(log: log.url, finding)
         }
     }

@@ -72,6 +72,12 @@ class StaticQuorumTests(unittest.TestCase):
                 for name, (*_, sentence) in cases.items():
                     with self.subTest(name):
                         wait_for(sentence, lambda name=name, sentence=sentence: sentence in said[name].read_text())
+                # This release accepts the upgrade, and stays static.
+                subprocess.run([HOME / "kafka-tool", "org.apache.kafka.tools.FeatureCommand", "--bootstrap-server", bootstrap, "upgrade",
+                                "--feature", "kraft.version=1"], env={**os.environ, "KAFKA_VERSION": "3.9"}, check=True)
+                later = muster.beside("upgraded", 1, f"127.0.0.1:{port + 100}", disk=disk, cluster_id=cluster)
+                wait_for("it is still called static", lambda: cases["static"][3] in later.read_text())
+                self.assertNotIn("--data", later.read_text())
         finally:
             subprocess.run([HOME / "kafka-stop", folder, "--delete"], stdout=subprocess.DEVNULL)
 

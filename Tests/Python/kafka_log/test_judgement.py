@@ -17,9 +17,8 @@ import urllib.error
 import urllib.request
 
 import confluent_kafka
-from confluent_kafka import admin as kafka_admin
-
 import stoppable
+from confluent_kafka import admin as kafka_admin
 from patience import PATIENCE, free_ports, wait_for
 from served_log import event, identity, node_up
 from test_installation import PASSWORD, Broker
@@ -177,12 +176,13 @@ class JudgementTests(LogCase):
         self.muster("backup", "backup")
 
     def test_a_cancel_behind_an_open_transaction_counts(self) -> None:
-        self.manage("--removal", "act", "--lease", "3s", "--heartbeat-interval", "1s", "--removal-delay", "12s", "--voters-min", "3")
+        self.manage("--removal", "act", "--lease", "3s", "--heartbeat-interval", "1s", "--removal-delay", "10s", "--voters-min", "3")
         living = self.run_group("n1", "n2", "n3", "n4")
         other = confluent_kafka.Producer({"bootstrap.servers": BROKER.plain, "transactional.id": self.prefix, "transaction.timeout.ms": 600_000})
         other.init_transactions(PATIENCE)
         living.remove("n4")
         wait_for("its removal is scheduled", lambda: "n4" in self.muster("removals"), every=0.5)
+        # The delay ends before a judgement takes this transaction for a long one.
         other.begin_transaction()
         other.produce(f"{self.prefix}.requests", value="of another service", partition=0)
         other.flush(PATIENCE)

@@ -153,7 +153,7 @@ UNCHECKED_LIMITS = {"console_figures.py"}
 MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterRemote/Curl|MusterLog|MusterJournal|MusterBackup/File
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
     |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/(DeliberateBug|Values/CopyOnWrite)
-    |muster/Simulating/SimulatorProgram|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
+    |muster/Simulating/SimulatorProgram|MusterGateway/Gzip|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
 PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemos/StoryStage)"
                       r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"

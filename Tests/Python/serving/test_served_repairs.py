@@ -43,7 +43,7 @@ class RepairTests(unittest.TestCase):
         (programs / "systemctl").chmod(0o755)
         (folder / "asked").touch()
         shutil.chown(folder, "nobody", "nogroup")
-        recipe = script("Outages").replace("/var/lib/muster", str(folder)).replace("/root/muster.backup", str(folder / "muster.backup"))
+        recipe = script("Outages").replace("/var/lib/muster", str(folder)).replace("/var/backups/muster.backup", str(folder / "muster.backup"))
         recipe = recipe.replace("-o muster -g muster", "-o nobody -g nogroup").replace("--reuid muster --regid muster", "--reuid nobody --regid nogroup")
         done = subprocess.run(["sh", "-c", recipe], env={"PATH": f"{programs}:/usr/bin:/bin"}, capture_output=True, text=True, timeout=PATIENCE,
                               check=False)

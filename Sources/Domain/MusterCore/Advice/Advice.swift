@@ -139,7 +139,7 @@ extension Decider {
 
     /// The request with that override. It names the groups that a removal would lose, if that is enough,
     /// because `--risk-protected` also gives up those that nobody has seen yet.
-    private func overriding(_ override: Request.Override, in asked: Advice) -> Advice {
+    func overriding(_ override: Request.Override, in asked: Advice) -> Advice {
         var advice = asked
         advice.purpose = override.purpose(
             asked.purpose.isEmpty ? "do it nevertheless" : asked.purpose)

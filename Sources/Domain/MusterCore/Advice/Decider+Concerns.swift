@@ -75,15 +75,21 @@ extension Decider {
         switch owner {
         case .change(let node):
             let cancel = Advice(.cancel(node: node), to: "give the change up")
-            guard let change = changes[node], change.kind.isRemoval,
-                let override = refusal?.override
-            else {
+            guard let change = changes[node], let override = refusal?.override else {
                 return [cancel]
             }
-            let force = Advice(
-                .remove(node: node), overrides: [override],
-                to: override.purpose("remove \(node.text) nevertheless"))
-            return [cancel, force]
+            if change.kind.isRemoval {
+                let removal = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
+                return [cancel, overriding(override, in: removal)]
+            }
+            // The advice on missing copies covers a replacement in place.
+            guard change.kind == .replace, !change.isInPlace, override == .protected else {
+                return [cancel]
+            }
+            let replacement = Advice(
+                .replace(node: node, with: change.joiner.node),
+                to: "replace \(node.text) nevertheless")
+            return [cancel, overriding(override, in: replacement)]
         case .move(let group): return groups[group]?.move?.oldNode.map(waysToKeep) ?? []
         case nil: return []
         }

@@ -43,7 +43,7 @@ struct AwaitedMessage {
             "\(self.view(of: command.group)) in which \(node) \(condition), on the topic events"
         }
         return switch command.action {
-        case .prepareNode: "a nodeUp from \(node) with a new store and blank: true"
+        case .prepareNode: "a nodeUp from \(node) with a new `store` and `blank` true"
         case .addMember: view("is a member")
         case .promoteMember: view("is a voter")
         case .demoteMember: view("is a learner")

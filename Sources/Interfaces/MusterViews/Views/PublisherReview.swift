@@ -49,9 +49,9 @@ struct PublisherReview {
         for case let (store, start, boot, moment)? in [last, rival] where isRecent(moment) {
             let wrong =
                 store != known.identity.store
-                ? "store \(store)"
+                ? "the `store` \(store)"
                 : start != known.identity.start
-                    ? "start \(start)" : boot != known.boot ? "boot \(boot)" : nil
+                    ? "the `start` \(start)" : boot != known.boot ? "the `boot` \(boot)" : nil
             if let wrong {
                 return [
                     PublisherMistake(
@@ -115,7 +115,7 @@ struct PublisherReview {
         return [
             PublisherMistake(
                 "groupObserved",
-                "none about \(group.text) has come lately with the store and start of the last nodeUp",
+                "none about \(group.text) has come lately with the `store` and `start` of the last nodeUp",
                 "Muster does not know whether the server runs; if it leads, the group is not changed"
             )
         ]
@@ -147,7 +147,7 @@ struct PublisherReview {
         if !added.isEmpty {
             found.append(
                 (
-                    "\(name) has no store for \(Messages.brief(added.map(\.node.text)))",
+                    "\(name) has no `store` for \(Messages.brief(added.map(\.node.text)))",
                     "after a lost disk, such a member needs `muster remove` and `muster add`"
                 ))
         }

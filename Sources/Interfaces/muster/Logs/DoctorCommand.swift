@@ -113,6 +113,7 @@ struct Checkup: ResultObject {
         } catch {
             projection = .failure(error)
         }
+        // The check of the journal reports the error.
         let judgement = await lookAtTopics(log, try? projection.get())
         await lookAtRights(log)
         if call.flag("write"), !(log is RemoteLog) {

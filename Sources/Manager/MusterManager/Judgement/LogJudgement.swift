@@ -73,6 +73,7 @@ package struct LogJudgement: Sendable {
     package static func follow(
         _ log: () -> (any EventLog)?, clock: () -> Timestamp, _ take: (LogJudgement) async -> Void
     ) async {
+        // A cancellation ends the loop. After an error, the last judgement stays.
         while (try? await Task.sleep(for: interval)) != nil {
             guard let log = log(), let found = try? await LogJudgement(of: log, nil, now: clock())
             else { continue }
