@@ -14,7 +14,12 @@ enum RivalPlace {
             guard let conflict = node.conflict, conflict.code == .identityConflict,
                 let other = try await address(of: conflict.text, id, node, state, log)
             else { continue }
-            let own = node.address.isEmpty ? "" : ", and the accepted one is at \(node.address)"
+            let own =
+                switch node.address {
+                case "": ""
+                case other: ", as the accepted one has; if that has ended, start the node again"
+                default: ", and the accepted one is at \(node.address)"
+                }
             found.append(
                 Problem(
                     cluster: state.id,

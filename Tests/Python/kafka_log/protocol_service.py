@@ -106,9 +106,11 @@ class Log:
         self.producer = confluent_kafka.Producer({**common, "acks": "all", "enable.idempotence": True, "partitioner": "murmur2_random"})
         # The library demands a group id. A consumer that neither subscribes nor commits does not join the group.
         self.consumer = confluent_kafka.Consumer({**common, "group.id": "unused", "enable.auto.commit": False})
-        topic = f"{prefix}.commands"
-        partitions = self.consumer.list_topics(topic).topics[topic].partitions
-        self.consumer.assign([confluent_kafka.TopicPartition(topic, each, confluent_kafka.OFFSET_BEGINNING) for each in partitions])
+        self.consumer.assign([confluent_kafka.TopicPartition(topic, each, confluent_kafka.OFFSET_BEGINNING)
+                              for topic in (f"{prefix}.commands", f"{prefix}.members")
+                              for each in self.consumer.list_topics(topic).topics[topic].partitions])
+        # The disks that Muster has accepted.
+        self.stores = set()
 
     def send(self, topic, kind, data):
         attributes = {"specversion": "1.0", "id": uuid.uuid4().hex, "source": f"/{CLUSTER}/{data['node']}", "type": f"muster.{kind}.v1"}
@@ -126,7 +128,13 @@ class Log:
 
     def next_command(self):
         record = self.consumer.poll(0.1)
-        return None if record is None or record.error() else json.loads(record.value())
+        if record is None or record.error() or record.value() is None:
+            return None
+        value = json.loads(record.value())
+        if record.topic().endswith(".commands"):
+            return value
+        self.stores.add(value["store"])
+        return None
 
 
 class Node:
@@ -167,6 +175,8 @@ class Node:
         while not self.is_stopping:
             if time.monotonic() >= due:
                 due = time.monotonic() + 1
+                if self.disk["server"] is None and self.disk["store"] not in self.log.stores:
+                    self.announce()
                 self.beat()
                 self.report()
             if command := self.log.next_command():

@@ -40,7 +40,7 @@ class Cluster(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         self.processes = {}
         self.muster("topics", "create", "--partitions", "1")
-        self.manager = self.spawn(self.program, "manager", "--log", self.log)
+        self.spawn(self.program, "manager", "--log", self.log)
 
     def spawn(self, *command):
         process = subprocess.Popen(command)
@@ -105,6 +105,11 @@ class Cluster(unittest.TestCase):
         self.start(node, *options)
         self.wait_until(node, status="up", store=self.disk(node)["store"])
 
+    def lose_disk(self, node):
+        kill(self.processes[node])
+        shutil.rmtree(self.folder / node)
+        self.start_blank(node)
+
     def wait_for_stop(self, node):
         wait_for(f"the server of {node} is stopped", lambda: self.disk(node)["server"] == "stopped")
         self.wait_for_end_of_changes()
@@ -129,13 +134,6 @@ class Story(Cluster):
         self.start_blank("n4")
         self.request("add", "n4")
         self.wait_for_voters("n1", "n2", "n3", "n4")
-
-    def lose_disk(self, node):
-        """Muster accepts the new disk only after the old one has been silent for a lease."""
-        kill(self.processes[node])
-        shutil.rmtree(self.folder / node)
-        wait_for(f"{node} is silent", lambda: self.node(node)["status"] != "up", every=0.5)
-        self.start_blank(node)
 
     def lose_disk_of_added_member(self):
         """The view has the old store, so Muster replaces the member by itself."""
@@ -170,6 +168,18 @@ class Story(Cluster):
         self.assertNotEqual(self.disk(self.removed)["store"], old_store)
 
 
+class LostDiskByRequest(Cluster):
+    def test_a_node_that_returns_at_once_is_accepted_and_status_names_its_replacement(self):
+        self.found()
+        self.start_blank("n4")
+        self.request("add", "n4")
+        self.request("configure", "--replacement", "observe")
+        self.lose_disk("n4")
+        wait_for("the advice", lambda: "run `muster replace n4 --with n4`" in self.attempt("status").stdout, every=0.5)
+        self.request("replace", "n4", "--with", "n4")
+        self.wait_for_voters(*FOUNDERS, "n4")
+
+
 class Mistakes(Cluster):
     def assert_named(self, node, message, words, consequence):
         def named():
@@ -179,7 +189,7 @@ class Mistakes(Cluster):
     def assert_unknown(self, node, words):
         """A node without an accepted nodeUp has no JSON. The error names its mistake."""
         def named():
-            result = self.attempt("node", node, "-o", "json")
+            result = self.attempt("node", node, "--cluster", "orders", "-o", "json")
             return result.returncode == NOT_FOUND and words in result.stderr
         wait_for(f"an error with '{words}'", named, every=0.5)
 
@@ -187,15 +197,13 @@ class Mistakes(Cluster):
         self.start("n1", "--founders", "n1", "--mistake", mistake)
 
     def test_no_heartbeats(self):
-        """The mistake is not always named for a node that is down. Without a manager, the node is never declared down."""
         self.start_alone("NoHeartbeats")
-        self.wait_until("n1", start="1")
-        kill(self.manager)
+        self.wait_until("n1", status="down")
         self.assert_named("n1", "heartbeat", "none has come", "may be removed")
 
     def test_heartbeats_with_a_wrong_start(self):
         self.start_alone("WrongStart")
-        self.assert_named("n1", "heartbeat", "start 2", "do not count")
+        self.assert_named("n1", "heartbeat", "`start` 2", "commands go to the start of the nodeUp")
 
     def test_heartbeats_with_a_wrong_boot(self):
         self.start_alone("WrongBoot")
@@ -208,6 +216,7 @@ class Mistakes(Cluster):
     def test_changes_only_on_the_topic_heartbeats(self):
         self.start_alone("ChangesOnHeartbeats")
         self.assert_named("n1", "groupObserved", "only on the topic heartbeats", "Muster waits")
+        self.assertIn("no group is known, and a report of n1 is wrong", self.muster("status"))
 
     def test_a_leader_without_a_view(self):
         self.start_alone("NoView")
@@ -221,8 +230,8 @@ class Mistakes(Cluster):
         self.assert_named("n3", "groupObserved", "none about kv", "whether the server runs")
 
     def test_no_node_up(self):
-        """The second node creates the cluster. Without a cluster, nothing is named."""
         self.start_alone("NoNodeUp")
+        self.assert_unknown("n1", "no nodeUp has come")
         self.start_blank("n2")
         self.assert_unknown("n1", "no nodeUp has come")
 
@@ -242,6 +251,7 @@ class Mistakes(Cluster):
     def test_no_answer_to_a_command(self):
         self.remove_founder("NoAnswers")
         self.assert_named("n4", "commandSucceeded", "(stopMember)", "does not go on")
+        self.assertRegex(self.muster("changes"), r"n4 has not answered command \S+ \(stopMember\); Muster waits for its commandSucceeded")
 
     def test_no_new_store_after_prepare_node(self):
         self.remove_founder("NoNewStore")

@@ -133,6 +133,7 @@ def of_claims() -> list[Step]:
         claim("console", PYTHON + "serving/test_console.py {muster}"),
         claim("https-repairs", PYTHON + "serving/test_served_repairs.py {muster}"),
         claim("kafka-controllers", PYTHON + "kafka_controllers/test_kraft.py {muster}"),
+        claim("kafka-protocol-story", PYTHON + "kafka_log/test_protocol.py {muster} Story", needs=KAFKA),
         claim("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
         claim("serving", PYTHON + "serving/test_serve.py {muster}"),
         claim("https-agents", PYTHON + "serving/test_served_agents.py {muster} {build}/ClientService SQLiteTests"),
@@ -185,6 +186,7 @@ def of_kafka() -> list[Step]:
         Step("kafka-real-controllers", PYTHON + "kafka_controllers/test_kraft_controllers.py {muster}", needs=KAFKA, lanes=2),
         Step("kafka-brokers-killed", PYTHON + "kafka_log/test_brokers.py {muster}", needs=KAFKA, has_long_form=True),
         Step("kafka-installations", PYTHON + "kafka_log/test_installation.py {muster}", needs=KAFKA),
+        Step("kafka-protocol", PYTHON + "kafka_log/test_protocol.py {muster}", needs=KAFKA, without="Story"),
         Step("kafka-judgement", PYTHON + "kafka_log/test_judgement.py {muster}", needs=KAFKA),
         Step("kafka-services", PYTHON + "kafka_log/test_kafka_services.py {muster}", needs=KAFKA),
         Step("kafka-commands", "{swift_test} --experimental-maximum-parallelization-width 4 --filter "

@@ -69,7 +69,9 @@ extension ClusterState {
             }
             if groupOnUnknownDisk(of: node) != nil {
                 add(.disk(node), nil, ways(Advice(.remove(node: node), to: "remove \(node.text)")))
-            } else if isVoterWithoutData(known, evidence, at: decider.now) {
+            } else if isVoterWithoutData(known, evidence, at: decider.now)
+                || awaitsReplacementByRequest(node)
+            {
                 add(.disk(node), nil, [replacementInPlace(of: node)].filter(decider.accepts))
             }
         }
@@ -92,6 +94,14 @@ extension ClusterState {
             !seats.all.contains(where: { $0.node == node && $0.step.added })
         else { return nil }
         return groups.first { $0.value.member(node).map { $0.store == nil } ?? false }?.key
+    }
+
+    /// Whether a member has started with an empty disk, and the policy leaves its replacement to a person.
+    package func awaitsReplacementByRequest(_ node: NodeID) -> Bool {
+        guard let known = nodes[node], known.liveness == .up, known.blank, !isPlaced,
+            policy?.replacement == .observe, holder(of: node) == nil
+        else { return false }
+        return hasLostItsSeat(known)
     }
 
     /// Whether a voter has started again on its own disk, but without the data, and does not catch up. The

@@ -19,7 +19,11 @@ package struct LineParser {
     {
         var parser = LineParser(program: program, words: words[...])
         while let word = parser.words.popFirst() { try parser.take(word) }
-        if parser.line.mode == .run { try parser.checkArguments() }
+        // The shape of a result does not depend on the arguments.
+        let wantsShape =
+            parser.line.command != nil
+            && parser.line.given[StandardOptions.output.name]?.last == "help"
+        if parser.line.mode == .run, !wantsShape { try parser.checkArguments() }
         return parser.line
     }
 

@@ -3,7 +3,8 @@ internal import MusterModel
 
 /// Says which message Muster waits for, and from whom. docs/guides/protocol.md has the same in a table.
 struct AwaitedMessage {
-    let state: ClusterState
+    /// Nil if the leaders are not known.
+    let state: ClusterState?
 
     /// For a command in progress.
     func sentence(for outstanding: Outstanding) -> String {
@@ -21,7 +22,7 @@ struct AwaitedMessage {
     /// The view of a group's leader.
     func view(of group: GroupID?) -> String {
         guard let group else { return "a groupObserved with a confirmed view from a leader" }
-        let leader = state.groups[group]?.leader.map { " (last known: \($0.text))" } ?? ""
+        let leader = state?.groups[group]?.leader.map { " (last known: \($0.text))" } ?? ""
         return "a groupObserved with a confirmed view from the leader of \(group.text)\(leader)"
     }
 

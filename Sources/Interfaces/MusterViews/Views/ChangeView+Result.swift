@@ -28,6 +28,9 @@ extension ChangeView: ResultObject {
             $0.trouble.refusal
         },
         .init("retry", "the time of the next attempt", title: "next attempt") { $0.trouble.retry },
+        .init("wait", "what the first step that waits is waiting for", title: "waits for") {
+            GroupStep.all(of: $0).lazy.compactMap(\.reason).first
+        },
         .init("steps", "the current step of each group", .table(nil)) { GroupStep.all(of: $0) },
     ])
 }
@@ -51,6 +54,12 @@ package struct GroupStep: ResultObject {
         if case .failed(let refusal) = step.phase { refusal } else { step.blocked }
     }
 
+    /// Without the evidence, the step itself tells as much as it can.
+    fileprivate var reason: String? {
+        wait ?? obstacle.map(Messages.sentence)
+            ?? step.outstanding.map(AwaitedMessage(state: nil).sentence)
+    }
+
     package static let form = ResultForm<GroupStep>([
         .init("group", "the group; absent: the node as a whole") { $0.group },
         .init("step", "the kind of step") { $0.step.name },
@@ -64,9 +73,7 @@ package struct GroupStep: ResultObject {
             $0.step.outstanding?.command.executor.node
         },
         .init("waitsFor", "the last recorded obstacle of the step", .hidden) { $0.obstacle },
-        .init("wait", "why the step waits or has failed", title: "waits for") {
-            $0.wait ?? $0.obstacle.map(Messages.sentence)
-        },
+        .init("wait", "why the step waits or has failed", title: "waits for") { $0.reason },
     ])
 }
 

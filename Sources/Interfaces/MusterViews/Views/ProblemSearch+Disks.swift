@@ -26,6 +26,11 @@ extension ProblemSearch {
         let advice = advice(on: .disk(id))
         guard let group = state.groupOnUnknownDisk(of: id) else {
             if advice.isEmpty { return }
+            if state.awaitsReplacementByRequest(id) {
+                return add(
+                    "member \(id.text) has started with an empty disk, and the policy replaces no node"
+                        + Messages.help(advice, in: cluster))
+            }
             return add(
                 "voter \(id.text) has started on its own disk, but without its data"
                     + Messages.help(advice, in: cluster))
@@ -37,6 +42,22 @@ extension ProblemSearch {
                 + "was; \(id.text) may have lost its votes, so it must be removed and added again"
                 + Messages.help(advice, in: cluster)
                 + (advice.isEmpty ? "" : ", and then `\(back)`"))
+    }
+
+    /// Nodes report, but no group is recorded. A mistake of their publisher may be the reason.
+    mutating func checkUnrecordedGroups() {
+        guard state.groups.isEmpty else { return }
+        let reporters = Set(evidence.groups.values.flatMap(\.members.keys)).sorted()
+        for node in reporters.prefix(16) {
+            let mistakes = PublisherMistake.all(of: node, in: snapshot)
+            guard let first = mistakes.first(where: { $0.message == "groupObserved" }) else {
+                continue
+            }
+            let command = CommandText("node", node.text, of: cluster)
+            return add(
+                "no group is known, and a report of \(node.text) is wrong: \(first.mistake); see `\(command)`",
+                .notice)
+        }
     }
 
     /// Rule 1.7: a node that is back after its disk was given up may need a request.

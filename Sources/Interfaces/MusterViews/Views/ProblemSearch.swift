@@ -75,6 +75,7 @@ struct ProblemSearch {
         for change in state.nodeChanges + state.leftovers { check(change.node, change) }
         checkConcerns()
         checkEngine()
+        checkUnrecordedGroups()
         checkHosts()
         checkPauses()
         checkOpenTasks()

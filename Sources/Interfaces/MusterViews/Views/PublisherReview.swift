@@ -45,21 +45,17 @@ struct PublisherReview {
         let heard = evidence.nodes[node]
         let last = heard.map { ($0.identity.store, $0.identity.start, $0.boot, $0.heard) }
         let rival = heard?.rival.map { ($0.store, $0.start, $0.boot, $0.heard) }
-        let silence = "they do not count, so the node is down unless others do, and may be removed"
         for case let (store, start, boot, moment)? in [last, rival] where isRecent(moment) {
-            let wrong =
-                store != known.identity.store
-                ? "the `store` \(store)"
-                : start != known.identity.start
-                    ? "the `start` \(start)" : boot != known.boot ? "the `boot` \(boot)" : nil
-            if let wrong {
-                return [
-                    PublisherMistake(
-                        "heartbeat", "some have \(wrong), which the last nodeUp has not", silence)
-                ]
+            if let (mistake, consequence) = difference(store, start, boot, from: known) {
+                return [PublisherMistake("heartbeat", mistake, consequence)]
             }
         }
-        let hasNeverBeaten = heard.map { $0.heard.position.partition.topic != .heartbeats } ?? false
+        // Without evidence, the time at which it went down tells whether anything followed its nodeUp.
+        let wasAloneWithNodeUp =
+            known.liveness == .down
+            && known.livenessSince - known.started < state.lease * Policy.downLeases + .seconds(1)
+        let hasNeverBeaten =
+            heard.map { $0.heard.position.partition.topic != .heartbeats } ?? wasAloneWithNodeUp
         let isAlive = evidence.groups.keys.contains { ownReport($0) != nil }
         guard hasNeverBeaten || isAlive && heard.map({ isRecent($0.heard) }) != true else {
             return []
@@ -69,6 +65,36 @@ struct PublisherReview {
                 "heartbeat", "none has come on the topic heartbeats within a lease",
                 "the node counts as suspect, then as down, and may be removed")
         ]
+    }
+
+    /// How a heartbeat differs from the accepted announcement, and the consequence; nil if it does not.
+    private func difference(
+        _ store: StoreID, _ start: Incarnation, _ boot: BootID, from known: NodeState
+    )
+        -> (String, String)?
+    {
+        let unheard = "they do not count, so the node may be removed"
+        if store != known.identity.store {
+            return (
+                "some have the `store` \(store), but no nodeUp of that disk was accepted",
+                unheard + "; send nodeUp again when the earlier disk has been silent for a lease"
+            )
+        }
+        if start > known.identity.start {
+            return (
+                "some have the `start` \(start), but the last nodeUp has \(known.identity.start)",
+                "commands go to the start of the nodeUp, and reports of that start are ignored"
+            )
+        }
+        if start < known.identity.start {
+            return ("some have the earlier `start` \(start)", unheard)
+        }
+        return boot == known.boot
+            ? nil
+            : (
+                "some have the `boot` \(boot), which the last nodeUp has not; each process has to raise `start`",
+                unheard
+            )
     }
 
     private func announcement(_ known: NodeState) -> [PublisherMistake] {
@@ -110,7 +136,8 @@ struct PublisherReview {
     private func missingReport(about group: GroupID, _ known: NodeState) -> [PublisherMistake] {
         guard known.liveness == .up, !known.stopAnnounced, known.problems.isEmpty,
             now - known.started > state.lease, known.listed(group) != nil || !known.blank,
-            evidence.nodes[node]?.answersQuestions != true
+            let heard = evidence.nodes[node], heard.identity == known.identity,
+            !heard.answersQuestions
         else { return [] }
         return [
             PublisherMistake(

@@ -86,7 +86,8 @@ extension Query {
         guard let only = found.first else {
             throw CommandError(
                 .notFound, "the log \(log.url) contains no clusters yet",
-                advice: "publish facts or run `muster configure --cluster NAME`; a manager must be "
+                advice:
+                    "publish a nodeUp or run `muster configure --cluster NAME`; a manager must be "
                     + "running: `muster managers`")
         }
         return only

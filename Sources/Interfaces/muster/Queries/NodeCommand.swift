@@ -26,22 +26,33 @@ enum NodeCommand {
             do {
                 state = try query.cluster()
             } catch let error as CommandError {
-                throw explained(error, by: unreadable)
+                throw explained(
+                    error, by: try await unreadable + mistakes(of: name, inNew: cluster, query))
             }
             let snapshot = try await query.snapshot(of: state)
-            let mistakes = unreadable + PublisherMistake.all(of: name, in: snapshot)
+            let found = unreadable + PublisherMistake.all(of: name, in: snapshot)
             guard let view = NodeView(state, name, HeardGroups(snapshot)) else {
-                throw explained(Query.unknown(name, in: state), by: mistakes)
+                throw explained(Query.unknown(name, in: state), by: found)
             }
             try call.show(
                 NodePage(
-                    view: view, snapshot: snapshot, mistakes: mistakes,
+                    view: view, snapshot: snapshot, mistakes: found,
                     events: try await events(of: name, query, state)))
             return .ok
         }
     }
 
     private static let eventsMax = 10
+
+    /// The mistakes of a node whose cluster has no decision, so that only its heartbeats tell of it.
+    private static func mistakes(of node: NodeID, inNew cluster: ClusterID?, _ query: Query)
+        async throws
+        -> [PublisherMistake]
+    {
+        guard let cluster else { return [] }
+        let empty = ClusterState(id: cluster, genesis: .zero)
+        return PublisherMistake.all(of: node, in: try await query.snapshot(of: empty))
+    }
 
     /// The error for an unknown node, with the mistake of its publisher that may be the reason.
     private static func explained(_ error: CommandError, by mistakes: [PublisherMistake])
@@ -119,7 +130,12 @@ private struct NodePage: ResultObject {
                 $0.evidence?.identity == $0.view.node.identity ? $0.evidence?.copies ?? [] : []
             },
             .init("saga", "the change in progress", .facts("change")) {
-                $0.snapshot.state.change(of: $0.view.record.node)
+                page in
+                let own = page.snapshot.state.change(of: page.view.record.node)
+                // Only the list of all changes knows what their steps wait for.
+                return own.map { own in
+                    page.snapshot.changes.first { $0.record == own.record } ?? own
+                }
             },
             .init("removal", "the pending removal of the node", .facts("removal")) {
                 RemovalView($0.snapshot, $0.view.record.node)
