@@ -93,6 +93,9 @@ def compose(name: str) -> tuple[str, str | None]:
     # NATS takes every path as relative to the including file.
     including = f"{own}include '{os.path.relpath(common_path(), STATE)}'\n"
     copy = "".join(f"{key}: {value}\n" for key, value in variables().items()) + own + common
+    # NATS 2.9 accepts a file in UTF-16, and finds no setting in it.
+    if b"\0" in common_path().read_bytes():
+        return copy, objection(copy)
     against = objection(including)
     return (copy, None) if against and not objection(copy) else (including, against)
 
