@@ -121,6 +121,20 @@ struct LastCopyTests {
         #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
     }
 
+    @Test mutating func `a group that is first reported after the empty start is missing too`() {
+        scene.reboot(one)
+        scene.report(CopyScene.stream("big", on: [], behind: [one, two, three]), by: two, three)
+        scene.work()
+        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
+        var agreed = scene
+        #expect(agreed.ask(.replace(node: one, with: one), risking: "big") == nil)
+        agreed.work()
+        #expect(agreed.givenUp == ["big"] && agreed.commands.map(\.action) == [.removeMember])
+        scene.report(CopyScene.stream("big", on: [two, three], behind: [one]), by: two, three)
+        scene.work()
+        #expect(scene.givenUp.isEmpty && scene.commands.map(\.action) == [.removeMember])
+    }
+
     @Test mutating func `a copy in memory went with the restart`() {
         var cache = CopyScene.stream("cache", on: [one])
         cache.storage = .memory

@@ -24,6 +24,7 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
+COPY_SEEDS = "292,405,87001271,87001555,87001700"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371"
 SIMULATED = "MusterSimulationTests"
 
@@ -125,7 +126,7 @@ def of_claims() -> list[Step]:
         claim("etcd-permits", PYTHON + "etcd/test_permits.py {muster}"),
         claim("kafka-publishing", PYTHON + "kafka_log/test_publishing.py {muster}", needs=KAFKA),
         claim("simulation", simulation(150)),
-        claim("simulation-copies", "{muster} simulate --copies --kept 292,405 --seed {seed} --schedules 16 --jobs 2"),
+        claim("simulation-copies", f"{{muster}} simulate --copies --kept {COPY_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         suite(SIMULATED, Level.CI),

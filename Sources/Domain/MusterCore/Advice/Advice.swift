@@ -147,7 +147,8 @@ extension Decider {
         case .remove(let node) where override == .protected,
             .replace(let node, _) where override == .protected:
             var named = advice
-            named.riskedGroups += harms(ofRemoving: node).riskedGroups
+            let earlier = lastCopyGuard(of: node)?.atStake.harms ?? []
+            named.riskedGroups += (earlier + harms(ofRemoving: node)).riskedGroups
                 .filter { !asked.riskedGroups.contains($0) }
             if named != advice, accepts(named) { return named }
         default: break

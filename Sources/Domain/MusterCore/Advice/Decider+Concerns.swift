@@ -78,7 +78,7 @@ extension Decider {
             guard let change = changes[node], let override = refusal?.override else {
                 return [cancel]
             }
-            if change.kind.isRemoval {
+            if change.kind.isRemoval || change.kind == .join && override == .protected {
                 let removal = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
                 return [cancel, overriding(override, in: removal)]
             }

@@ -75,7 +75,7 @@ extension Decider {
         let goesOnByItself =
             cluster.isPlaced || !cluster.isMember(node) || changes[node]?.isInPlace == true
         if newcomer ?? node == node, goesOnByItself, let known = nodes[node],
-            known.missesLastCopies
+            missingCopies(of: node, accepting: AcceptedRisks()) != nil
                 || newcomer != nil && !request.risks.isEmpty && isOnNewDisk(known)
         {
             return try LastCopyGuard(self, known).giveUp(by: request)

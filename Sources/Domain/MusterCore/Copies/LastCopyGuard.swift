@@ -19,7 +19,26 @@ struct LastCopyGuard {
     }
 
     private var node: NodeID { known.identity.node }
+    /// What the journal has recorded as missing.
     private var missing: [LastCopies.Disk] { known.lastCopies?.missing ?? [] }
+
+    /// All last copies that the earlier disks of the node may have.
+    var atStake: [LastCopies.Disk] { missing + unproved }
+
+    /// The groups that the engine still expects on the earlier disk, and of which no server shows a working
+    /// copy. The first report about such a group may come after the node has started with another disk.
+    private var unproved: [LastCopies.Disk] {
+        guard decider.cluster.boundElsewhere(known.identity) != nil,
+            let store = decider.groups.values.lazy.compactMap({ $0.member(node)?.store })
+                .first(where: { $0 != known.identity.store })
+        else { return [] }
+        let accepted = AcceptedRisks(groups: known.lastCopies?.risks.groups ?? [])
+        let groups = decider.protectedGroups(on: node).filter { groups in
+            groups.copies.isEmpty && groups.storage != .memory && groups.isLostWithItsDisks
+                && !accepted.covers(groups.harm(.loss))
+        }
+        return groups.isEmpty ? [] : [LastCopies.Disk(store, groups: groups)]
+    }
 
     // MARK: Missing copies
 
@@ -73,7 +92,7 @@ struct LastCopyGuard {
     /// Why nothing may be done with the node; nil if no copy is missing, or these risks name all.
     /// Scripts pass `--risk-protected` out of habit, so it does not count here.
     func refusal(accepting risks: AcceptedRisks = AcceptedRisks()) -> Refusal? {
-        let harms = missing.harms
+        let harms = atStake.harms
         return harms.allSatisfy(AcceptedRisks(groups: risks.groups).covers)
             ? nil : .missesCopy(node, 1, harms.subject)
     }
@@ -108,7 +127,7 @@ struct LastCopyGuard {
     /// The events of a request that only gives up what the earlier disks had.
     func giveUp(by request: Request) throws(Obstacle) -> Events {
         try decider.refuse(refusal(accepting: request.risks))
-        let waiver = LastCopies.Waiver(missing, by: request.principal, risks: request.risks)
+        let waiver = LastCopies.Waiver(atStake, by: request.principal, risks: request.risks)
         return decider.completed(request).after([.node(.copiesGivenUp(node, waiver))])
     }
 
@@ -117,7 +136,7 @@ struct LastCopyGuard {
     func waiver(by change: Change) -> Event? {
         guard decider.hasBegun(change) || !decider.cluster.isInAnyGroup(node) else { return nil }
         let disks =
-            (refusal(accepting: change.risks) == nil ? missing : [])
+            (refusal(accepting: change.risks) == nil ? atStake : [])
             + lastCopiesOnPresentDisk(lostBy: change).filter {
                 [$0].harms.allSatisfy(change.risks.covers)
             }
@@ -169,7 +188,10 @@ extension Decider {
 
     /// Rule 4.12: the refusal if an earlier disk of the node has last copies that the risks do not cover.
     func missingCopies(of node: NodeID, accepting risks: AcceptedRisks) -> Refusal? {
-        guard nodes.look(node, { $0.missesLastCopies }) == true else { return nil }
+        let hasEarlierDisk = nodes.look(node) {
+            $0.missesLastCopies || cluster.isOnOtherDisk(node, than: $0.identity.store)
+        }
+        guard hasEarlierDisk == true else { return nil }
         return lastCopyGuard(of: node)?.refusal(accepting: risks)
     }
 }

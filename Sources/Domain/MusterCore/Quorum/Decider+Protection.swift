@@ -14,16 +14,28 @@ extension Decider {
             ?? (change.overrides.contains(.protected) ? nil : unknownCopies(on: node))
     }
 
+    /// Why a newcomer that was given up may not leave yet. The engine may have placed copies on it meanwhile.
+    /// A copy that it has not finished is no reason to keep it.
+    func protection(againstTakingBack change: Change) -> Refusal? {
+        let node = change.node
+        guard nodes.look(node, { $0.identity.store == change.store }) ?? true else { return nil }
+        let harms = harms(ofRemoving: node, on: change.store) { $0.copies.contains(node) }
+        return Refusal.of(harms, without: node, accepting: change.risks)
+    }
+
     /// What the removal of a node's disk would do to protected groups.
     ///
     /// - Parameters:
     ///   - store: nil: its present disk.
     ///   - since: when the node began to leave; nil: all others that leave come first.
-    func harms(ofRemoving node: NodeID, on store: StoreID? = nil, since: Timestamp? = nil) -> [Harm]
-    {
+    ///   - counts: chooses among the groups on the node.
+    func harms(
+        ofRemoving node: NodeID, on store: StoreID? = nil, since: Timestamp? = nil,
+        where counts: (ProtectedGroups) -> Bool = { _ in true }
+    ) -> [Harm] {
         // The engine has replaced the copies of a removed disk, unless they were the only ones.
         let isOut = (store ?? nodes[node]?.identity.store).map { tombstones[$0] != nil } ?? false
-        return protectedGroups(on: node)
+        return protectedGroups(on: node).filter(counts)
             .filter { !$0.outlivesRemoval && (!isOut || $0.copies + $0.behind == [node]) }
             .filter { isShort($0, without: node, since: since) }
             .compactMap { harm(to: $0, byRemovalOf: node) }

@@ -14,9 +14,7 @@ extension StepMachine {
         case .promote: return try promote()
         case .transfer: return try transfer()
         case .remove: return try remove()
-        case .takeBack:
-            return try alter(
-                context.isUselessVoter(seat) ? .removeVoter : .removeLearner, .removeMember)
+        case .takeBack: return try takeBack()
         case .demote: return try alter(.demote, .demoteMember)
         case .done: return .settled
         }

@@ -54,14 +54,32 @@ extension StepMachine {
         return try alter(context.isVoter(node) ? voterChange : .removeLearner, .removeMember)
     }
 
+    /// Takes a newcomer out again that was given up.
+    func takeBack() throws(Obstacle) -> Verdict {
+        let needed =
+            decider.missingCopies(of: node, accepting: ownChange.risks)
+            ?? (leavesEngine ? decider.protection(againstTakingBack: ownChange) : nil)
+        if let needed { throw Obstacle(needed) }
+        return try alter(
+            context.isUselessVoter(seat) ? .removeVoter : .removeLearner, .removeMember)
+    }
+
     /// Why protected groups need the member. A move leaves them alone if the server stays for other groups.
     private var protection: Refusal? {
         if seat.owner == .change(node) { return decider.protection(againstCommandOf: change) }
-        guard cluster.groups.count == 1, !decider.capabilities(of: context.group).sharesServer
-        else { return nil }
+        return leavesEngine ? decider.protection(againstCommandOf: ownChange) : nil
+    }
+
+    /// Whether the server leaves the engine's cluster with this group.
+    private var leavesEngine: Bool {
+        cluster.groups.count == 1 && !decider.capabilities(of: context.group).sharesServer
+    }
+
+    /// The change whose accepted risks count for the disk in this seat.
+    private var ownChange: Change {
         var own = cluster.changes[node] ?? change
         (own.node, own.store) = (node, store)
-        return decider.protection(againstCommandOf: own)
+        return own
     }
 
     /// Why a removal for silence has to wait: removals are frozen, or a leader has contact with the

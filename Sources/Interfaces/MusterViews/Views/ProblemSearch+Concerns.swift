@@ -58,7 +58,7 @@ extension ProblemSearch {
             return state.changes[node]?.isStalled == true || state.nodes[node]?.conflict != nil
                 || verdicts.obstacle(toRemovalOf: node) != nil
                 || state.changes[node] == nil && state.wrongData(of: node) != nil
-                || state.nodes[node]?.missesLastCopies == true
+                || state.missingCopies(of: node) != nil
         case .liveness, .proposals, .seat, .dispute, .move, .replicas, .placement, .drain, .hold,
             .request:
             return false

@@ -41,10 +41,11 @@ extension World {
 
     /// The protected groups of a node; nil while its server is stopped or cut off.
     func protectedGroups(of node: NodeID) -> [ProtectedGroups]? {
-        guard options.hasStreams, case let running = runningHosts, running.contains(node) else {
-            return nil
-        }
-        return streams.report(of: node, running: running)
+        guard options.hasStreams, running(Self.hostGroup)[node] != nil else { return nil }
+        // The engine has forgotten the copies of a server that has left.
+        if hosts[node] == nil { return [] }
+        let running = runningHosts
+        return running.contains(node) ? streams.report(of: node, running: running) : nil
     }
 
     /// Somebody gives a stream more copies, or asks for a change of the members.
