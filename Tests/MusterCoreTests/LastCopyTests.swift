@@ -135,6 +135,26 @@ struct LastCopyTests {
         #expect(scene.givenUp.isEmpty && scene.commands.map(\.action) == [.removeMember])
     }
 
+    @Test(arguments: [true, false])
+    mutating func `a newcomer that was given up stays while it has a last copy`(isComplete: Bool) {
+        let new = VotingGroup.name(5)
+        let group = VotingGroup(count: 5, healthy: 0b11111, desired: 5, learner: new)
+        (scene.state, scene.evidence) = (group.state, group.evidence)
+        var step = Step(name: .takeBack, since: scene.state.at)
+        step.added = true
+        scene.state.seats[new, VotingGroup.group] = Seat(
+            Change.Newcomer(node: new, store: VotingGroup.identity(new).store),
+            in: VotingGroup.group, .givenUp, owner: nil, step: step)
+        let (holder, behind) = isComplete ? (new, one) : (one, new)
+        scene.report(CopyScene.stream("audit", on: [holder], behind: [behind]), by: one, new)
+        scene.work()
+        #expect(scene.commands.map(\.action) == (isComplete ? [] : [.removeMember]))
+        guard isComplete else { return }
+        #expect(scene.ask(.remove(node: new), risking: "audit") == nil)
+        scene.work()
+        #expect(scene.commands.map(\.action) == [.removeMember])
+    }
+
     @Test mutating func `a copy in memory went with the restart`() {
         var cache = CopyScene.stream("cache", on: [one])
         cache.storage = .memory

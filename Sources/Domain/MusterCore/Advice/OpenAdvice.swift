@@ -57,9 +57,7 @@ extension ClusterState {
                 add(.node(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
             if let refusal = missingCopies(of: node) {
-                add(
-                    .lastCopies(node), refusal,
-                    [givingUp(LastCopyGuard(decider, known), of: node)].filter(decider.accepts))
+                add(.lastCopies(node), refusal, [givingUp(known, decider)].filter(decider.accepts))
             }
             add(.server(node), nil, adviceOnServer(of: node, decider, ways))
             if let refusal = known.strays.first?.refusal(of: node) {
@@ -127,11 +125,12 @@ extension ClusterState {
         decider(Evidence(), at: at).missingCopies(of: node, accepting: AcceptedRisks())
     }
 
-    private func givingUp(_ copies: LastCopyGuard, of node: NodeID) -> Advice {
+    private func givingUp(_ known: NodeState, _ decider: Decider) -> Advice {
+        let node = known.identity.node
         var advice = Advice(
             .replace(node: node, with: node),
             to: "go on without that data if the disk is gone for good")
-        advice.riskedGroups = copies.atStake.harms.riskedGroups
+        advice.riskedGroups = LastCopyGuard(decider, known).atStake.harms.riskedGroups
         return advice
     }
 

@@ -37,7 +37,9 @@ struct LastCopyGuard {
             groups.copies.isEmpty && groups.storage != .memory && groups.isLostWithItsDisks
                 && !accepted.covers(groups.harm(.loss))
         }
-        return groups.isEmpty ? [] : [LastCopies.Disk(store, groups: groups)]
+        // Several nodes report each group.
+        let distinct = groups.reduce([ProtectedGroups]()) { $0.adding([$1]) }
+        return distinct.isEmpty ? [] : [LastCopies.Disk(store, groups: distinct)]
     }
 
     // MARK: Missing copies
