@@ -174,9 +174,12 @@ class ManyConsumersTests(NatsStops, unittest.TestCase):
         for node in self.founders:
             node.agent.send_signal(signal.SIGSTOP)
         with self.engine.connect(holder, patience=PATIENCE) as client:
-            for first in range(0, self.COUNT, self.BATCH):
-                # NATS needs longer for each consumer the more its stream has.
-                self.engine.prepare(client, stream := f"wide-{first}", 1, storage="memory", placement={"tags": ["holder"]})
+            # NATS needs longer for each consumer the more its stream has.
+            streams = [f"wide-{first}" for first in range(0, self.COUNT, self.BATCH)]
+            # The holder may confirm a stream before the leader knows it, so its consumers come later.
+            for stream in streams:
+                self.engine.prepare(client, stream, 1, storage="memory", placement={"tags": ["holder"]})
+            for stream in streams:
                 for number in range(self.BATCH):
                     body = {"stream_name": stream, "config": {"durable_name": f"reader-{number}", "ack_policy": "explicit"}}
                     self.engine.send(client, f"$JS.API.CONSUMER.DURABLE.CREATE.{stream}.reader-{number}", body)
