@@ -116,7 +116,15 @@ package final class KafkaLog: EventLog {
 
     /// Adds partitions, and then replaces the settings.
     package func takeOver(_ topics: [TopicSettings]) async throws(LogError) {
-        try await ask { query throws(LogError) in try query.takeOver(topics) }
+        try await ask { [producer] query throws(LogError) in
+            try query.takeOver(topics)
+            try producer.refreshPartitions()
+        }
+    }
+
+    /// Moves the beginning of the partition to that position.
+    package func deleteRecords(before end: Position) async throws(LogError) {
+        try await ask { query throws(LogError) in try query.deleteRecords(before: end) }
     }
 
     /// Asks the brokers for the topics and all their settings that matter to Muster.

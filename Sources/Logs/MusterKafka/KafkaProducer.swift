@@ -93,6 +93,12 @@ final class KafkaProducer: Sendable {
         start()
     }
 
+    /// Lets librdkafka learn of added partitions now. It would refuse records for them for minutes.
+    func refreshPartitions() throws(LogError) {
+        guard let live = state.withLock({ $0.live }) else { return }
+        try query.metadata(of: live) { _ in }
+    }
+
     /// Completes a submission that is not written, on another thread: a completion never runs
     /// inside `submit`.
     private func fail(_ submission: Submission, _ error: LogError) {

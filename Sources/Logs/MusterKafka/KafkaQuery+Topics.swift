@@ -36,6 +36,40 @@ extension KafkaQuery {
         }
     }
 
+    /// See `EventLog.deleteRecords`.
+    func deleteRecords(before end: Position) throws(LogError) {
+        let name = client.name(of: end.partition.topic)
+        let list = rd_kafka_topic_partition_list_new(1)
+        defer { rd_kafka_topic_partition_list_destroy(list) }
+        rd_kafka_topic_partition_list_add(list, name, end.partition.partition).pointee.offset =
+            Int64(clamping: end.offset.value)
+        var request = rd_kafka_DeleteRecords_new(list)
+        defer { rd_kafka_DeleteRecords_destroy(request) }
+        var code = RD_KAFKA_RESP_ERR_NO_ERROR
+        try run(
+            RD_KAFKA_ADMIN_OP_DELETERECORDS,
+            { rd_kafka_DeleteRecords(client.handle, &request, 1, $0, $1) },
+            { event, _ in
+                let answer = rd_kafka_DeleteRecords_result_offsets(
+                    rd_kafka_event_DeleteRecords_result(event))
+                if let answer, answer.pointee.cnt > 0 { code = answer.pointee.elems.pointee.err }
+                return nil
+            }
+        ) { _ throws(LogError) in }
+        try check(code, needing: "Delete", for: name)
+    }
+
+    /// Throws the error of an administration request, with the permission that it needs.
+    private func check(
+        _ code: rd_kafka_resp_err_t, needing right: String, for name: String
+    ) throws(LogError) {
+        if code == RD_KAFKA_RESP_ERR_NO_ERROR { return }
+        guard code == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED else { throw client.error(code) }
+        throw .permission(
+            log: options.url,
+            reason: "this user lacks the permission \(right) for the topic \(name)")
+    }
+
     /// Adds partitions, until the topics have as many as these settings.
     private func grow(_ wanted: [TopicSettings]) throws(LogError) {
         if wanted.isEmpty { return }
@@ -53,8 +87,8 @@ extension KafkaQuery {
                     rd_kafka_event_CreatePartitions_result($0), &$1)
             }
         ) { result throws(LogError) in
-            let code = rd_kafka_topic_result_error(result)
-            if code != RD_KAFKA_RESP_ERR_NO_ERROR { throw client.error(code) }
+            let name = rd_kafka_topic_result_name(result).map { String(cString: $0) } ?? ""
+            try check(rd_kafka_topic_result_error(result), needing: "Alter", for: name)
         }
     }
 
@@ -104,8 +138,8 @@ extension KafkaQuery {
             { rd_kafka_AlterConfigs(client.handle, &resources, resources.count, $0, $1) },
             { rd_kafka_AlterConfigs_result_resources(rd_kafka_event_AlterConfigs_result($0), &$1) }
         ) { resource throws(LogError) in
-            let code = rd_kafka_ConfigResource_error(resource)
-            if code != RD_KAFKA_RESP_ERR_NO_ERROR { throw client.error(code) }
+            let name = rd_kafka_ConfigResource_name(resource).map { String(cString: $0) } ?? ""
+            try check(rd_kafka_ConfigResource_error(resource), needing: "AlterConfigs", for: name)
         }
         try waitUntilSeen(changed)
     }
@@ -114,7 +148,7 @@ extension KafkaQuery {
     private func waitUntilSeen(_ wanted: [TopicSettings]) throws(LogError) {
         let deadline = ContinuousClock.now + options.timeout
         while ContinuousClock.now < deadline {
-            let found = try describe()
+            let found = try describe(wanted.map(\.topic))
             let isSeen = wanted.allSatisfy { settings in
                 found.contains {
                     $0.topic == settings.topic && $0.cleanup == settings.cleanup

@@ -67,6 +67,9 @@ package protocol EventLog: AnyObject, Sendable {
     /// brokers have created for a publisher, with their own defaults.
     func takeOver(_ topics: [TopicSettings]) async throws(LogError)
 
+    /// Deletes the records before a position, in a topic that is taken over.
+    func deleteRecords(before end: Position) async throws(LogError)
+
     /// Creates the topics that do not exist. If the retention of an existing topic differs, it is
     /// changed.
     ///
@@ -120,6 +123,9 @@ extension EventLog {
 
     /// The default for backends in which only Muster creates topics.
     package func takeOver(_ topics: [TopicSettings]) async throws(LogError) {}
+
+    /// The default for backends that have no topics to take over.
+    package func deleteRecords(before end: Position) async throws(LogError) {}
 
     package var generation: Hash? { nil }
 

@@ -17,6 +17,9 @@ package struct Backup {
         package var taken = Timestamp.zero
         /// Why some inputs were not continued, although the journal was; nil if all were.
         package var inputGap: BackupError?
+        /// The partitions of the journal that were not continued, because the log has lost records that the
+        /// file lacks too.
+        package var journalGaps: [Int32] = []
     }
 
     private let log: any EventLog
@@ -24,6 +27,7 @@ package struct Backup {
     private var content: BackupFile.Content
     private var added = 0
     private var inputGap: BackupError?
+    private var journalGaps: [Int32] = []
 
     /// Writes a new file, or adds to an earlier backup of the same log what it lacks.
     ///
@@ -97,7 +101,8 @@ package struct Backup {
         return Summary(
             journalRecords: count { $0 == .journal },
             inputs: content.head.hasInputs ? count(\.isInput) : nil, added: added,
-            bytes: content.head.length, taken: content.head.taken, inputGap: inputGap)
+            bytes: content.head.length, taken: content.head.taken, inputGap: inputGap,
+            journalGaps: journalGaps)
     }
 
     /// What the log has and the file lacks. The journal is asked last, so that it has the decisions about
@@ -112,6 +117,13 @@ package struct Backup {
         var spans: [(place: TopicPartition, range: Range<Offset>)] = []
         for place in places {
             let range = try await log.range(of: place)
+            // The clusters in the other partitions must not lose their decisions too.
+            if place.topic == .journal, hasGap(before: range, in: place),
+                journalGaps.count + 1 < content.head.partitions
+            {
+                journalGaps.append(place.partition)
+                continue
+            }
             do {
                 spans.append(
                     (place, try await continuation(of: place, in: range)..<range.upperBound))
@@ -120,6 +132,11 @@ package struct Backup {
             }
         }
         return spans.filter { !$0.range.isEmpty }
+    }
+
+    /// Whether the log has deleted records that come after those in the file.
+    private func hasGap(before range: Range<Offset>, in place: TopicPartition) -> Bool {
+        content.blocks[place]?.last.map { $0.offsets.upperBound < range.lowerBound } ?? false
     }
 
     /// The first offset to copy.
@@ -131,7 +148,7 @@ package struct Backup {
         guard let block = content.blocks[place]?.last else { return range.lowerBound }
         let next = block.offsets.upperBound
         if range.lowerBound == next { return next }
-        guard range.lowerBound < next else {
+        if hasGap(before: range, in: place) {
             throw BackupError.diverged(file.path, reason: "later records of \(place) were deleted")
         }
         let position = Position(place, Offset(next.value - 1))

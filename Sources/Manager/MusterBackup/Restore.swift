@@ -126,10 +126,13 @@ package struct Restore {
         try await checkOtherTopics(log, known)
         let wanted = TopicSettings.standard(
             partitions: known[.journal] ?? Int32(parts.count), replication: replication)
-        try await TopicPreparation(log: log, wanted: wanted).run(known)
+        let topics = TopicPreparation(log: log, wanted: wanted)
+        let unusable = try await topics.create(known)
+        // From here on, no manager takes the log for a new one, whatever fails.
         for index in parts.indices where parts[index].count == 0 {
             try await append([parts[index].header], index, log)
         }
+        try await topics.takeOver(unusable)
         for index in parts.indices {
             try await copy(index, log) { progress($0, total) }
             try await close(index, log, reason: reason, decision)

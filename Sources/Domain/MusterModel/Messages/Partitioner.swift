@@ -11,7 +11,12 @@ package enum Partitioner {
     ///
     /// - Parameter count: how many partitions there are, at least 1.
     package static func partition(of cluster: ClusterID, count: UInt32) -> Int32 {
-        let positive = hash(Array(cluster.text.utf8)) & 0x7FFF_FFFF
+        partition(ofKey: Array(cluster.text.utf8), count: count)
+    }
+
+    /// The partition of a record with this key.
+    package static func partition(ofKey key: [UInt8], count: UInt32) -> Int32 {
+        let positive = hash(key) & 0x7FFF_FFFF
         return Int32(positive % max(1, count))
     }
 

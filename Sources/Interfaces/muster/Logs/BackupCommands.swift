@@ -38,6 +38,16 @@ enum BackupCommands {
         }
         progress.end()
         try call.show(BackupResult(path: path, summary: summary))
+        if !summary.journalGaps.isEmpty {
+            let numbers = summary.journalGaps.map(String.init).joined(separator: ", ")
+            throw CommandError(
+                .conflict,
+                """
+                the backup was continued, except for partition \(numbers) of the journal: the log has \
+                deleted records there that the backup lacks too; a restore sets the clusters in that \
+                partition back to the earlier backup
+                """)
+        }
         guard let gap = summary.inputGap else { return .ok }
         throw CommandError(
             .conflict, "the journal is complete, but not the inputs: \(gap.description)")
