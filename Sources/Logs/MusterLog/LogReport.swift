@@ -79,9 +79,12 @@ package struct LogReport: Sendable {
             }
             let topics = rest.filter(isSame).map(\.topic.name)
             rest.removeAll(where: isSame)
+            let lack =
+                first.severity == .unchecked
+                ? " without \(first.wanted)" : " instead of \(first.wanted)"
             sentences.append(
                 topics.joined(separator: ", ") + (topics.count == 1 ? " has " : " have ")
-                    + "\(first.found) instead of \(first.wanted): \(first.cost)")
+                    + "\(first.found)\(lack): \(first.cost)")
         }
         return sentences
     }

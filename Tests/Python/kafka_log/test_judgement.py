@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 import urllib.error
 import urllib.request
@@ -218,16 +219,55 @@ class JudgementTests(LogCase):
             self.assertIn("until the topic is empty", self.muster(*command))
         self.assertEqual(self.get("/readyz")[0], 200)
 
-    def test_a_restore_corrects_the_heartbeats_that_a_publisher_has_created(self) -> None:
+    def test_a_restore_corrects_the_topics_that_publishers_have_created(self) -> None:
         self.prefix = next(PREFIXES)
         self.muster("topics", "create", "--partitions", "3")
         self.manage().terminate()
         self.muster("backup", "backup")
         self.prefix = next(PREFIXES)
         self.say("heartbeats", "heartbeat", **identity("n1"))
+        self.announce("n1")
+        in_half_an_hour = int(time.time() + 1800) * 1000
+        fact = event("nodeUp", **identity("n2"), role="voter", blank=True, groupsVersion="1", groups=[])
+        self.producer.produce(f"{self.prefix}.events", key="c", value=json.dumps(fact), timestamp=in_half_an_hour)
+        self.assertEqual(self.producer.flush(PATIENCE), 0)
         self.muster("restore", "backup")
         self.assertIn("have the required settings", self.muster("topics", "check"))
         self.manage("--stabilization", "17s")
+        wait_for("both facts are decided", lambda: self.muster("nodes", "-o", "name").startswith("n1 n2"), every=0.5)
+        status = json.loads(self.muster("status", "-o", "json", code=None))
+        self.assertLessEqual(status["lastDecision"], status["asOf"])
+        self.assertEqual(status["quarantined"], 0)
+
+    def test_a_gap_in_one_partition_costs_the_clusters_of_the_others_nothing(self) -> None:
+        self.prefix = next(PREFIXES)
+        self.muster("topics", "create", "--partitions", "2")
+        self.manage()
+        self.muster("backup", "backup")
+        self.muster("configure", "--stabilization", "17s")
+        self.muster("configure", "--stabilization", "18s", "--cluster", "a")
+        self.muster("configure", "--stabilization", "19s", "--cluster", "d")
+        heads = dict(self.head(self.muster("verify", "-o", "json")))
+        finish(BROKER.admin.delete_records([confluent_kafka.TopicPartition(f"{self.prefix}.journal", 1, confluent_kafka.OFFSET_END)]))
+        self.assertIn("except for partition 1", self.muster("backup", "backup", code=6))
+        kept = dict(self.head(self.muster("verify", "--file", "backup", "-o", "json")))
+        self.assertEqual(kept, {cluster: heads[cluster] for cluster in ("a", "c")})
+
+    def test_hidden_inputs_of_another_partition_are_only_a_notice_for_a_cluster(self) -> None:
+        self.prefix = next(PREFIXES)
+        self.muster("topics", "create", "--partitions", "2")
+        self.manage()
+        self.muster("configure", "--stabilization", "19s", "--cluster", "d")
+        other = confluent_kafka.Producer({"bootstrap.servers": BROKER.plain, "transactional.id": self.prefix, "transaction.timeout.ms": 600_000})
+        other.init_transactions(PATIENCE)
+        other.begin_transaction()
+        self.addCleanup(other.abort_transaction, PATIENCE)
+        other.produce(f"{self.prefix}.requests", value="of another service", partition=1)
+        other.flush(PATIENCE)
+        advice = f"describe-producers --topic {self.prefix}.requests --partition 1"
+        wait_for("status names it", lambda: advice in self.muster("status", "--cluster", "c"), every=1)
+        status = json.loads(self.muster("status", "--cluster", "d", "-o", "json", code=3))
+        self.assertEqual([each["health"] for each in status["clusters"]], ["troubled"])
 
 
 class RoleTests(LogCase):

@@ -142,7 +142,7 @@ class ServiceTests(unittest.TestCase):
             said = manager.communicate(timeout=PATIENCE)[1]
         self.assertEqual(manager.returncode, 0, said)
         (warning,) = (line for line in said.splitlines() if "warning" in line)
-        self.assertIn("have settings that this user may not see instead of the permission DescribeConfigs", warning)
+        self.assertIn("have settings that this user may not see without the permission DescribeConfigs", warning)
         for command in ("check", "describe"):
             self.assertEqual(self.muster("topics", command, prefix=prefix, **login).returncode, 7)
         done = self.muster("topics", "check", prefix=prefix)

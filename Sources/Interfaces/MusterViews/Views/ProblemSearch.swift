@@ -327,8 +327,9 @@ struct ProblemSearch {
             if let due = due.first {
                 add(
                     "no manager makes decisions for \(state.id.text): one is overdue for more than "
-                        + "\(Messages.length(Self.decisionDelayMax)) (\(due)); start a manager "
-                        + "with `muster manager`, or read the output of the one that runs")
+                        + "\(Messages.length(Self.decisionDelayMax)) (\(due)); if none runs, start a "
+                        + "manager with `muster manager`; otherwise `muster doctor` names the cause"
+                )
             }
         }
         for subject in state.subjects(heardOf: nil) { checkSize(subject) }

@@ -27,8 +27,8 @@ extension RequestOutcome {
         case .unanswered where awaited != nil:
             "\(what): waits for new reports, because \(awaited?.sentence ?? ""); `\(wait)` waits for its end"
         case .unanswered:
-            "\(what): sent, and no manager has answered yet; start one with `muster manager`, "
-                + "or look at `muster status`"
+            "\(what): sent, and no manager has answered yet; `muster status` tells whether "
+                + "one runs and decides"
         case .accepted:
             "\(what): accepted and still under way; `\(wait)` waits for its end"
         case .completed: "\(what): done" + (isIdle ? already : took)

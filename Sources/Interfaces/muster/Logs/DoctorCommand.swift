@@ -324,7 +324,8 @@ struct Checkup: ResultObject {
         if try await LiveManagers.find(in: log, now: now).managers.isEmpty {
             note(
                 "managers", .warning,
-                "none is listed; the last one ended a moment ago, or has version 0.1")
+                "no manager has reported itself; start one with `muster manager`. A manager of version 0.1 "
+                    + "may run nevertheless, because it does not report")
         } else {
             note("managers", .ok, "`muster managers` lists them")
         }

@@ -18,12 +18,13 @@ extension LogJudgement.Aspect: ResultConvertible {}
 extension LogJudgement.Weight: ResultConvertible {}
 
 extension Problem {
-    init(_ finding: LogJudgement.Finding) {
+    /// - Parameter partition: that of the only cluster that was asked for; nil: all were.
+    init(_ finding: LogJudgement.Finding, seenFrom partition: Int32?) {
         let isSetting = finding.aspect == .settings && finding.weight == .problem
         self.init(
             sentence: finding.sentence
                 + (isSetting ? "; `muster topics check` lists what to change" : ""),
-            weight: finding.weight == .warning ? .notice : .trouble)
+            weight: finding.weight == .warning || !finding.concerns(partition) ? .notice : .trouble)
     }
 }
 
@@ -48,7 +49,7 @@ extension LogJudgement.Finding {
         return switch aspect {
         case .journal: row(.journal, .blocking, "missing records", "all records")
         case .inputs where weight == .suspends:
-            row(.events, .suspending, "hidden records", "all records")
+            row(topic ?? .events, .suspending, "hidden records", "all records")
         case .inputs: row(.events, .blocking, "missing records", "all records")
         case .ownership:
             row(.journal, .suspending, "partitions without a manager", "a manager for each")

@@ -46,7 +46,8 @@ enum StatusCommand {
                 !states.isEmpty || $0.aspect != .managers || $0.weight == .warning
             }
             found.problems.insert(
-                contentsOf: ofLog.map(Problem.init), at: found.problems.count(where: \.isLoss))
+                contentsOf: ofLog.map { Problem($0, seenFrom: partition) },
+                at: found.problems.count(where: \.isLoss))
             let status = Status(
                 query: query, states: states, backlog: backlog, problems: found.problems,
                 unknown: found.unknown, judgement: judgement,
@@ -117,9 +118,13 @@ private struct Status: ResultObject {
 
     private var healths: [ClusterHealth] {
         let problems = Dictionary(grouping: problems) { $0.cluster }
-        return states.map {
-            ClusterHealth(
-                state: $0, problems: problems[$0.id] ?? [], isUnknown: unknown.contains($0.id))
+        return states.map { state in
+            let partition = query.projection.reader.partition(of: state.id)
+            let suspensions = judgement.suspensions.filter { $0.concerns(partition) }
+                .map { Problem($0, seenFrom: partition) }
+            return ClusterHealth(
+                state: state, problems: (problems[state.id] ?? []) + suspensions,
+                isUnknown: unknown.contains(state.id))
         }
     }
 

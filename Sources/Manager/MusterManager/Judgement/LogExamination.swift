@@ -88,20 +88,28 @@ struct LogExamination {
     // MARK: Visible
 
     private func hiddenInputs() async throws -> [Finding] {
+        let count = max(1, try await log.journalPartitionCount() ?? 1)
         var found: [Finding] = []
         for topic in Topic.allCases where topic.isInput {
             for number in try await log.partitions(of: topic) {
                 let place = TopicPartition(topic, number)
                 guard let held = try await log.heldBack(place, since: now - Self.transactionMax)
                 else { continue }
-                let sentence =
-                    "an open transaction of another client blocks the inputs in \(topic.name) "
-                    + "\(number) from offset \(held.lowerBound) on: no manager can read them before "
-                    + "it ends; find the transaction with `kafka-transactions.sh find-hanging`"
-                found.append(Finding(aspect: .inputs, weight: .suspends, sentence: sentence))
+                found.append(
+                    Finding(
+                        aspect: .inputs, weight: .suspends, sentence: hidden(place, held),
+                        topic: topic, partitions: [number % count]))
             }
         }
         return found
+    }
+
+    private func hidden(_ place: TopicPartition, _ held: Range<Offset>) -> String {
+        let name = report.topics.first { $0.topic == place.topic }?.name ?? place.topic.name
+        return "an open transaction of another client blocks the inputs in \(place.topic.name) "
+            + "\(place.partition) from offset \(held.lowerBound) on: no manager can read them before "
+            + "it ends; find its producer with `kafka-transactions.sh describe-producers --topic "
+            + "\(name) --partition \(place.partition)`, and let it commit or abort"
     }
 
     // MARK: Owned
@@ -118,7 +126,9 @@ struct LogExamination {
         let orphans = live.orphans(of: count, since: now - Self.handOverMax)
         if !orphans.isEmpty, let group = live.managers.first?.record.group {
             let sentence = unowned(orphans, group: group)
-            found.append(Finding(aspect: .ownership, weight: .suspends, sentence: sentence))
+            found.append(
+                Finding(
+                    aspect: .ownership, weight: .suspends, sentence: sentence, partitions: orphans))
         }
         return found
     }

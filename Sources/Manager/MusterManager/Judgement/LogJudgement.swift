@@ -19,6 +19,15 @@ package struct LogJudgement: Sendable {
         package let weight: Weight
         /// What is wrong, its consequence, and what helps.
         package let sentence: String
+        /// The topic that it is about; nil if there are several.
+        package var topic: Topic?
+        /// The partitions of the journal whose clusters it concerns; nil: all.
+        package var partitions: [Int32]?
+
+        /// Whether it concerns the clusters in that partition of the journal; nil: in any.
+        package func concerns(_ partition: Int32?) -> Bool {
+            partition.flatMap { partitions?.contains($0) } ?? true
+        }
     }
 
     /// What a finding is about.
