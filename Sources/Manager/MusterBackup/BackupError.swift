@@ -35,7 +35,7 @@ extension BackupError: CustomStringConvertible {
             "the backup \(path) cannot be continued: \(reason); keep it, and name a new file"
         case .occupied(let log, let reason):
             "the backup cannot be restored to \(log): \(reason); name a new log, or stop the "
-                + "managers, continue the backup from this one with `muster backup`, and delete all "
+                + "managers, continue the backup from this one with `muster backup FILE`, and delete all "
                 + "its topics"
         }
     }

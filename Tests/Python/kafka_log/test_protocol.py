@@ -257,7 +257,7 @@ class Mistakes(Cluster):
         self.remove_founder("NoNewStore")
         self.wait_for_stop("n4")
         self.request("add", "n4", "--no-wait")
-        self.assert_named("n4", "nodeUp", "a new store", "does not go on")
+        self.assert_named("n4", "nodeUp", "a new `store`", "does not go on")
 
 
 if __name__ == "__main__":

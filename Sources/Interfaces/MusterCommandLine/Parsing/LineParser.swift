@@ -19,11 +19,7 @@ package struct LineParser {
     {
         var parser = LineParser(program: program, words: words[...])
         while let word = parser.words.popFirst() { try parser.take(word) }
-        // The shape of a result does not depend on the arguments.
-        let wantsShape =
-            parser.line.command != nil
-            && parser.line.given[StandardOptions.output.name]?.last == "help"
-        if parser.line.mode == .run, !wantsShape { try parser.checkArguments() }
+        if parser.line.mode == .run { try parser.checkArguments() }
         return parser.line
     }
 

@@ -175,7 +175,7 @@ struct PublisherReview {
             found.append(
                 (
                     "\(name) has no `store` for \(Messages.brief(added.map(\.node.text)))",
-                    "after a lost disk, such a member needs `muster remove` and `muster add`"
+                    "after a lost disk, a person has to remove such a member and add it again"
                 ))
         }
         if !view.missing.isEmpty {
