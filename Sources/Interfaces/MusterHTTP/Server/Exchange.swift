@@ -70,6 +70,11 @@ final class Exchange: Sendable {
         let peer = core.peer(of: connection)
         (request.peer, request.certificateName) = (peer.address, peer.certificateName)
         request.claim = { [core, connection] in core.claim(connection, for: $0) }
+        // The library would read chunks, however short the handler takes the body to be.
+        if request.header("content-length") != nil, request.header("transfer-encoding") != nil {
+            return queue(
+                .problem(400, "a request may have Content-Length or Transfer-Encoding, not both"))
+        }
         let length = request.header("content-length").flatMap { Int($0) } ?? 0
         if length > core.settings.bodyMax { return queue(tooLong) }
         let reply = core.handler(request)
