@@ -1,10 +1,11 @@
 internal import MusterAgent
 internal import MusterModel
+internal import MusterRuntime
 internal import Synchronization
 
 extension EtcdExecutor {
     /// Corrects etcd's member list if this member has moved. The other members reach it by that
-    /// list, and etcd itself never updates the address in it.
+    /// list, and etcd itself never updates the address in it. An entry that somebody has changed stays.
     func correctPeer(_ view: inout EtcdView, by source: String) async {
         guard let me = view.me else { return }
         switch await correction(
@@ -43,22 +44,7 @@ extension EtcdExecutor {
     private func correction(
         of me: EtcdMember, among members: [EtcdMember], hasLeader: Bool, by source: String
     ) async -> Correction? {
-        guard !me.peers.contains(options.peer), state.withLock({ $0.goodPeers != me.peers }) else {
-            return nil
-        }
-        let others = members.filter { $0.id != me.id }
-        for peer in me.peers {
-            guard await isListening(peer) else { continue }
-            switch await machine(of: peer, others) {
-            // The list has the same place in another form, for example by name.
-            case .own:
-                state.withLock { $0.goodPeers = me.peers }
-                return nil
-            case .another: continue
-            // Perhaps another address of this machine, or of a member that has just moved there.
-            case .unknown: return nil
-            }
-        }
+        if await mayLeadHere(me, among: members) { return nil }
         let old = me.peers.joined(separator: " ")
         guard await isListening(options.peer) else {
             return .impossible(
@@ -83,7 +69,48 @@ extension EtcdExecutor {
                         + "at \(options.peer), and the address of a learner is not corrected",
                     advice: "remove the node and add it again"))
         }
+        guard KnownAddress(in: folder.path).hasMoved(to: options.peer, listed: me.peers) else {
+            return .impossible(
+                wrongAddress(
+                    "etcd's list has the address \(old) for this member, but the member listens at "
+                        + "\(options.peer)",
+                    advice:
+                        "start the server and its agent with the address in the list, or change "
+                        + "the list with `etcdctl member update`"))
+        }
         return await correctList(me, from: old, by: source)
+    }
+
+    /// Whether the member's entry in the list may lead to this machine.
+    private func mayLeadHere(_ me: EtcdMember, among members: [EtcdMember]) async -> Bool {
+        if state.withLock({ $0.goodPeers == me.peers }) { return true }
+        if me.peers.contains(options.peer) {
+            await accept(me.peers)
+            return true
+        }
+        let others = members.filter { $0.id != me.id }
+        for peer in me.peers {
+            guard await isListening(peer) else { continue }
+            switch await machine(of: peer, others) {
+            // The list has the same place in another form, for example by name.
+            case .own:
+                await accept(me.peers)
+                return true
+            case .another: continue
+            // Perhaps another address of this machine, or of a member that has just moved there.
+            case .unknown: return true
+            }
+        }
+        return false
+    }
+
+    /// Notes that these URLs in the list lead to the server.
+    private func accept(_ listed: [String]) async {
+        state.withLock { $0.goodPeers = listed }
+        // Without the file, a later move is only reported.
+        try? await BlockingThread.run { [folder, own = options.peer] () throws(LocalProblem) in
+            try KnownAddress(in: folder.path).store(own, listed: listed)
+        }
     }
 
     /// Why a member that was started finds no others: its list has earlier addresses. Its peer URL
@@ -107,6 +134,7 @@ extension EtcdExecutor {
     {
         do throws(EtcdClient.Problem) {
             let new = try await move(me.id, by: source)
+            await accept([new])
             return .made(
                 remark:
                     "the address of this member in etcd's list was corrected from \(old) to \(new)")

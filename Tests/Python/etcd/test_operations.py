@@ -92,6 +92,27 @@ class OperationsTests(unittest.TestCase):
                     wait_for("the others know where it is", lambda: self.listed(other)[moved.name] == [moved.peer])
                     muster.wait("kv", "group/etcd=healthy")
 
+    def test_an_address_that_a_person_has_changed_in_the_list_stays(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            moved = next(server for server in etcd.servers if server is not etcd.leader())
+            other = next(server for server in etcd.servers if server is not moved)
+            (port,) = free_ports(1)
+            new = f"http://127.0.0.1:{port}"
+            member = post(moved.client, "maintenance/status", {})["header"]["member_id"]
+            post(other.client, "cluster/member/update", {"ID": member, "peerURLs": [new]})
+            for attempt in ("the running agent", "a restarted one"):
+                before = 0
+                if attempt == "a restarted one":
+                    muster.kill_agent(moved.name)
+                    before = muster.text_of(moved.name).count("etcdctl member update")
+                    muster.beside(etcd, moved)
+                wait_for(f"{attempt} names the difference", lambda before=before: muster.text_of(moved.name).count("etcdctl member update") > before)
+                self.assertEqual(self.listed(other)[moved.name], [new])
+            self.move(etcd, muster, {moved: (moved.client, new)})
+            muster.wait("kv", "group/etcd=healthy")
+            self.assertEqual(self.listed(other)[moved.name], [new])
+
     def test_a_learner_that_has_moved_stays_a_learner(self):
         """`member update` turns a learner into a voter in etcd's list, but not in Raft."""
         with Members(3) as etcd, Muster() as muster:
