@@ -8,7 +8,7 @@ enum ReportStanding {
     case counts
     /// The server is an outsider, so its term and its leader say nothing about the group.
     case hearsay
-    /// The server leads with a view that cannot follow from the known configuration.
+    /// The server leads with a view that cannot follow from the known configuration, or its node is a stranger.
     case stray
     /// The server belongs to another incarnation of the group.
     case otherIncarnation
@@ -107,6 +107,10 @@ extension ClusterState {
                 return .hearsay
             }
             if isStray(entry, by: observer, known) { return .stray }
+            if entry.state == .leader, isStranger(observer.node, to: entry.group, known) {
+                let hasItself = entry.view?.members.contains { $0.member.node == observer.node }
+                return hasItself == true && entry.term >= known.term ? .stray : .hearsay
+            }
             return known.term < entry.term && isOutsider(observer, entry, known)
                 ? .hearsay : .counts
         }
@@ -150,6 +154,21 @@ extension ClusterState {
         let isKnown =
             entry.term < known.term || entry.term == known.term && known.leader == observer.node
         return !isKnown || !old.hasVoter(among: members)
+    }
+
+    /// Whether only the node's own word could connect it with the group: it is no member of the cluster,
+    /// nobody adds it, and no member has named it as the leader.
+    package func isStranger(_ node: NodeID, to group: GroupID) -> Bool {
+        groups.look(group) { isStranger(node, to: group, $0) } ?? false
+    }
+
+    private func isStranger(_ node: NodeID, to group: GroupID, _ known: borrowing GroupState)
+        -> Bool
+    {
+        // After a person has accepted other data, the group has no leader until one of that data reports.
+        guard let leader = known.leader, known.configuration != nil else { return false }
+        return leader != node && !known.has(node) && !isMember(node)
+            && step(node, group)?.added != true
     }
 
     /// A removed server may request votes forever, each time in a later term. So may a disk that was

@@ -2,7 +2,7 @@ package import MusterModel
 
 // Rule 2.8: a leader whose view lacks a majority of the known voters. That is either the group after
 // several changes or a forced recovery, or a second group beside it. The view is recorded with its node,
-// and counts only when it is accepted.
+// and counts only when it is accepted. So does the view of a node that is no member.
 
 extension Decider {
     /// Records the view of a stray server, unless it is known.
@@ -31,7 +31,8 @@ extension Decider {
             let context = GroupContext(self, stray.group, mover: nil)
             // The known voters get a lease to show that they go on.
             if isOver(stray.since + policy.lease), cluster.mayContinue(with: stray, of: node),
-                context.ownState(node) == .leader, context.confirmedLeader(beside: node) == nil
+                context.ownState(node) == .leader, context.confirmedLeader(beside: node) == nil,
+                !cluster.isStranger(node, to: stray.group) || context.hasMember(following: node)
             {
                 return accept(stray, of: node)
             }
@@ -69,7 +70,11 @@ extension Decider {
         let context = GroupContext(self, stray.group, mover: nil)
         // The group has arrived at that configuration, or the server leads the known one.
         let members = stray.configuration.members.map { $0.named(by: known.identity) }
-        if context.register.configuration?.isAbandoned(by: members) != true { return true }
+        if context.register.configuration?.isAbandoned(by: members) != true,
+            !cluster.isStranger(node, to: stray.group)
+        {
+            return true
+        }
         if let seen = context.observation, seen.leader == known.identity,
             seen.heard.appended > stray.since
         {
@@ -88,6 +93,14 @@ extension Decider {
 }
 
 extension GroupContext {
+    /// Whether a known member has just named that node as its leader.
+    fileprivate func hasMember(following node: NodeID) -> Bool {
+        (register.configuration?.members ?? []).contains { member in
+            recentOwnReport(of: member.node).map { member.isOn($0.identity.store) } == true
+                && seen.member(member.node)?.follows == node
+        }
+    }
+
     /// The leader that a majority has confirmed within the lease, if it is another node.
     fileprivate func confirmedLeader(beside node: NodeID) -> NodeID? {
         guard let observation, observation.view.confirmed, observation.leader.node != node,

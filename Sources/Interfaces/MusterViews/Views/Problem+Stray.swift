@@ -20,10 +20,14 @@ extension Problem {
                     then: ", and found no new cluster there: Muster adds the empty node")
             let mayBeEmptied = disk.mayBeEmptied
             return known.strays.map { stray in
-                let takeover =
-                    state.mayContinue(with: stray, of: node)
-                    ? "; after a forced recovery, Muster accepts it as soon as the earlier voters "
-                        + "have no leader" : Messages.help(advice(node), in: cluster)
+                let help = Messages.help(advice(node), in: cluster)
+                let byItself =
+                    state.isStranger(node, to: stray.group)
+                    ? "; \(node.text) is no member, so Muster accepts its view only when a member names "
+                        + "it as the leader" + help
+                    : "; after a forced recovery, Muster accepts it as soon as the earlier voters "
+                        + "have no leader"
+                let takeover = state.mayContinue(with: stray, of: node) ? byItself : help
                 var problem = Problem(
                     cluster: state.id,
                     sentence: Messages.sentence(stray.refusal(of: node)) + takeover + repair)
