@@ -272,6 +272,21 @@ class UnreportedStreamTests(Copies, unittest.TestCase):
         holder.kill()
         self.assertEqual({name for harm in self.harms_of_removal(holder) for name in harm["names"]}, expected)
 
+    def test_without_a_leader_nothing_is_said_about_a_removal(self):
+        self.begin()
+        asked, *others = self.founders
+        peer = json.loads((others[0].data / "muster-state/member.json").read_text())["id"]
+
+        def check():
+            return self.run_hook(asked, "checkStop", MUSTER_STOP="removeMember", MUSTER_ID=peer)
+        for node in others:
+            node.kill()
+        # A leader needs a moment to notice that it is alone.
+        wait_for("the hook misses the leader", lambda: "has no leader" in check().stderr, every=1)
+        self.assertEqual(check().returncode, 75)
+        asked.kill()
+        self.assertEqual(check().returncode, 75)
+
     def test_with_an_encrypted_log_a_silent_server_may_have_any_stream(self):
         self.edit_common("jetstream { ", 'jetstream { key: "a secret", ')
         self.begin()
