@@ -98,7 +98,7 @@ class Cluster(unittest.TestCase):
     def members(self):
         """The status and the disk of each member, as Muster knows them."""
         nodes = json.loads(self.muster("nodes", "--cluster", "orders", "-o", "json"))["nodes"]
-        return {each["node"]: (each["status"], each["store"]) for each in nodes if each["membership"] == "member"}
+        return {each["node"]: (each["status"], each.get("store")) for each in nodes if each["membership"] == "member"}
 
     def start_blank(self, node, *options):
         """Starts a node on an empty directory, and waits until Muster has accepted its disk."""

@@ -7,6 +7,7 @@ import contextlib
 import os
 import pathlib
 import shutil
+import stat
 import subprocess
 import sys
 import unittest
@@ -43,6 +44,10 @@ class RepairTests(unittest.TestCase):
         (programs / "systemctl").chmod(0o755)
         (folder / "asked").touch()
         shutil.chown(folder, "nobody", "nogroup")
+        # The runner of the tests gives them a private folder, through which that user has to pass.
+        for above in folder.parents:
+            if not above.stat().st_mode & stat.S_IXOTH and above.name.startswith("muster-test-"):
+                above.chmod(above.stat().st_mode | stat.S_IXOTH)
         recipe = script("Outages").replace("/var/lib/muster", str(folder)).replace("/var/backups/muster.backup", str(folder / "muster.backup"))
         recipe = recipe.replace("-o muster -g muster", "-o nobody -g nogroup").replace("--reuid muster --regid muster", "--reuid nobody --regid nogroup")
         done = subprocess.run(["sh", "-c", recipe], env={"PATH": f"{programs}:/usr/bin:/bin"}, capture_output=True, text=True, timeout=PATIENCE,
