@@ -15,7 +15,7 @@ struct StopCheckTests {
     /// - Parameter contact: the `contactAge` of n3 in the view of n1; nil if it was never reached.
     private func hooks(
         _ files: TemporaryFolder, state: String = "leader", contact: Int? = 0,
-        limit: Duration = .seconds(600)
+        limit: Duration = .seconds(600), more: String = ""
     ) throws -> HookExecutor {
         let age = contact.map { #","contactAge":"\#($0)""# } ?? ""
         let view =
@@ -24,7 +24,7 @@ struct StopCheckTests {
             + #"{"node":"n2","contactAge":"0"},{"node":"n3"\#(age)}]}"#
         let group =
             #"{"group":"g1","state":"\#(state)","term":"7"\#(state == "leader" ? view : "")}"#
-        try files.program("observe", #"echo '{"blank":false,"groups":[\#(group)]}'"#)
+        try files.program("observe", #"echo '{"blank":false,"groups":[\#(group)]\#(more)}'"#)
         return HookExecutor(folder: try HookFolder(files.path), data: files.path, timeMax: limit)
             .beside(AgentWorld.node, of: AgentWorld.cluster)
     }
@@ -125,6 +125,14 @@ struct StopCheckTests {
             try files.program("checkStop", "exit 1")
             let hooks = try hooks(files, contact: contact)
             #expect(try await isCarriedOut(work(.removeMember), by: hooks, files) == isRemoved)
+        }
+    }
+
+    @Test func `if the engine has copies, it keeps a dead member too`() async throws {
+        try await TemporaryFolder.with { files in
+            try files.program("checkStop", "exit 1")
+            let hooks = try hooks(files, contact: nil, more: #","protected":[]"#)
+            #expect(try await !isCarriedOut(work(.removeMember), by: hooks, files))
         }
     }
 

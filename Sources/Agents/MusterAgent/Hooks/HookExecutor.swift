@@ -158,7 +158,10 @@ package struct HookExecutor: Executor {
             return try await answer(of: program, to: check)
         } catch {
             // A failed observation has a meaning too.
-            return check.result(after: error.description, seen: try? await observer.observe())
+            let seen = try? await observer.observe()
+            return check.result(
+                after: error.description, seen: seen,
+                hasCopies: memory.hasSeenCopies.withLock { $0 })
         }
     }
 

@@ -4,6 +4,8 @@ internal import Synchronization
 /// What the hooks of a node know of its cluster.
 final class HookMemory: Sendable {
     let surroundings = Mutex(Surroundings())
+    /// Whether an observation has had the member `protected`.
+    let hasSeenCopies = Mutex(false)
     /// Since when each id without a name is in a view.
     private let unknown = Mutex<[String: ContinuousClock.Instant]>([:])
 
@@ -17,6 +19,8 @@ final class HookMemory: Sendable {
             since = Dictionary(uniqueKeysWithValues: ids.map { [since] in ($0, since[$0] ?? .now) })
             return Set(since.filter { .now - $0.value < Self.patience }.keys)
         }
-        return stated.observation(in: known, awaited: awaited)
+        let seen = stated.observation(in: known, awaited: awaited)
+        if seen.protected != nil { hasSeenCopies.withLock { $0 = true } }
+        return seen
     }
 }

@@ -7,6 +7,9 @@ internal import MusterWire
 /// says with 69 that the server is down or cut off. Any other end is no answer. That forbids the stop
 /// of a server that runs. It must not keep a dead one in its group, however, and a careless program
 /// fails exactly when it meets a dead server. So an observation decides what its failure means.
+///
+/// If the engine has protected groups, no member is removed without an answer. A dead server may have
+/// the last copy of a group that no report has named yet, and only this program can know of it.
 struct StopCheck {
     var outage: PlannedOutage
     var known: Surroundings
@@ -73,9 +76,12 @@ struct StopCheck {
 
     /// The result if the program has given no answer.
     ///
-    /// - Parameter seen: a new observation of the agent's node; nil if it has failed too.
-    func result(after failure: String, seen: NodeObservation?) -> EngineCheck {
-        isDown(in: seen)
+    /// - Parameters:
+    ///   - seen: a new observation of the agent's node; nil if it has failed too.
+    ///   - hasCopies: whether the engine reports protected groups.
+    func result(after failure: String, seen: NodeObservation?, hasCopies: Bool) -> EngineCheck {
+        if hasCopies, outage.work?.command.action == .removeMember { return .refused(failure) }
+        return isDown(in: seen)
             ? .unavailable("the server of \(outage.node) is down or cut off, and \(failure)")
             : .refused(failure)
     }
