@@ -126,6 +126,8 @@ channels:
         "$ref": "#/components/messages/holdUntilFinishedRequested"
       finishRequested:
         "$ref": "#/components/messages/finishRequested"
+      readdressRequested:
+        "$ref": "#/components/messages/readdressRequested"
     bindings:
       kafka:
         topicConfiguration:
@@ -180,6 +182,8 @@ channels:
         "$ref": "#/components/messages/transferLeadership"
       observeGroup:
         "$ref": "#/components/messages/observeGroup"
+      updateAddress:
+        "$ref": "#/components/messages/updateAddress"
     bindings:
       kafka:
         topicConfiguration:
@@ -807,6 +811,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.finishRequested.v1.json"
+    readdressRequested:
+      name: muster.readdressRequested.v1
+      title: readdressRequested
+      summary: "Write the address at which the node's server listens to the engine's member list."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.readdressRequested.v1.json"
     journal:
       name: muster.journal.v1
       title: journal
@@ -939,6 +954,17 @@ components:
         schemaFormat: "application/schema+json;version=draft-2020-12"
         schema:
           "$ref": "./muster.observeGroup.v1.json"
+    updateAddress:
+      name: muster.updateAddress.v1
+      title: updateAddress
+      summary: "Write the address of the node's server to the engine's member list."
+      traits:
+        - "$ref": "#/components/messageTraits/cloudEvent"
+        - "$ref": "#/components/messageTraits/clusterKey"
+      payload:
+        schemaFormat: "application/schema+json;version=draft-2020-12"
+        schema:
+          "$ref": "./muster.updateAddress.v1.json"
     member:
       name: muster.member.v1
       title: member

@@ -9,6 +9,7 @@ extension ScriptWorld {
     enum Message {
         case heartbeat(Heartbeat)
         case report(GroupsReport)
+        case fact(GroupsReport)
         case up(NodeUp)
     }
 
@@ -23,12 +24,11 @@ extension ScriptWorld {
         case .heartbeat(let heartbeat):
             let isCurrent = state.nodes.isCurrent(heartbeat.identity)
             evidence.hear(heartbeat, moment, lease: policy.lease, isCurrent: isCurrent)
-        case .report(let report):
+        case .report(let report), .fact(let report):
             // What is said just now follows the last decision, even within the same second.
             let said = moment.appended < now ? moment.appended : nil
-            guard let credible = state.credible(report, said: said) else { return }
-            let outranked = evidence.hear(credible, moment, lease: policy.lease)
-            state.dropHearsay(about: outranked, from: &evidence)
+            let isFact = if case .fact = message { true } else { false }
+            state.hear(report, moment, said: said, isFact: isFact, into: &evidence)
         case .up(let up):
             let isCurrent = state.nodes.isCurrent(up.identity)
             evidence.hear(up, moment, lease: policy.lease, isCurrent: isCurrent)

@@ -72,7 +72,11 @@ struct ScriptWorld {
         let position =
             journal?.position(of: content, state.id)
             ?? Position(TopicPartition(.events, 0), Offset(offset))
-        if case .fact(.groupObserved(let report)) = content { say(.report(report), at: appended) }
+        if case .fact(.groupObserved(let report)) = content { say(.fact(report), at: appended) }
+        if case .fact(.groupDeleted(let member, let group, let incarnation)) = content {
+            state.hearDeletion(
+                of: group, incarnation, by: member, heard(at: appended), into: &evidence)
+        }
         let input = Input(
             cluster: state.id, source: .record(position, appended: appended), content: content,
             correlation: "e\(offset)")

@@ -125,9 +125,7 @@ extension FleetRun {
             let isCurrent = state.nodes.isCurrent(heartbeat.identity)
             evidence.hear(heartbeat, heard, lease: lease, isCurrent: isCurrent)
         case .report(let report):
-            if let credible = state.credible(report) {
-                evidence.hear(credible, heard, lease: lease)
-            }
+            state.hear(report, heard, said: nil, isFact: false, into: &evidence)
         case .fact, .request: break
         }
     }

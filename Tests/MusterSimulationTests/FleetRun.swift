@@ -157,9 +157,7 @@ final class FleetRun {
         case .fact(let fact):
             answer(.fact(fact), position)
             if case .groupObserved(let report) = fact {
-                if let credible = state.credible(report) {
-                    evidence.hear(credible, heard, lease: lease)
-                }
+                state.hear(report, heard, said: nil, isFact: true, into: &evidence)
             } else if case .nodeUp(let up) = fact {
                 let isCurrent = state.nodes[up.identity.node]?.identity == up.identity
                 evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)

@@ -147,6 +147,7 @@ enum GoldenMessages {
             ("pauseRequested", .pause(lasting: .seconds(7200)), true),
             ("resumeRequested", .resume, true),
             ("retryRequested", .retry(node: Sample.n3), true),
+            ("readdressRequested", .readdress(node: Sample.n3), true),
             ("approveRequested", .approve(SequenceNumber(1844)), true),
             ("adoptRequested", .adopt(node: Sample.n1), true),
             ("adoptRequested.least", .adopt(node: nil), false),
@@ -211,6 +212,7 @@ enum GoldenMessages {
             ("decision.histories", Sample.decision(cause, Sample.historyEvents, full: false)),
             ("decision.log", Sample.decision(cause, Sample.logEvents, full: false)),
             ("decision.inventory", Sample.decision(cause, Sample.inventoryEvents, full: false)),
+            ("decision.authority", Sample.authorityDecision),
             ("decision.copies", Sample.decision(cause, Sample.copyEvents, full: false)),
             ("decision.permits", Sample.permitDecision()),
             ("decision.gate", Sample.gateDecision(cause)),
@@ -228,7 +230,8 @@ enum GoldenMessages {
 
     static let header = JournalHeader(log: Sample.store(77), partitions: 12)
 
-    static let commands: [CommandRecord] = Sample.actions.map { action in
+    static let commands: [CommandRecord] = (Sample.actions + [.updateAddress(overwrites: true)]).map
+    { action in
         CommandRecord(
             cluster: Sample.cluster, id: Sample.commandID, command: Sample.command(action),
             correlation: "c-1")
@@ -279,6 +282,12 @@ enum GoldenMessages {
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
                 state: Sample.inventoryState)
+        ),
+        (
+            "snapshot.authority",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.authorityState)
         ),
         (
             "snapshot.copies",

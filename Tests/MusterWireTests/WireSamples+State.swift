@@ -92,7 +92,7 @@ extension Sample {
     /// At least one event of each type.
     static let events =
         firstEvents + laterEvents + seatEvents + historyEvents + spaceEvents + logEvents
-        + inventoryEvents + gateEvents + permitEvents + copyEvents
+        + inventoryEvents + gateEvents + permitEvents + copyEvents + authorityEvents
     static let logEvents: [Event] = [.node(.logAccepted(n3))]
 
     /// The events of the first release. Their golden file never changes.

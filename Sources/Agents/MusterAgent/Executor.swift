@@ -23,6 +23,11 @@ package protocol Executor: Sendable {
     /// Looks at the group that the node leads, and prepares a change of its members or its leader.
     func prepare(_ work: Work) async -> Preparation
 
+    /// Carries out `updateAddress`. Only an executor that reports a problem with `addressChange` gets it.
+    ///
+    /// - Parameter overwrites: whether an entry that somebody has changed is overwritten.
+    func updateAddress(overwrites: Bool) async -> CommandOutcome
+
     /// Why `startMember` would fail on this blank node; empty if no reason is known. It changes
     /// nothing. `StartCheck` says when it is called.
     ///
@@ -52,6 +57,11 @@ extension Executor {
     /// An executor whose engine has no check of its own.
     package func check(_ outage: PlannedOutage) async -> EngineCheck { .notOffered }
 
+    /// An executor that corrects no address.
+    package func updateAddress(overwrites: Bool) async -> CommandOutcome {
+        .failed(.unsupported, retryable: false, "this agent corrects no address")
+    }
+
     /// An executor whose servers can always start.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
 
@@ -62,6 +72,9 @@ extension Executor {
     ) async -> CommandOutcome {
         let command = work.command
         if let veto = await veto(against: work) { return veto }
+        if case .updateAddress(let overwrites) = command.action {
+            return await updateAddress(overwrites: overwrites)
+        }
         if command.action.isOnOwnNode { return await carryOutHere(work, progress: progress) }
         guard let require = command.require else {
             return .failed(.rejected, retryable: false, "the command has no preconditions")
@@ -86,7 +99,7 @@ extension Executor {
         case .stopMember, .prepareNode, .removeMember:
             await .veto(by: check(PlannedOutage(of: work.command.node, by: work)), of: work.command)
         case .syncGroup, .startMember, .addMember, .promoteMember, .demoteMember,
-            .transferLeadership, .observeGroup:
+            .transferLeadership, .observeGroup, .updateAddress:
             nil
         }
     }

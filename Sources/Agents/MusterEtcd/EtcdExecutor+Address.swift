@@ -1,84 +1,107 @@
-internal import MusterAgent
+package import MusterAgent
 internal import MusterModel
 internal import MusterRuntime
 internal import Synchronization
 
 extension EtcdExecutor {
-    /// Corrects etcd's member list if this member has moved. The other members reach it by that
-    /// list, and etcd itself never updates the address in it. An entry that somebody has changed stays.
-    func correctPeer(_ view: inout EtcdView, by source: String) async {
-        guard let me = view.me else { return }
-        switch await correction(
-            of: me, among: view.members, hasLeader: view.own.leader != 0, by: source)
-        {
-        case .made(let remark): view.remarks.append(remark)
-        case .impossible(let problem): view.problems.append(problem)
-        case nil: break
-        }
+    /// Reports it if etcd's member list does not lead to this member. The other members reach it by that
+    /// list, and etcd itself never updates the address in it.
+    func checkPeer(_ view: inout EtcdView) async {
+        guard let me = view.me,
+            let problem = await addressProblem(
+                of: me, among: view.members, hasLeader: view.own.leader != 0)
+        else { return }
+        view.problems.append(problem)
     }
 
     /// The same through another member, for a server that does not answer. If it has swapped its address
     /// with the leader, each looks for the other at its own address, and it never gets ready.
-    func correctPeerOfSilentServer(_ seen: inout NodeObservation) async {
+    func checkPeerOfSilentServer(_ seen: inout NodeObservation) async {
         // The server's own list usually shows that it has not moved.
         let name = folder.mark.identity.node.text
         let listed = try? await client.peerURLs(of: name, knownAt: options.peer)
         guard let listed, !listed.contains(options.peer) else { return }
         // Without a majority, nobody can correct anything.
-        guard let (members, _, source) = try? await askNeighbours(),
-            let me = members.first(where: { $0.hex == folder.mark.member })
+        guard let members = try? await askNeighbours().members,
+            let me = members.first(where: { $0.hex == folder.mark.member }),
+            let problem = await addressProblem(of: me, among: members, hasLeader: true)
         else { return }
-        switch await correction(of: me, among: members, hasLeader: true, by: source) {
-        case .made(let remark): seen.remarks.append(remark)
-        case .impossible(let problem): seen.problems = [problem]
-        case nil: break
+        seen.problems = [problem]
+    }
+
+    /// As `Executor` has it. The list is read again from a majority, because somebody may have changed it.
+    package func updateAddress(overwrites: Bool) async -> CommandOutcome {
+        let asked: Neighbours
+        do throws(EtcdClient.Problem) {
+            asked = try await askAnyMember()
+        } catch {
+            return .failed(.failed, "etcd's list cannot be read: \(error)")
+        }
+        guard let me = asked.members.first(where: { $0.hex == folder.mark.member }) else {
+            return .failed(.rejected, retryable: false, "etcd's list does not have this member")
+        }
+        guard let problem = await addressProblem(of: me, among: asked.members, hasLeader: true)
+        else {
+            return .succeeded(detail: "the list leads to this member already")
+        }
+        guard let change = problem.addressChange, overwrites || change == .server else {
+            return .failed(.preconditionFailed, problem.text)
+        }
+        do throws(EtcdClient.Problem) {
+            let new = try await move(me.id, by: asked.source)
+            await accept([new])
+            return .succeeded(
+                detail:
+                    "the address in etcd's list was corrected from \(me.peers.joined(separator: " ")) to \(new)"
+            )
+        } catch {
+            return .failed(.failed, "\(error)")
         }
     }
 
-    private enum Correction {
-        case made(remark: String)
-        case impossible(NodeProblem)
+    /// The members from this server, if it answers, or else from another one.
+    private func askAnyMember() async throws(EtcdClient.Problem) -> Neighbours {
+        // The others may have a majority without it.
+        if let own = try? await ask(options.endpoint) { return own }
+        return try await askNeighbours()
     }
 
     /// Nil if the list may be right.
-    private func correction(
-        of me: EtcdMember, among members: [EtcdMember], hasLeader: Bool, by source: String
-    ) async -> Correction? {
+    private func addressProblem(of me: EtcdMember, among members: [EtcdMember], hasLeader: Bool)
+        async
+        -> NodeProblem?
+    {
         if await mayLeadHere(me, among: members) { return nil }
-        let old = me.peers.joined(separator: " ")
+        let listed = "etcd's list has the address \(me.peers.joined(separator: " "))"
         guard await isListening(options.peer) else {
-            return .impossible(
-                wrongAddress(
-                    "etcd's list has the address \(old) for this member, but the member listens "
-                        + "neither there nor at \(options.peer)", advice: "correct --etcd-peer"))
+            return wrongAddress(
+                "\(listed) for this member, but the member listens neither there nor at \(options.peer)",
+                advice: "correct --etcd-peer")
         }
+        let text = "\(listed) for this member, but the member listens at \(options.peer)"
         if !hasLeader {
-            return .impossible(
-                wrongAddress(
-                    "etcd's list has the address \(old) for this member, but the member listens at "
-                        + "\(options.peer); the list can be corrected only while etcd has a leader",
-                    advice: "give most members their old addresses, or start a new cluster from "
-                        + "one member"))
+            return wrongAddress(
+                text + "; the list can be corrected only while etcd has a leader",
+                advice:
+                    "give most members their old addresses, or start a new cluster from one member")
         }
         if me.isLearner {
             // Before 3.5.31 and 3.6.12, etcd's list then has a voter that Raft does not count, and
             // that cannot be promoted.
-            return .impossible(
-                wrongAddress(
-                    "etcd's list has the address \(old) for this learner, but the learner listens "
-                        + "at \(options.peer), and the address of a learner is not corrected",
-                    advice: "remove the node and add it again"))
+            return wrongAddress(
+                "\(listed) for this learner, but the learner listens at \(options.peer), and the address "
+                    + "of a learner is not corrected",
+                advice: "remove the node and add it again")
         }
-        guard KnownAddress(in: folder.path).hasMoved(to: options.peer, listed: me.peers) else {
-            return .impossible(
-                wrongAddress(
-                    "etcd's list has the address \(old) for this member, but the member listens at "
-                        + "\(options.peer)",
-                    advice:
-                        "start the server and its agent with the address in the list, or change "
-                        + "the list with `etcdctl member update`"))
-        }
-        return await correctList(me, from: old, by: source)
+        let hasMoved = KnownAddress(in: folder.path).hasMoved(to: options.peer, listed: me.peers)
+        var problem = wrongAddress(
+            text,
+            advice: hasMoved
+                ? "the server has moved, and `etcdctl member update` corrects the list"
+                : "start the server and its agent with the address in the list, or change the list with "
+                    + "`etcdctl member update`")
+        problem.addressChange = hasMoved ? .server : .list
+        return problem
     }
 
     /// Whether the member's entry in the list may lead to this machine.
@@ -127,24 +150,6 @@ extension EtcdExecutor {
             "etcd at \(options.peer) looks for its members at the addresses "
                 + "\(listed.joined(separator: " ")), and nobody is at \(gone.joined(separator: " "))",
             advice: "give most members their old addresses, or start a new cluster from one member")
-    }
-
-    private func correctList(_ me: EtcdMember, from old: String, by source: String) async
-        -> Correction
-    {
-        do throws(EtcdClient.Problem) {
-            let new = try await move(me.id, by: source)
-            await accept([new])
-            return .made(
-                remark:
-                    "the address of this member in etcd's list was corrected from \(old) to \(new)")
-        } catch {
-            return .impossible(
-                wrongAddress(
-                    "etcd's list has the wrong address \(old) for this member, and it could not be "
-                        + "corrected: \(error)",
-                    advice: "correct it with `etcdctl member update`"))
-        }
     }
 
     private func wrongAddress(_ text: String, advice: String) -> NodeProblem {

@@ -218,7 +218,7 @@ extension EtcdExecutor {
     /// What the other members know, and the URL of the one that has told it.
     typealias Neighbours = (members: [EtcdMember], bindings: [UInt64: EtcdBinding], source: String)
 
-    private func ask(_ url: String) async throws(EtcdClient.Problem) -> Neighbours {
+    func ask(_ url: String) async throws(EtcdClient.Problem) -> Neighbours {
         // A member that was cut off has an old list, and another cluster has another one.
         let read = try await client.linearizableRead(url, options.prefix)
         if let engine = folder.mark.engine, engine != "\(read.cluster)" {

@@ -44,7 +44,7 @@ extension EtcdExecutor {
         if problem.code != .serverSilent { return lastKnown(nil, problem) }
         // A server that looks for a leader in vain does not answer.
         var seen = lastKnown(.candidate, await movedAway() ?? problem)
-        await correctPeerOfSilentServer(&seen)
+        await checkPeerOfSilentServer(&seen)
         return seen
     }
 

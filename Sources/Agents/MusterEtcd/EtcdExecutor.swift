@@ -195,7 +195,7 @@ package final class EtcdExecutor: Executor {
             of: options.group, own: own, members: members, bindings: found.byID,
             problems: problems)
         try await bindOwn(&view)
-        await correctPeer(&view, by: source)
+        await checkPeer(&view)
         await sayPlace(&view, known: found.places[own.member], by: source)
         if own.leader == own.member {
             try await lead(&view, isStrict: isStrict)

@@ -88,6 +88,11 @@ package final class EtcdNode: Executor {
     }
 
     /// As `Executor` has it.
+    package func updateAddress(overwrites: Bool) async -> CommandOutcome {
+        await etcd.updateAddress(overwrites: overwrites)
+    }
+
+    /// As `Executor` has it.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
         await etcd.problemsAtStart(after: seen)
     }

@@ -35,6 +35,9 @@ extension MemberRecord {
         inventory = state.inventory(of: known)
         question = state.question(for: node)
         givenUp = known.lastCopies?.risks ?? AcceptedRisks()
+        isRemovedByOthers =
+            state.tombstones[known.identity.store].map { $0.reason == .external && !$0.stopped }
+            ?? false
     }
 
     private static func entries(of node: NodeID, _ known: NodeState, in state: ClusterState)

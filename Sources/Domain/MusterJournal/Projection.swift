@@ -24,7 +24,7 @@ package struct Projection {
     package var clusters: [ClusterState] { reader.sorted.map(\.state) }
 
     /// The version of the fold. Snapshots of other versions are ignored.
-    package static let foldVersion: UInt32 = 12
+    package static let foldVersion: UInt32 = 13
 
     /// Reads the next records of a journal partition.
     ///

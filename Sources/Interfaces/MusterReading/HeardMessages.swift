@@ -71,7 +71,7 @@ package struct HeardMessages {
             let observer = report.observer.node
             report.groups.removeAll { isNeeded?($0.group, observer) != true }
             evidence.apply(state.breaks, engineSince: state.engineSince)
-            state.hear(complete: report, heard, &evidence)
+            state.hear(report, heard, said: heard.appended, isFact: false, into: &evidence)
         }
         let places = evidence.groups
         evidence.groups = SortedMap()
@@ -111,20 +111,14 @@ extension ClusterState {
             let isCurrent = nodes.isCurrent(heartbeat.identity)
             evidence.hear(heartbeat, heard, lease: lease, isCurrent: isCurrent)
         case .report(let report):
-            hear(complete: evidence.marked.complete(report, at: heard.appended), heard, &evidence)
-        case .fact(.groupObserved(let report)): hear(complete: report, heard, &evidence)
+            let whole = evidence.marked.complete(report, at: heard.appended)
+            hear(whole, heard, said: heard.appended, isFact: false, into: &evidence)
+        case .fact(.groupObserved(let report)):
+            hear(report, heard, said: heard.appended, isFact: true, into: &evidence)
         case .fact(.nodeUp(let up)):
             let isCurrent = nodes.isCurrent(up.identity)
             evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
         case .fact, .request: break
         }
-    }
-
-    fileprivate func hear(
-        complete report: GroupsReport, _ heard: Evidence.Heard, _ evidence: inout Evidence
-    ) {
-        guard let credible = credible(report, said: heard.appended) else { return }
-        let outranked = evidence.hear(credible, heard, lease: lease)
-        dropHearsay(about: outranked, from: &evidence)
     }
 }

@@ -82,6 +82,8 @@ package enum SimulateCommand {
             flag: "disks",
             summary: "nodes start with their earlier disks, snapshots of them, or empty disks"),
         CommandOption(
+            flag: "liars", summary: "a node outside of the cluster and a member report nonsense"),
+        CommandOption(
             flag: "bad-nodes",
             summary:
                 "as --placed, with nodes that reject replicas, are slow or full, or lose leaderships"

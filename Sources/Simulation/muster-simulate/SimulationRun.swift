@@ -36,6 +36,7 @@ final class SimulationRun: Sendable {
         simulation.hasStops = call.flag("stops")
         simulation.hasCopies = call.flag("copies")
         simulation.hasReturningDisks = call.flag("disks")
+        simulation.hasLiars = call.flag("liars")
         simulation.stopsAtFailure = call.flag("first")
         simulation.kept = call.numbers("kept")?.map { UInt64($0) } ?? []
         self.simulation = simulation

@@ -26,10 +26,12 @@ struct Simulator {
         let found = try await run.run()
         let view = SimulationView(
             summary: found.summary,
-            kinds: ["calm", "rough", "placed", "bad-nodes", "weak", "stops", "copies", "disks"]
-                .filter {
-                    call.flag($0)
-                },
+            kinds: [
+                "calm", "rough", "placed", "bad-nodes", "weak", "stops", "copies", "disks", "liars",
+            ]
+            .filter {
+                call.flag($0)
+            },
             elapsed: run.elapsed, commit: call.text("commit") ?? "unknown",
             stories: found.stories)
         try call.show(view.value)

@@ -246,7 +246,8 @@ class Servers:
 class Story(Servers):
     def automate(self):
         self.muster("configure", "--voters-min", "3", "--join-policy", "open", "--removal", "act", "--replacement", "act", "--lease", "7s",
-                    "--heartbeat-interval", "1s", "--removal-delay", "22s", "--stabilization", "2s", "--trust-delay", "2s")
+                    "--heartbeat-interval", "1s", "--removal-delay", "22s", "--observation-age-max", "15s",
+                    "--stabilization", "2s", "--trust-delay", "2s")
 
     def protects(self):
         """Only NATS has protected groups."""

@@ -91,6 +91,35 @@ class OperationsTests(unittest.TestCase):
                     self.move(etcd, muster, {moved: (moved.client, f"http://{host}:{port}")})
                     wait_for("the others know where it is", lambda: self.listed(other)[moved.name] == [moved.peer])
                     muster.wait("kv", "group/etcd=healthy")
+            self.assertEqual([row["sentence"].split()[:3] for row in muster.journal() if row["event"] == "addressAsked"],
+                             [["command:", "updateAddress", moved.name]] * 3)
+
+    def test_a_request_takes_a_wrong_update_of_the_list_back(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            moved = next(server for server in etcd.servers if server is not etcd.leader())
+            other = next(server for server in etcd.servers if server is not moved)
+            member = post(moved.client, "maintenance/status", {})["header"]["member_id"]
+            post(other.client, "cluster/member/update", {"ID": member, "peerURLs": [f"http://127.0.0.1:{free_ports(1)[0]}"]})
+            wait_for("status names the request", lambda: f"`muster readdress {moved.name}`" in " ".join(self.problems(muster)[1]))
+            muster.run("readdress", moved.name, "--cluster", "kv", "--timeout", "5m")
+            self.assertEqual(self.listed(other)[moved.name], [moved.peer])
+            muster.wait("kv", "group/etcd=healthy")
+            muster.run("verify", "--strict")
+
+    def test_all_members_move_in_the_order_of_etcds_manual(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            for moved in etcd.servers:
+                other = next(server for server in etcd.servers if server is not moved)
+                new = f"http://127.0.0.1:{free_ports(1)[0]}"
+                member = post(moved.client, "maintenance/status", {})["header"]["member_id"]
+                post(other.client, "cluster/member/update", {"ID": member, "peerURLs": [new]})
+                wait_for("the agent has seen it", lambda moved=moved: "etcdctl member update" in muster.text_of(moved.name))
+                self.move(etcd, muster, {moved: (moved.client, new)})
+                wait_for("the cluster is whole", lambda: self.problems(muster)[0] == "well")
+            self.assertEqual(self.listed(etcd.servers[0]), {server.name: [server.peer] for server in etcd.servers})
+            self.assertEqual([row for row in muster.journal() if row["event"] == "addressAsked"], [])
 
     def test_an_address_that_a_person_has_changed_in_the_list_stays(self):
         with Members(3) as etcd, Muster() as muster:
@@ -151,7 +180,7 @@ class OperationsTests(unittest.TestCase):
             muster.kill_agent(first.name)
             first.kill()
             self.move(etcd, muster, {second: (first.client, first.peer)})
-            wait_for("the first one is corrected", lambda: "was corrected" in muster.text_of(second.name))
+            wait_for("the first one is corrected", lambda: f"the address of {second.name} was corrected" in muster.decided())
             (third,) = (server for server in etcd.servers if server not in (first, second))
 
             def leads():

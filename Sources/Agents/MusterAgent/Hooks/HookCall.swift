@@ -98,7 +98,7 @@ package struct HookCall: Sendable {
         case .demoteMember: roles[node] = .learner
         case .removeMember: roles[node] = nil
         case .prepareNode, .syncGroup, .startMember, .stopMember, .transferLeadership,
-            .observeGroup:
+            .observeGroup, .updateAddress:
             break
         }
         let members = roles.map { name, role in

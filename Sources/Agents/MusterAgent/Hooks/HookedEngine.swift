@@ -39,6 +39,11 @@ package struct HookedEngine: Executor {
     package func prepare(_ work: Work) async -> Preparation { await engine.prepare(work) }
 
     /// As `Executor` has it.
+    package func updateAddress(overwrites: Bool) async -> CommandOutcome {
+        await engine.updateAddress(overwrites: overwrites)
+    }
+
+    /// As `Executor` has it.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] {
         await engine.problemsAtStart(after: seen)
     }

@@ -25,7 +25,8 @@ package struct QueueChange: Hashable, Sendable {
         case .demoteMember: kind = .demote
         case .removeMember: kind = .remove
         case .transferLeadership(let target): (kind, node) = (.transfer, target)
-        case .prepareNode, .syncGroup, .startMember, .stopMember, .observeGroup: return nil
+        case .prepareNode, .syncGroup, .startMember, .stopMember, .observeGroup, .updateAddress:
+            return nil
         }
         self.queue = queue
         incarnation = command.incarnation

@@ -21,6 +21,9 @@ struct FailedDismissal: Sendable {
 extension RabbitExecutor {
     /// Removes a broker that has left Muster's cluster and does not run. One agent does this for all.
     ///
+    /// This completes a removal that the journal has decided. A broker that has only lost its last queue by
+    /// hand stays.
+    ///
     /// - Returns: why it is still there, and which streams have lost a replica with such a broker.
     func dismissRemoved(
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
@@ -32,6 +35,7 @@ extension RabbitExecutor {
         // Streams may keep a broker that somebody else has removed from RabbitMQ's cluster.
         let gone = (sight.nodes + sight.streams.flatMap(\.nodes)).first {
             !running.contains($0) && roster[$0]?.membership == .removed
+                && roster[$0]?.isRemovedByOthers == false
         }
         guard let gone else { return sight.problemsOfLosses }
         let risks = roster[gone]?.givenUp ?? AcceptedRisks()

@@ -74,7 +74,7 @@ extension Advice {
         case .configure, .adopt, .release, .resume: true
         case .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend, .hold,
             .pause, .retry, .approve, .forget, .drain, .move, .cancelMove, .place, .holdUntilBack,
-            .holdUntilFinished, .finish:
+            .holdUntilFinished, .finish, .readdress:
             false
         }
     }
@@ -168,12 +168,7 @@ extension Decider {
                         + (cluster.isMember(node)
                             ? "was restored from a backup" : "is the right cluster"))
             ]
-        case .stray:
-            // Only the node that leads such a group can be adopted.
-            if nodes[node]?.strays.isEmpty != false { return [] }
-            let purpose =
-                "go on with the group of \(name), if it was recovered or rebuilt on purpose"
-            return [Advice(.adopt(node: node), to: purpose)]
+        case .stray: return remedies(forStrayOf: node)
         case .tombstoned, .notListed:
             let role = nodes[node]?.role ?? .voter
             // Its join would wait, and the advice on that would be to remove another learner.
@@ -205,6 +200,16 @@ extension Decider {
                     ? moreVoters(in: cluster.groupsRelying(on: node)) : [])
         default: return []
         }
+    }
+
+    /// Only the node that leads a separate group can be adopted.
+    private func remedies(forStrayOf node: NodeID) -> [Advice] {
+        if nodes[node]?.strays.isEmpty != false { return [] }
+        let purpose = "go on with the group of \(node), if it was recovered or rebuilt on purpose"
+        return [
+            Advice(.adopt(node: node), to: purpose),
+            Advice(.forget(node: node), to: "forget \(node), if it does not belong here"),
+        ]
     }
 
     /// Whether nodes that are to remain learners have all learner slots of a group, or wait for them.

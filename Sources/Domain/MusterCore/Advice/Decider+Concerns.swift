@@ -37,6 +37,8 @@ extension Decider {
             case .seat(let node, let group):
                 room(refusal) + (seats[node, group].map { waysOut(of: $0.owner, refusal) } ?? [])
             case .change(let node) where changes[node] != nil: waysOut(of: .change(node), refusal)
+            case .change(let node) where nodes[node].flatMap(cluster.lossByLeaderOnly) != nil:
+                [cluster.replacementInPlace(of: node)]
             case .change(let node) where refusal?.code == .storeRegressed:
                 [
                     Advice(

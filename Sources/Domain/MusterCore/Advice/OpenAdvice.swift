@@ -140,6 +140,10 @@ extension ClusterState {
     private func adviceOnServer(
         of node: NodeID, _ decider: Decider, _ ways: (Advice) -> [Advice]
     ) -> [Advice] {
+        if nodes[node]?.addressChange != nil {
+            let purpose = "write the address at which its server listens to the list"
+            return [Advice(.readdress(node: node), to: purpose)].filter(decider.accepts)
+        }
         guard hasBrokenServer(node), let asked = leaveServer(of: node) else { return [] }
         // A server may fail because of its data, for example on a disk that was set back.
         return [replacementInPlace(of: node)].filter(decider.accepts) + ways(asked)

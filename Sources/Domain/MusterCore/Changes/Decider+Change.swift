@@ -12,6 +12,12 @@ extension Decider {
             _ = listen(.change(node), .act(Events(recovery)))
             return
         }
+        if nodes.look(node, { $0.needsAddressRepair }) == true, let known = nodes[node],
+            let repair = Events(AddressRepair(self, known).events)
+        {
+            _ = listen(.change(node), .act(repair))
+            return
+        }
         guard listen(.hold(node), permitted.map { PermitWatch(self, $0).verdict } ?? .settled),
             isManaged,
             listen(.proposals(node), .settled(unless: endedProposals(of: node)))

@@ -24,33 +24,45 @@ extension Decider {
         // Rules 1.4 and 1.5: a member that returned with a blank disk or a shorter log is replaced
         // by itself.
         if !cluster.isPlaced, cluster.hasLostItsSeat(known), !known.stopAnnounced, !known.leaving {
-            return replaceByItself(node, with: node, .policy)
+            guard let doubt = cluster.lossByLeaderOnly(known) else {
+                return replaceByItself(node, with: node, .policy)
+            }
+            return .wait(Wait(.refusal(doubt), until: .person))
         }
-        if let tombstone = tombstones[known.identity.store] {
-            if !tombstone.stopped && !cluster.isMemberAnywhere(known.identity) {
-                let order = newChange(.remove, node, known.identity.store, known.role, .policy)
-                guard canStop(order.own) else { return waitForAgent(of: node) }
-                return .act(start(order, [chore(.stopped, order.own, of: order)]))
-            }
-            if cluster.hasAddedItself(known) {
-                return standstill(of: node).map { .wait(wait(for: $0, since: now)) }
-                    ?? removeByItself(node, .policy)
-            }
-            // Somebody has added it again by hand, but it cannot count with the entries that it lacks.
-            if let short = known.regressed, !cluster.isPlaced,
-                cluster.isMemberAnywhere(known.identity)
-            {
-                return .wait(wait(for: short, since: now))
-            }
-            if tombstone.reason != .silence {
-                return turnAway(known, .tombstoned(node, tombstone.reason.rawValue))
-            }
+        if let tombstone = tombstones[known.identity.store],
+            let verdict = verdict(onRemoved: known, tombstone)
+        {
+            return verdict
         }
         if known.stopAnnounced { return .settled }
         if known.leaving { return cluster.isMember(node) ? removeByItself(node, .leave) : .settled }
         if cluster.isPlaced && known.isAdmitted { return verdict(onAdmitted: known) }
         if groups.isEmpty { return .settled }
         return admit(known, policy)
+    }
+
+    /// Rule 1.7: what a node on a removed disk needs first; nil if it may join again.
+    private func verdict(onRemoved known: NodeState, _ tombstone: Tombstone) -> Verdict? {
+        let node = known.identity.node
+        if !tombstone.stopped && !cluster.isMemberAnywhere(known.identity) {
+            if let wait = RemovalByOthers(self, known, tombstone)?.waitBeforeStop {
+                return .wait(wait)
+            }
+            let order = newChange(.remove, node, known.identity.store, known.role, .policy)
+            guard canStop(order.own) else { return waitForAgent(of: node) }
+            return .act(start(order, [chore(.stopped, order.own, of: order)]))
+        }
+        if cluster.hasAddedItself(known) {
+            return standstill(of: node).map { .wait(wait(for: $0, since: now)) }
+                ?? removeByItself(node, .policy)
+        }
+        // Somebody has added it again by hand, but it cannot count with the entries that it lacks.
+        if let short = known.regressed, !cluster.isPlaced, cluster.isMemberAnywhere(known.identity)
+        {
+            return .wait(wait(for: short, since: now))
+        }
+        if tombstone.reason == .silence { return nil }
+        return turnAway(known, .tombstoned(node, tombstone.reason.rawValue))
     }
 
     /// A node of a placed cluster needs nothing, unless its disk has lost entries. Then its replicas move
@@ -131,7 +143,20 @@ extension Decider {
     /// Why a node cannot join, even by request; nil if it can.
     func inadmissible(_ known: NodeState) -> Refusal? {
         identityBar(known) ?? earlierData(known) ?? cluster.boundElsewhere(known.identity)
-            ?? addressOfAnother(known)
+            ?? addressOfAnother(known) ?? diskOfAnother(known)
+    }
+
+    /// The refusal if a living member announces the same disk. The removal of one would count for both.
+    private func diskOfAnother(_ known: NodeState) -> Refusal? {
+        let (node, store) = (known.identity.node, known.identity.store)
+        if cluster.isMember(node) { return nil }
+        let other = nodes.first {
+            $0.value.identity.store == store && $0.value.liveness == .up && cluster.isMember($0.key)
+        }
+        return other.map {
+            .unsupported(
+                node, "\($0.key) has the same disk, \(store); give \(node) an empty data directory")
+        }
     }
 
     /// The refusal if a living member announces the same address. The group would get that member a

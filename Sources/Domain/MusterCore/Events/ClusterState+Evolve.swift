@@ -134,7 +134,7 @@ extension ClusterState {
         }
         nodes.updateAll { known in
             known.notes = []
-            known.strays = []
+            (known.strays, known.overruledIn) = ([], [])
             known.regressed = nil
             let isOurs = known.refused?.code == .foreign && known.engine == identity
             if isOurs || known.refused?.code == .storeRegressed { known.refused = nil }

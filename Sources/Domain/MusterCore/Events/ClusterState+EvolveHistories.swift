@@ -15,6 +15,9 @@ extension ClusterState {
     /// Removes the group, and everything that is known about its members.
     mutating func forget(_ group: GroupID) {
         leaveHistory(of: group, ended: groups[group]?.incarnation)
+        for member in groups[group]?.configuration?.members ?? [] {
+            nodes.update(member.node) { $0.wasInDeletedGroup = true }
+        }
         groups[group] = nil
         seats.removeAll(in: group)
         forgetOldSteps(in: group)
@@ -34,6 +37,7 @@ extension ClusterState {
         nodes.updateAll { known in
             known.notes.removeAll { $0.match.group == group }
             known.strays.removeAll { $0.group == group }
+            known.overruledIn.removeAll { $0 == group }
             known.sync[group] = nil
             if known.regressed?.group == group { known.regressed = nil }
             if known.refused?.group == group { known.refused = nil }

@@ -46,7 +46,7 @@ extension ClusterState {
         tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
         nodes.update(node) {
             $0.removal = nil
-            $0.isAdmitted = false
+            ($0.isAdmitted, $0.wasInDeletedGroup) = (false, false)
             $0.drained = nil
             if change?.kind.isRemoval ?? true { $0.roleIsSet = false }
         }
@@ -68,14 +68,14 @@ extension ClusterState {
         new.roleIsSet = old.roleIsSet
         (new.ordinaryHold, new.permits) = (old.ordinaryHold, old.permits)
         (new.lastPermitEnd, new.plannedStop) = (old.lastPermitEnd, old.plannedStop)
-        new.isAdmitted = old.isAdmitted
+        (new.isAdmitted, new.wasInDeletedGroup) = (old.isAdmitted, old.wasInDeletedGroup)
         new.drained = old.drained
         new.flaps = old.flaps
         if old.liveness == .suspect && !old.stopAnnounced {
             new.flaps.add(FlapScore.suspected, at: at)
         }
         new.inventory = old.inventory
-        new.lastCopies = old.lastCopies
+        (new.lastCopies, new.addressCorrection) = (old.lastCopies, old.addressCorrection)
         if replaced != nil {
             new.inventory?.protected = []
             // What a person has accepted for one disk does not hold for the next.
@@ -88,7 +88,7 @@ extension ClusterState {
             new.conflictStart = old.conflictStart
             new.regressed = old.regressed
             new.notes = old.notes
-            new.strays = old.strays
+            (new.strays, new.overruledIn) = (old.strays, old.overruledIn)
             new.problems = old.problems
             new.space = old.space
             new.failedCopies = old.failedCopies?.afterStart(at: at)
@@ -139,6 +139,10 @@ extension ClusterState {
         case .replicasAsked(let group, let count, let isAtMost):
             groups.update(group) { ($0.ownReplicas, $0.isAtMost) = (count, isAtMost) }
         case .sizeObserved(let group, let bytes): groups.update(group) { $0.bytes = bytes }
+        case .majorityPrevailed(let group, _, let overruled):
+            if let overruled { nodes.update(overruled) { $0.overruledIn.append(group) } }
+        case .overrulingEnded(let group, let node):
+            nodes.update(node) { $0.overruledIn.removeAll { $0 == group } }
         }
     }
 
@@ -183,6 +187,6 @@ extension ClusterState {
         if !isRenamed, tombstones[store] == nil {
             tombstones[store] = Tombstone(node: node, reason: .external, at: at, stopped: false)
         }
-        nodes.update(node) { $0.removal = nil }
+        nodes.update(node) { ($0.removal, $0.wasInDeletedGroup) = (nil, false) }
     }
 }

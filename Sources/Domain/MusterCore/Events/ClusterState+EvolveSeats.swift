@@ -95,7 +95,26 @@ extension ClusterState {
             changeStep(worker(command), command.group) {
                 $0.outstanding?.observeAsked = now
             }
+        case .addressAsked(let command, let request):
+            beginCorrection(Outstanding(id: id, command: command, issued: now), for: request)
+        case .addressSettled(let node, let refusal):
+            endCorrection(of: node, hasFailed: refusal != nil)
         }
+    }
+
+    private mutating func beginCorrection(_ outstanding: Outstanding, for request: RequestID?) {
+        nodes.update(outstanding.command.node) { known in
+            var correction = known.addressCorrection ?? AddressCorrection(since: outstanding.issued)
+            (correction.outstanding, correction.since) = (outstanding, outstanding.issued)
+            if let request { correction.requests.append(request) }
+            known.addressCorrection = correction
+        }
+    }
+
+    private mutating func endCorrection(of node: NodeID, hasFailed: Bool) {
+        var ended = AddressCorrection(since: at)
+        if hasFailed { ended.failures = (nodes[node]?.addressCorrection?.failures ?? 0) &+ 1 }
+        nodes.update(node) { $0.addressCorrection = ended }
     }
 
     /// The command had no effect, so the group is open again.

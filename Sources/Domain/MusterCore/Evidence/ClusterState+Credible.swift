@@ -1,6 +1,6 @@
 package import MusterModel
 
-// Rules 1.11, 2.2 and 2.8: which reports are about the known group. The same answer decides what
+// Rules 1.11, 2.2, 2.8 and 2.10: which reports are about the known group. The same answer decides what
 // becomes evidence and what changes the state.
 
 /// What an agent's report about one group is worth.
@@ -8,6 +8,10 @@ enum ReportStanding {
     case counts
     /// The server is an outsider, so its term and its leader say nothing about the group.
     case hearsay
+    /// A majority has contradicted the node, and it still claims another leadership.
+    case overruled
+    /// The group is unknown, and the node cannot bring one by its own word.
+    case unvouched
     /// The server leads with a view that cannot follow from the known configuration, or its node is a stranger.
     case stray
     /// The server belongs to another incarnation of the group.
@@ -31,25 +35,29 @@ extension ClusterState {
     ///
     /// - Parameter said: the append time, if the report may be from before a restore or a deletion;
     ///   nil: now.
-    package func credible(_ report: GroupsReport, said: Timestamp? = nil) -> GroupsReport? {
+    func credible(_ report: GroupsReport, said: Timestamp? = nil) -> GroupsReport? {
         if let said, let engineSince, said < engineSince { return nil }
         if !listens(to: report.observer) { return nil }
         let entries = report.groups.span
         var rest = report
         var next = 0
+        let speaker = speaker(report.observer)
         for index in entries.indices {
-            switch standing(of: entries[index], by: report.observer, said ?? at, next: &next) {
+            switch standing(of: entries[index], by: speaker, said ?? at, next: &next) {
             // The journal decides the order of leaderships that agents have numbered.
             case .counts where entries[index].view?.missing[.term] == true:
                 if groups[entries[index].group]?.term == entries[index].term { continue }
             case .counts: continue
-            case .hearsay, .stray: break
+            case .hearsay, .stray, .unvouched: break
+            case .overruled: rest.groups[index].state = .candidate
             case .otherIncarnation, .successor:
                 // The node runs no server of the known group.
                 (rest.groups[index].state, rest.groups[index].applied) = (.stopped, nil)
             }
             rest.groups[index].term = Term(0)
-            rest.groups[index].leader = nil
+            if entries[index].state == .leader {
+                rest.groups[index].leader = entries[index].isConfirmed ? report.observer.node : nil
+            }
             rest.groups[index].view = nil
         }
         for cut in breaks.reversed() {
@@ -59,28 +67,28 @@ extension ClusterState {
         return rest
     }
 
-    /// Drops the evidence of those groups in which the latest term came from a server that does not count.
+    /// Drops the views and terms of those groups in which the latest term came from a server that does not count.
     ///
     /// Reports are heard before the facts that preceded them are decided. A stray or removed server may
     /// have counted then, and its term would hide all views of the real leader.
     package func dropHearsay(about outranked: [GroupID], from evidence: inout Evidence) {
         for group in outranked {
             guard let known = groups[group], let seen = evidence.groups[group] else { continue }
-            if isHearsay(seen, of: group, known) { evidence.groups[group] = nil }
+            if isHearsay(seen, of: group, known) { evidence.groups[group] = seen.ownReportsOnly }
         }
     }
 
     private func isHearsay(_ seen: GroupEvidence, of group: GroupID, _ known: GroupState) -> Bool {
         guard seen.termMax > known.term else { return false }
+        if let source = seen.sourceOfLatestTerm, isOverruled(source, in: group) { return true }
         if let last = seen.view, last.term > known.term {
             let members = last.view.members.map { $0.member.named(by: last.leader) }
-            return known.configuration?.isAbandoned(by: members) ?? false
+            return known.configuration?.isAbandoned(by: members) == true
+                || isStranger(last.leader, to: group, known)
         }
         guard let node = seen.termMaxSource, let own = seen.members[node]?.own else { return false }
-        let entry = GroupReport(
-            group: group, state: own.state, term: seen.termMax, leader: nil, applied: nil, view: nil
-        )
-        return isOutsider(own.identity, entry, known)
+        return isStranger(own.identity, to: group, known)
+            || own.state != .follower && stray(node, in: group) != nil
     }
 
     func listens(to observer: NodeIdentity) -> Bool {
@@ -92,27 +100,35 @@ extension ClusterState {
 
     /// - Parameter next: where the search for the group begins. Reports are in group order.
     func standing(
-        of entry: borrowing GroupReport, by observer: NodeIdentity, _ said: Timestamp,
-        next: inout Int
+        of entry: borrowing GroupReport, by speaker: Speaker, _ said: Timestamp, next: inout Int
     ) -> ReportStanding {
+        let observer = speaker.identity
         guard let place = groups.place(holding: entry.group, next: &next) else {
-            return hasEnded(entry, said) ? .otherIncarnation : .counts
+            if hasEnded(entry, said) { return .otherIncarnation }
+            return speaker.mayBringGroups ? .counts : .unvouched
         }
         return groups.look(at: place) { known in
-            if let other = otherIncarnation(entry, known, said) { return other }
+            if let other = otherIncarnation(entry, known, said) {
+                return other == .successor && !speaker.belongsToCluster ? .stray : other
+            }
+            let isAnotherLeader = entry.state == .leader && known.leader != observer.node
             // Two agents may choose the same number. The second one then chooses again.
-            if entry.view?.missing[.term] == true, entry.term == known.term,
-                known.leader != observer.node
-            {
+            if isAnotherLeader, entry.term == known.term, entry.view?.missing[.term] == true {
                 return .hearsay
             }
             if isStray(entry, by: observer, known) { return .stray }
-            if entry.state == .leader, isStranger(observer.node, to: entry.group, known) {
-                let hasItself = entry.view?.members.contains { $0.member.node == observer.node }
-                return hasItself == true && entry.term >= known.term ? .stray : .hearsay
+            if known.configuration == nil { return speaker.mayBringGroups ? .counts : .unvouched }
+            if isStranger(observer, to: entry.group, known) {
+                let leads = entry.state == .leader && entry.hasInView(observer.node)
+                return leads && entry.term >= known.term ? .stray : .hearsay
             }
-            return known.term < entry.term && isOutsider(observer, entry, known)
-                ? .hearsay : .counts
+            guard isAnotherLeader || entry.term > known.term else { return .counts }
+            if speaker.overruledIn.contains(entry.group) { return .overruled }
+            // A stray server may request votes forever, each time in a later term.
+            let isApart =
+                entry.term > known.term && entry.state != .follower
+                && !entry.hasInView(observer.node) && stray(observer.node, in: entry.group) != nil
+            return isApart ? .hearsay : .counts
         }
     }
 
@@ -156,34 +172,6 @@ extension ClusterState {
         return !isKnown || !old.hasVoter(among: members)
     }
 
-    /// Whether only the node's own word could connect it with the group: it is no member of the cluster,
-    /// nobody adds it, and no member has named it as the leader.
-    package func isStranger(_ node: NodeID, to group: GroupID) -> Bool {
-        groups.look(group) { isStranger(node, to: group, $0) } ?? false
-    }
-
-    private func isStranger(_ node: NodeID, to group: GroupID, _ known: borrowing GroupState)
-        -> Bool
-    {
-        // After a person has accepted other data, the group has no leader until one of that data reports.
-        guard let leader = known.leader, known.configuration != nil else { return false }
-        return leader != node && !known.has(node) && !isMember(node)
-            && step(node, group)?.added != true
-    }
-
-    /// A removed server may request votes forever, each time in a later term. So may a disk that was
-    /// never a member.
-    private func isOutsider(
-        _ observer: NodeIdentity, _ entry: borrowing GroupReport, _ known: borrowing GroupState
-    ) -> Bool {
-        let (node, group) = (observer.node, entry.group)
-        if known.configuration == nil { return false }
-        if entry.view?.members.contains(where: { $0.member.node == node }) == true { return false }
-        if entry.state != .follower, stray(node, in: group) != nil { return true }
-        if let member = known.member(node) { return !member.isOn(observer.store) }
-        return step(node, group)?.added != true
-    }
-
     /// The view of the node's server that does not count; nil if there is none.
     package func stray(_ node: NodeID, in group: GroupID) -> Stray? {
         nodes.look(node) { $0.strays }?.first { $0.group == group }
@@ -193,4 +181,28 @@ extension ClusterState {
 extension GroupReport {
     /// Whether it comes from a leader that a majority has just confirmed.
     var isConfirmed: Bool { state == .leader && view?.confirmed == true }
+
+    /// Whether it has a view with that member.
+    func hasInView(_ node: NodeID) -> Bool {
+        view?.members.contains { $0.member.node == node } ?? false
+    }
+}
+
+extension GroupEvidence {
+    /// What each member has said about itself, without any view or term of the group.
+    fileprivate var ownReportsOnly: GroupEvidence {
+        var rest = GroupEvidence()
+        (rest.oldest, rest.incarnation) = (oldest, incarnation)
+        for (node, member) in members where member.own != nil {
+            var kept = MemberEvidence()
+            (kept.own, kept.allegiance) = (member.own, member.allegiance)
+            rest.members[node] = kept
+        }
+        return rest
+    }
+
+    /// The node that has reported the latest term; nil if that is not known.
+    var sourceOfLatestTerm: NodeID? {
+        termMaxSource ?? view.flatMap { $0.term == termMax ? $0.leader.node : nil }
+    }
 }

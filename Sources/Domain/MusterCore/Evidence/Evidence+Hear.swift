@@ -84,12 +84,14 @@ extension Evidence {
             for (group, seen) in groups where seen.oldest ?? .zero <= engineSince ?? .zero {
                 groups[group] = nil
             }
+            unheeded.removeAll { $0.since <= engineSince ?? .zero }
         }
         guard let newest = breaks.last, !DeliberateBug.evidenceOutlivesGroup.isOn else { return }
         for cut in breaks.reversed() {
             if cut.at < breaksApplied { break }
             let oldest = groups.look(cut.group) { $0.oldest } ?? nil
             if let oldest, oldest <= cut.at { groups[cut.group] = nil }
+            unheeded.removeAll { $0.report.group == cut.group && $0.since <= cut.at }
         }
         breaksApplied = newest.at
     }
@@ -219,7 +221,7 @@ extension GroupEvidence {
             if let own = member.own, own.heard.appended > heard.appended { return }
             member.own = MemberEvidence.OwnReport(
                 identity: observer, state: entry.state, applied: entry.applied, heard: heard)
-            member.follows = entry.leader
+            member.allegiance = entry.allegiance(of: observer.node)
         }
         guard entry.state == .leader, var new = entry.view else { return }
         if let old = view,
@@ -251,7 +253,8 @@ extension GroupEvidence {
             if new.missing[.progress] { new.members[place].isCurrent = true }
             guard new.missing[.contactAge], let known = members[member.node], let own = known.own,
                 member.isOn(own.identity.store), own.state != .stopped, own.state != .candidate,
-                member.node == leader || known.follows ?? leader == leader && own.state != .leader
+                member.node == leader
+                    || known.allegiance?.leader ?? leader == leader && own.state != .leader
             else { continue }
             new.members[place].contactAge = max(.zero, moment - own.heard.appended)
         }
@@ -324,5 +327,18 @@ extension MemberEvidence {
         // Rule 6.6: new entries are no progress if the group writes faster than the member gets them.
         if let commit, match < commit, !trend.isProgress(commit.value - match.value) { return }
         progressed = heard.appended
+    }
+}
+
+extension GroupReport {
+    /// The leadership that the server accepts. A leader counts only while a majority confirms it. If
+    /// its view does not count, the report has kept only its name.
+    fileprivate func allegiance(of observer: NodeID) -> Allegiance? {
+        switch state {
+        case .follower, .learner: Allegiance(leader: leader, term: term)
+        case .leader where view?.confirmed ?? (leader != nil):
+            Allegiance(leader: observer, term: term)
+        case .leader, .candidate, .stopped: nil
+        }
     }
 }

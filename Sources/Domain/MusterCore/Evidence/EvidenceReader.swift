@@ -9,6 +9,7 @@ final class EvidenceReader {
     private var hasReadGap = false
     private var hasReadBehind = false
     private var hasReadServers = false
+    private var unheededRead: [UnheededView] = []
     /// Which nodes were read, by position in the evidence; empty before the first one.
     private var nodes: [Bool] = []
     /// Keys are positions in the evidence.
@@ -33,6 +34,7 @@ final class EvidenceReader {
         (isUsed, hasReadGap, hasReadBehind, hasReadServers) = (false, false, false, false)
         for place in nodes.indices { nodes[place] = false }
         if !groups.isEmpty { groups = SortedMap() }
+        if !unheededRead.isEmpty { unheededRead = [] }
     }
 
     /// The number of groups whose evidence the decision contains so far.
@@ -56,6 +58,16 @@ final class EvidenceReader {
         isUsed = true
         hasReadBehind = true
         return evidence.behind
+    }
+
+    /// The first view that the state does not reflect, and that matches. Only that one counts as read.
+    func firstUnheeded(where isWanted: (UnheededView) -> Bool) -> UnheededView? {
+        guard let found = searching({ evidence.unheeded.first(where: isWanted) }) else {
+            return nil
+        }
+        isUsed = true
+        unheededRead = [found]
+        return found
     }
 
     /// The evidence about a node; nil if there is none.
@@ -92,6 +104,7 @@ final class EvidenceReader {
         if !isUsed { return nil }
         var read = Evidence()
         read.newest = evidence.newest
+        read.unheeded = unheededRead
         if hasReadGap { read.gap = evidence.gap }
         if hasReadBehind { read.behind = evidence.behind }
         for place in nodes.indices where nodes[place] {
@@ -147,7 +160,7 @@ struct GroupEvidenceReader {
         reader.note(place) { $0.members[node] = true }
         var member = known { $0.members }?[node]
         member?.own = nil
-
+        member?.allegiance = nil
         return member
     }
 
@@ -155,6 +168,17 @@ struct GroupEvidenceReader {
     func own(_ node: NodeID) -> MemberEvidence.OwnReport? {
         reader.note(place) { $0.speakers[node] = true }
         return known { $0.members }?[node]?.own
+    }
+
+    /// The leadership in that report; nil if the server has no leader.
+    func allegiance(of node: NodeID) -> Allegiance? {
+        reader.note(place) { $0.allegiances[node] = true }
+        return known { $0.members }?[node]?.allegiance
+    }
+
+    /// Whether any report names another leader than that node. This call does not count as reading.
+    func namesLeader(beside node: NodeID) -> Bool {
+        known { group in group.members.hasValue { $0.allegiance?.leader ?? node != node } } ?? false
     }
 }
 
@@ -166,6 +190,8 @@ private struct GroupReading {
     var members = SortedMap<NodeID, Bool>()
     /// The members whose own reports were read.
     var speakers = SortedMap<NodeID, Bool>()
+    /// The members of which it was read whom they follow.
+    var allegiances = SortedMap<NodeID, Bool>()
 
     func part(of known: GroupEvidence) -> GroupEvidence {
         var part = GroupEvidence()
@@ -179,12 +205,16 @@ private struct GroupReading {
         for node in members.keys {
             guard var member = known.members[node] else { continue }
             (member.own, member.trend, member.bytesMost) = (nil, LagTrend(), 0)
-            member.follows = nil
+            member.allegiance = nil
             part.members[node] = member
         }
         for node in speakers.keys {
             guard let own = known.members[node]?.own else { continue }
             part.members.update(node, default: MemberEvidence()) { $0.own = own }
+        }
+        for node in allegiances.keys {
+            guard let allegiance = known.members[node]?.allegiance else { continue }
+            part.members.update(node, default: MemberEvidence()) { $0.allegiance = allegiance }
         }
         return part
     }

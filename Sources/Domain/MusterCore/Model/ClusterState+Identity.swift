@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 // Rules 1.1 to 1.6: who a node is. A voter whose disk changed, or lost entries that it had
 // acknowledged, could vote twice. So could two processes with one identity. Such nodes do not count
@@ -14,14 +14,30 @@ extension ClusterState {
     func regression(
         _ identity: NodeIdentity, _ groups: [NodeGroup], _ known: NodeState, said: Timestamp
     ) -> Refusal? {
+        var byLeader: Refusal?
         for entry in groups {
             guard let last = entry.last, isMember(identity, of: entry.group),
                 self.groups[entry.group]?.voters != [identity.node],
                 let held = known.noted(entry.group, until: said), last < held
             else { continue }
-            return .storeRegressed(in: entry.group, identity.node, last, held)
+            if known.hasStatedEntries(after: last, in: entry.group, until: said) {
+                return .storeRegressed(in: entry.group, identity.node, last, held)
+            }
+            byLeader =
+                byLeader ?? .storeRegressedByLeader(in: entry.group, identity.node, last, held)
         }
-        return nil
+        return byLeader
+    }
+
+    /// Rule 2.11: why automation keeps the data of a node that has lost its seat. It is nil if the node's
+    /// own reports show the loss, or if it has no data.
+    package func lossByLeaderOnly(_ known: NodeState) -> Refusal? {
+        guard !isPlaced, hasLostItsSeat(known) else { return nil }
+        guard known.blank else {
+            return known.regressed?.text.isEmpty == false ? known.regressed : nil
+        }
+        let hasData = known.groups.contains { $0.applied != nil }
+        return hasData ? .storeChangedByLeader(known.identity.node) : nil
     }
 
     /// Whether the group has the node as a member with that store. Some views do not name the
@@ -80,7 +96,9 @@ extension ClusterState {
 
     /// Rule 6.15: whether a server makes itself a voter of the group as soon as it runs.
     func votesOnStart(_ group: GroupID) -> Bool {
-        nodes.hasValue { $0.listed(group)?.capabilities.votesOnStart ?? false }
+        nodes.hasValue {
+            $0.listed(group)?.capabilities.votesOnStart == true && isMember($0.identity.node)
+        }
     }
 
     /// Rule 1.8: the role of a learner that was removed for silence; nil for any other node. Its own
@@ -101,5 +119,18 @@ extension ClusterState {
     func boundElsewhere(_ identity: NodeIdentity) -> Refusal? {
         isOnOtherDisk(identity.node, than: identity.store)
             ? Refusal.storeChanged(identity.node) : nil
+    }
+}
+
+extension NodeState {
+    /// Whether the node has said itself that its disk had later entries of the group.
+    fileprivate func hasStatedEntries(
+        after last: LogIndex, in group: GroupID, until moment: Timestamp
+    )
+        -> Bool
+    {
+        let stated = notes.filter { $0.match.group == group && $0.noted <= moment }.map(
+            \.match.ownWord)
+        return (stated + [listed(group)?.applied]).contains { $0 ?? last > last }
     }
 }

@@ -115,7 +115,8 @@ extension ClusterState {
     /// Those that a manager publishes again when it takes over. One from before a restore may have
     /// been carried out long ago, so it only runs out, and its group is observed.
     package var commandsToRepeat: [(id: CommandID, command: Command)] {
-        outstanding.filter { command in restoredAt.map { command.issued > $0 } ?? true }
+        (outstanding + nodes.values.compactMap { $0.addressCorrection?.outstanding })
+            .filter { command in restoredAt.map { command.issued > $0 } ?? true }
             .map { (id: $0.id, command: $0.command) }
     }
 

@@ -31,3 +31,10 @@ extension ClusterState {
         return moment < returned + policy.trustDelay
     }
 }
+
+extension Policy {
+    /// Whether no kind of automation changes members or proposes that.
+    var onlyObserves: Bool {
+        [join, promotion, removal, replacement].allSatisfy { $0 == .observe }
+    }
+}

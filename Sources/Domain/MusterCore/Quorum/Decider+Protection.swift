@@ -122,7 +122,12 @@ extension ClusterState {
         var reports: [(by: NodeID, isDown: Bool, groups: ProtectedGroups)] = []
         nodes.eachValue { known in
             guard let reported = known.inventory?.protected else { return }
-            if known.identity.node != node, tombstones[known.identity.store] != nil { return }
+            let reporter = known.identity.node
+            if reporter != node,
+                tombstones[known.identity.store] != nil || !belongsToCluster(reporter)
+            {
+                return
+            }
             for each in reported where each.isOn(node) {
                 reports.append(
                     (known.identity.node, known.liveness == .down || isStopped(copy known), each))

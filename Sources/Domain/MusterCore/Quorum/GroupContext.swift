@@ -113,6 +113,12 @@ final class GroupContext {
         if !observation.view.confirmed && !DeliberateBug.unconfirmedViewTrusted.isOn {
             return .unconfirmed(in: group, observation.leader.node)
         }
+        // The first view of a term proves nothing yet, and the members may not have reported since the election.
+        if observation.commitBefore != nil,
+            MemberPoll(decider, group).leader(beside: observation.leader.node) != nil
+        {
+            return .unconfirmed(in: group, observation.leader.node)
+        }
         if leader == nil {
             return nodes[observation.leader.node]?.conflict ?? noLeader
         }

@@ -26,7 +26,7 @@ extension ClusterState {
                 result.append(.removal(node))
             }
             if changes.place(holding: node) != nil || known.hasPermit || known.missesLastCopies
-                || isCandidate(known, heard)
+                || known.needsAddressRepair || isCandidate(known, heard)
             {
                 ofNodes.append(.change(node))
             }

@@ -24,13 +24,7 @@ extension Decider {
             events += decideInventory(report)
             return events
         case .groupDeleted(let identity, let group, let stated):
-            // A new disk knows nothing about the groups of the earlier one.
-            guard current(identity) != nil, cluster.isMember(identity, of: group) else {
-                return []
-            }
-            let known = groups[group]?.incarnation
-            if let stated, let known, stated != known { return [] }
-            return end(of: group, by: .deleted(group))
+            return decideDeletion(of: group, stated, by: identity, said: said)
         case .syncStarted(let identity, let group, let source):
             return changeSync(identity, group, .syncing(source: source, since: now))
         case .synced(let identity, let group, let index):
@@ -45,6 +39,26 @@ extension Decider {
             let lost = CommandFailure(code: .failed, retryable: true, leaderHint: nil)
             return decideOutcome(report, failure: lost, isKnown: false)
         }
+    }
+
+    /// Rule 2.11: while a majority follows another node, the deletion stays in the evidence.
+    ///
+    /// - Parameter said: nil: now.
+    func decideDeletion(
+        of group: GroupID, _ stated: GroupIncarnation?, by identity: NodeIdentity, said: Timestamp?
+    ) -> [Event] {
+        guard current(identity) != nil, let known = groups[group],
+            stated ?? known.incarnation == known.incarnation ?? stated
+        else { return [] }
+        // A new disk knows nothing about the groups of the earlier one.
+        let isMember =
+            known.configuration == nil
+            ? cluster.isMember(identity.node) : cluster.isMember(identity, of: group)
+        guard isMember, MemberPoll(self, group, at: said).leader(beside: identity.node) == nil
+        else {
+            return []
+        }
+        return end(of: group, by: .deleted(group))
     }
 
     /// The end of a group. Requests for its move get their answer.
@@ -227,6 +241,11 @@ extension Decider {
     private func decideOutcome(
         _ report: CommandReport, failure: CommandFailure?, isKnown: Bool = true
     ) -> [Event] {
+        if let known = nodes[report.executor.node], known.addressCorrection != nil,
+            let events = AddressRepair(self, known).events(after: report, hasFailed: failure != nil)
+        {
+            return events
+        }
         guard let seat = seats.all.first(where: { $0.step.outstanding?.id == report.command }),
             let outstanding = seat.step.outstanding, outstanding.succeeded == nil,
             outstanding.command.executor == report.executor

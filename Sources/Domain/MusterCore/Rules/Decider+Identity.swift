@@ -19,13 +19,13 @@ extension Decider {
 
     // MARK: The shorter log
 
-    /// Whether a request may let a disk count again that had lost entries: a group has too few other
-    /// voters to replace it, and it has caught up with a confirmed leader wherever it votes.
+    /// Whether a request may let a disk count again that had lost entries: only a leader has said
+    /// so, or a group has too few other voters to replace it. It must have caught up with a confirmed leader wherever it votes.
     func mayAcceptLog(of node: NodeID) -> Bool {
         guard let known = nodes[node], cluster.isShort(known) else { return false }
         let own = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
             .map { GroupContext(self, $0, mover: nil) }
-        return own.contains { $0.quorumLost != nil }
+        return (cluster.lossByLeaderOnly(known) != nil || own.contains { $0.quorumLost != nil })
             && own.allSatisfy { $0.hasCaughtUp(known) }
     }
 
@@ -96,7 +96,13 @@ extension Decider {
             let view = seen.view.members.first, view.member.isOn(identity.store),
             let match = view.match
         else { return nil }
-        return LogMatch(group: group, index: min(match, seen.view.commit), term: seen.term)
+        var found = LogMatch(group: group, index: min(match, seen.view.commit), term: seen.term)
+        if let own = evidence.group(group).own(identity.node), own.identity.store == identity.store,
+            own.heard.appended <= now
+        {
+            found.ownWord = own.applied
+        }
+        return found
     }
 
     // MARK: Two of one identity

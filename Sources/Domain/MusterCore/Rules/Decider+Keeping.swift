@@ -227,7 +227,10 @@ extension Decider {
         if let group = unseenGroup(of: node, known) {
             throw Obstacle(.maybeMember(in: group, node))
         }
-        guard let change = changes[node] else { return forgetting(known) }
+        guard let change = changes[node] else {
+            try refuse(whatIsUnderWay(of: node))
+            return forgetting(known)
+        }
         if !change.isStalled { throw Obstacle(.busy(node, with: change, at: now)) }
         let reason = Refusal.supersededBy(node, request.text)
         return [.change(.ended(node, reason))] + forgetting(known)
@@ -237,7 +240,7 @@ extension Decider {
     private func forgetting(_ known: NodeState) -> [Event] {
         let node = known.identity.node
         return (known.permits?.all ?? []).flatMap { $0.end(on: node, .request) }
-            + [.node(.forgotten(node))]
+            + AddressRepair(self, known).end(.unknownNode(node)) + [.node(.forgotten(node))]
     }
 
     /// Removes a cluster that was created by mistake. No node may be up. It must have no policy or

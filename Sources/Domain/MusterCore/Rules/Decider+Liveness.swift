@@ -16,6 +16,7 @@ extension Decider {
         } else if case let ended = expirations(), !ended.isEmpty {
             return ended
         }
+        if case let dissent = Dissent(self).events, !dissent.isEmpty { return dissent }
         // Liveness is evaluated without a policy, too. Then it has no consequences.
         let policy = limits
         lazy var silent = silentBesideOthers()
@@ -29,6 +30,7 @@ extension Decider {
             default: break
             }
             events += identityChange(of: node, known, policy)
+            events += Dissent(self).endOfOverruling(of: node, in: known.overruledIn)
             // It may change a configuration, so it is a decision of its own.
             if events.isEmpty, case let own = strayChange(of: known, policy), !own.isEmpty {
                 return own
@@ -75,6 +77,7 @@ extension Decider {
     /// Whether the node is up, was heard recently, and no other process uses its name.
     private func isSteady(_ known: borrowing NodeState, _ policy: Policy) -> Bool {
         known.liveness == .up && known.conflict == nil && known.strays.isEmpty
+            && known.overruledIn.isEmpty
             && !isOver(silentFrom(known.lastSign(evidence)) + policy.lease * Policy.suspectLeases)
             && evidence.look(known.identity.node) { $0.rival == nil } ?? true
     }

@@ -10,20 +10,26 @@ extension Decider {
         else { return [] }
         var events: [Event] = []
         var next = 0
+        let speaker = cluster.speaker(report.observer)
         for entry in report.groups {
             let (group, node) = (entry.group, report.observer.node)
-            switch cluster.standing(of: entry, by: report.observer, said, next: &next) {
-            case .hearsay, .otherIncarnation: continue
+            switch cluster.standing(of: entry, by: speaker, said, next: &next) {
+            case .hearsay, .overruled, .otherIncarnation: continue
             case .stray where isOfAnother(entry, by: node): continue
             case .stray: events += noteStray(entry, by: report.observer)
+            case .successor where MemberPoll(self, group, at: said).leader(beside: node) != nil:
+                continue
             case .successor:
                 events += end(of: group, by: .recreated(group))
-                events += observed(entry, GroupState(), by: node)
-            case .counts:
-                if let news = groups.look(group, { observed(entry, $0, by: node) }) {
+                events += observed(entry, GroupState(), by: node, said)
+            case .unvouched
+            where entry.state != .leader || !MemberPoll(self, group).hasFollower(of: node):
+                continue
+            case .counts, .unvouched:
+                if let news = groups.look(group, { observed(entry, $0, by: node, said) }) {
                     if events.isEmpty { events = news } else { events += news }
                 } else if let observer = nodes[node], mayFound(entry, observer) {
-                    events += observed(entry, GroupState(), by: node)
+                    events += observed(entry, GroupState(), by: node, said)
                 }
             }
         }
@@ -32,15 +38,37 @@ extension Decider {
 
     /// A group that its own observer does not list was deleted, or comes from a damaged record. But the
     /// deletion of an earlier incarnation may have overtaken the list.
+    ///
+    /// Somebody has to be able to say later that the group is deleted, so a view must contain its observer.
     private func mayFound(_ entry: GroupReport, _ observer: NodeState) -> Bool {
-        observer.groups.isEmpty || observer.listed(entry.group) != nil
+        if entry.view != nil, !groups.isEmpty, !entry.hasInView(observer.identity.node) {
+            return false
+        }
+        return observer.groups.isEmpty || observer.listed(entry.group) != nil
             || entry.incarnation != nil && entry.isConfirmed
     }
 
-    private func observed(_ entry: GroupReport, _ known: GroupState, by node: NodeID) -> [Event] {
-        var events = leader(entry, known, by: node).map { [$0] } ?? []
-        guard entry.state == .leader, let view = entry.view else { return events }
-        events += configuration(view, entry.group, known)
+    private func observed(
+        _ entry: GroupReport, _ known: GroupState, by node: NodeID, _ said: Timestamp
+    ) -> [Event] {
+        let election = leader(entry, known, by: node).map { [$0] } ?? []
+        guard entry.state == .leader, let view = entry.view else { return election }
+        let changes = changes(in: view, entry, known)
+        if changes.isEmpty || known.configuration == nil { return election + changes }
+        // Rule 2.11: the view stays in the evidence, and is recorded when the members agree.
+        let poll = MemberPoll(self, entry.group, at: said)
+        let isDrift = changes.contains {
+            if case .group(.driftDetected) = $0 { true } else { false }
+        }
+        let isDeferred =
+            poll.contradicts(entry, by: node) || isDrift && poll.nobodyFollows(entry, by: node)
+        return isDeferred ? election : election + changes
+    }
+
+    /// What a leader's view changes in the members and the settings of its group.
+    private func changes(in view: LeaderView, _ entry: GroupReport, _ known: GroupState) -> [Event]
+    {
+        var events = configuration(view, entry.group, known)
         if view.confirmed, entry.replicas != known.ownReplicas || entry.isAtMost != known.isAtMost {
             events.append(
                 .group(.replicasAsked(entry.group, entry.replicas, isAtMost: entry.isAtMost)))
@@ -99,6 +127,7 @@ extension Decider {
         let context = GroupContext(self, group, mover: nil)
         if let seen = context.observation, seen.term >= context.term, context.leader != nil,
             seen.view.confirmed, seen.view.version > disputed,
+            MemberPoll(self, group).leader(beside: seen.leader.node) == nil,
             let events = Events(configuration(seen.view, group, known))
         {
             return .act(events)

@@ -55,6 +55,10 @@ extension Decider {
         case .move(let group, let old, let new):
             return try moveReplica(request, of: group, from: old, to: new)
         case .drain(let node): return try drain(request, node)
+        case .readdress(let node):
+            try refuse(standalone)
+            guard let known = nodes[node] else { throw Obstacle(.unknownNode(node)) }
+            return try AddressRepair(self, known).events(for: request)
         case .finish(let node, let settling, let needsBoot):
             return try PermitRequest(self, request, about: node)
                 .finish(settling: settling, needsBoot: needsBoot)
@@ -108,7 +112,7 @@ extension Decider {
     /// because the override would not help.
     func untouchable(_ request: Request) -> Refusal? {
         switch request.action {
-        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release: return nil
+        case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release, .readdress: return nil
         case .extend where request.permit != nil: return nil
         default: break
         }

@@ -2,16 +2,22 @@ package import MusterModel
 
 // Rule 2.8: a leader whose view lacks a majority of the known voters. That is either the group after
 // several changes or a forced recovery, or a second group beside it. The view is recorded with its node,
-// and counts only when it is accepted. So does the view of a node that is no member.
+// and counts only when it is accepted. So does the view of a disk that the group does not have.
 
 extension Decider {
-    /// Records the view of a stray server, unless it is known.
+    /// Records the view of a stray server, unless it is known or may be late.
     func noteStray(_ entry: GroupReport, by observer: NodeIdentity) -> [Event] {
         guard let view = entry.view, let known = groups[entry.group] else { return [] }
         // A former leader may not know yet that the group has gone on without it.
         if entry.term < known.term, !view.confirmed || tombstones[observer.store] != nil {
             return []
         }
+        return recordStray(entry, by: observer)
+    }
+
+    /// The same for a view that is not late.
+    func recordStray(_ entry: GroupReport, by observer: NodeIdentity) -> [Event] {
+        guard let view = entry.view else { return [] }
         let old = cluster.stray(observer.node, in: entry.group)
         let members = view.members.map(\.member).sorted { $0.node < $1.node }
         if let old, old.term >= entry.term, old.configuration.members == members { return [] }
@@ -32,7 +38,9 @@ extension Decider {
             // The known voters get a lease to show that they go on.
             if isOver(stray.since + policy.lease), cluster.mayContinue(with: stray, of: node),
                 context.ownState(node) == .leader, context.confirmedLeader(beside: node) == nil,
-                !cluster.isStranger(node, to: stray.group) || context.hasMember(following: node)
+                !MemberPoll(self, stray.group).followsDespite(stray, of: node),
+                !cluster.isStranger(node, to: stray.group)
+                    || MemberPoll(self, stray.group).hasFollower(of: node)
             {
                 return accept(stray, of: node)
             }
@@ -93,14 +101,6 @@ extension Decider {
 }
 
 extension GroupContext {
-    /// Whether a known member has just named that node as its leader.
-    fileprivate func hasMember(following node: NodeID) -> Bool {
-        (register.configuration?.members ?? []).contains { member in
-            recentOwnReport(of: member.node).map { member.isOn($0.identity.store) } == true
-                && seen.member(member.node)?.follows == node
-        }
-    }
-
     /// The leader that a majority has confirmed within the lease, if it is another node.
     fileprivate func confirmedLeader(beside node: NodeID) -> NodeID? {
         guard let observation, observation.view.confirmed, observation.leader.node != node,

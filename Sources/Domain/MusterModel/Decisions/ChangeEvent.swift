@@ -80,10 +80,16 @@ package enum CommandEvent: Hashable, Sendable {
     indirect case doubtResolved(CommandID, NodeID, GroupID?, effect: Bool)
     /// Asks an agent for a new view. This does not change the group.
     indirect case observationAsked(Command)
+    /// Asks an agent to correct the address of its node. The request is nil for automation.
+    indirect case addressAsked(Command, RequestID?)
+    /// That command has ended. The refusal is nil if it has succeeded.
+    indirect case addressSettled(NodeID, Refusal?)
 
     var subject: (node: NodeID?, group: GroupID?) {
         switch self {
-        case .issued(let command, _), .observationAsked(let command): (command.node, command.group)
+        case .issued(let command, _), .observationAsked(let command), .addressAsked(let command, _):
+            (command.node, command.group)
+        case .addressSettled(let node, _): (node, nil)
         case .reported(_, let node, let group), .failed(_, let node, let group, _, _),
             .inDoubt(_, let node, let group), .doubtResolved(_, let node, let group, _):
             (node, group)

@@ -74,7 +74,8 @@ extension Decision {
             let id = CommandID(
                 sequence: sequence, index: UInt32(index), prefix: hash.words.0)
             switch event {
-            case .command(.issued(let command, _)), .command(.observationAsked(let command)):
+            case .command(.issued(let command, _)), .command(.observationAsked(let command)),
+                .command(.addressAsked(let command, _)):
                 result.append((id, command))
             default: continue
             }

@@ -36,7 +36,7 @@ extension Event {
         switch self {
         case .cluster: (nil, nil)
         case .node(let event): event.subject
-        case .group(let event): (nil, event.group)
+        case .group(let event): (event.node, event.group)
         case .request(.accepted(_, let node)), .request(.waitEnded(_, let node)): (node, nil)
         case .request(.waits(let waiting)): (waiting.request.action.node, nil)
         case .request: (nil, nil)

@@ -18,6 +18,20 @@ package enum GroupEvent: Hashable, Sendable {
     case replicasAsked(GroupID, UInt32?, isAtMost: Bool = false)
     /// The bytes of its leader's replica.
     case sizeObserved(GroupID, UInt64)
+    /// A majority of the voters follows that leader, although other reports say something else.
+    /// The reports of the overruled node do not count from now on; nil if it is not known who was wrong.
+    indirect case majorityPrevailed(GroupID, leader: NodeID, overruled: NodeID?)
+    /// The reports of an overruled node count again.
+    indirect case overrulingEnded(GroupID, NodeID)
+
+    /// The node that it is about; nil if there is none.
+    var node: NodeID? {
+        switch self {
+        case .majorityPrevailed(_, _, let node): node
+        case .overrulingEnded(_, let node): node
+        default: nil
+        }
+    }
 
     var group: GroupID {
         switch self {
@@ -25,7 +39,8 @@ package enum GroupEvent: Hashable, Sendable {
             .driftDetected(let group, _, _, _), .configurationDisputed(let group, _, _),
             .deleted(let group), .recreated(let group), .incarnationObserved(let group, _),
             .desiredChanged(let group, _), .replicasAsked(let group, _, _),
-            .sizeObserved(let group, _):
+            .sizeObserved(let group, _), .majorityPrevailed(let group, _, _),
+            .overrulingEnded(let group, _):
             group
         }
     }

@@ -1,5 +1,5 @@
 extension Command.Action {
-    /// The step that issues the command; nil for an observation, which belongs to any step.
+    /// The step that issues the command; nil if it belongs to no step of its own.
     package var step: Step.Name? {
         switch self {
         case .prepareNode: .clear
@@ -11,7 +11,7 @@ extension Command.Action {
         case .demoteMember: .demote
         case .removeMember: .remove
         case .transferLeadership: .transfer
-        case .observeGroup: nil
+        case .observeGroup, .updateAddress: nil
         }
     }
 

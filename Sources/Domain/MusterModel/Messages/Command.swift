@@ -75,6 +75,9 @@ package struct Command: Hashable, Sendable {
         case removeMember
         case transferLeadership(to: NodeID)
         case observeGroup
+        /// Writes the address of the node's server to the engine's member list. An entry that
+        /// somebody has changed stays, unless `overwrites` is set.
+        case updateAddress(overwrites: Bool)
 
         /// The name in messages and in output.
         package var name: String {
@@ -89,6 +92,7 @@ package struct Command: Hashable, Sendable {
             case .removeMember: "removeMember"
             case .transferLeadership: "transferLeadership"
             case .observeGroup: "observeGroup"
+            case .updateAddress: "updateAddress"
             }
         }
 
@@ -97,16 +101,16 @@ package struct Command: Hashable, Sendable {
             switch self {
             case .syncGroup(let node, _), .transferLeadership(let node): node
             case .prepareNode, .startMember, .stopMember, .addMember, .promoteMember,
-                .demoteMember, .removeMember, .observeGroup:
+                .demoteMember, .removeMember, .observeGroup, .updateAddress:
                 nil
             }
         }
 
-        /// Whether it only affects the disk or the server of the executor's own node. Then it has
-        /// no `require`, and may be repeated.
+        /// Whether it only affects the disk, the server or the address of the executor's own node.
+        /// Then it has no `require`, and may be repeated.
         package var isOnOwnNode: Bool {
             switch self {
-            case .prepareNode, .syncGroup, .startMember, .stopMember: true
+            case .prepareNode, .syncGroup, .startMember, .stopMember, .updateAddress: true
             case .addMember, .promoteMember, .demoteMember, .removeMember, .transferLeadership,
                 .observeGroup:
                 false

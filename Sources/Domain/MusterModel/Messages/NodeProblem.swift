@@ -14,6 +14,16 @@ package struct NodeProblem: Hashable, Sendable {
     package var preventsStart = false
     /// Whether nothing is wrong yet: the text says what the removal of the node would cause.
     package var followsRemoval = false
+    /// How the address has become wrong, if the command `updateAddress` would correct it; nil otherwise.
+    package var addressChange: AddressChange?
+
+    /// What has changed since the engine's list last led to the node's server (rule 6.16).
+    package enum AddressChange: String, CaseIterable, Hashable, Sendable {
+        /// The server has moved, and the list is as it was.
+        case server
+        /// Somebody may have changed the list.
+        case list
+    }
 
     /// The kind of a problem. The order is that of importance.
     package enum Code: String, CaseIterable, Hashable, Sendable {
@@ -98,7 +108,7 @@ package struct NodeProblem: Hashable, Sendable {
     /// In what follows a removal, they are parts of names.
     package func isSame(as other: NodeProblem) -> Bool {
         code == other.code && group == other.group && preventsStart == other.preventsStart
-            && followsRemoval == other.followsRemoval
+            && followsRemoval == other.followsRemoval && addressChange == other.addressChange
             && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
     }
 

@@ -75,6 +75,8 @@ package struct Request: Hashable, Sendable {
         case resume
         /// Continue the node's stalled change at once.
         case retry(node: NodeID)
+        /// Write the address at which the node's server listens to the engine's member list.
+        case readdress(node: NodeID)
         /// Approve the proposal in this decision.
         case approve(SequenceNumber)
         /// Make the observed state the desired one. For a node, accept the identity of its data,
@@ -122,7 +124,7 @@ extension Request.Action {
             .promote(let node), .demote(let node), .transfer(_, let node), .replace(let node, _),
             .hold(let node, _), .release(let node), .retry(let node), .drain(let node),
             .move(_, let node, _), .holdUntilBack(let node, _), .holdUntilFinished(let node, _),
-            .finish(let node, _, _):
+            .finish(let node, _, _), .readdress(let node):
             node
         case .adopt(let node), .forget(let node): node
         }
@@ -137,7 +139,7 @@ extension Request.Action {
         case .holdUntilBack, .holdUntilFinished: true
         case .configure, .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend,
             .hold, .finish, .release, .drain, .move, .cancelMove, .place, .pause, .resume, .retry,
-            .approve, .adopt, .forget:
+            .approve, .adopt, .forget, .readdress:
             false
         }
     }

@@ -174,6 +174,30 @@ extension Refusal {
         "the log of \(node) ends at entry \(last), but \(node) had acknowledged entry \(held)"
     }
 
+    package static let storeRegressedByLeader = RefusalReason(
+        .storeRegressed, text: "leader", .lostData("1.5")
+    ) { (_, node: NodeID, last: LogIndex, held: LogIndex) in
+        "the log of \(node) ends at entry \(last), but by the report of its leader \(node) had "
+            + "acknowledged entry \(held); \(node) never said so itself, so Muster does not clear its disk"
+    }
+
+    package static let storeChangedByLeader = RefusalReason(
+        .storeChanged, text: "leader", .lostData("1.4")
+    ) { (_, node: NodeID) in
+        "a leader reports \(node) on another disk than its present one; that disk has data, so Muster "
+            + "does not clear it"
+    }
+
+    package static let removalContradicted = RefusalReason(
+        .disputed, text: "removal",
+        .init(
+            "2.11",
+            "a server is not stopped on the word of one node while it takes part in its group")
+    ) { (place, node: NodeID) in
+        "a leader has reported that \(node) is no member any more, but its server still takes part in "
+            + "\(place); if it was removed on purpose, stop that server; otherwise check the agent of the leader"
+    }
+
     package static let twoLeaders = RefusalReason(
         .identityConflict, text: "two leaders in one term", .identity
     ) { (place, nodes: [NodeID], term: Term) in

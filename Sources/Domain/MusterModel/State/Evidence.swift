@@ -16,6 +16,8 @@ package struct Evidence: Hashable, Sendable {
     package var hasHeartbeat = false
     /// The last heartbeat, if the log's clock went back by more than one lease; nil otherwise.
     package var behind: Heard?
+    /// The confirmed views that the state does not reflect; usually empty.
+    package var unheeded: [UnheededView] = []
     /// The time of the newest `GroupBreak` that was applied. It is not stored.
     package var breaksApplied = Timestamp.zero
     /// The acceptance of other data that was applied; nil if none was. It is not stored.
@@ -142,8 +144,8 @@ package struct MemberEvidence: Hashable, Sendable {
     package var bytesMost: UInt64 = 0
     /// The last report of the member's own agent; nil if there is none.
     package var own: OwnReport?
-    /// The leader in that report; nil if it names none. It is not stored.
-    package var follows: NodeID?
+    /// The leadership in that report; nil if its server has no leader.
+    package var allegiance: Allegiance?
 
     /// The report of a member's own agent about its server.
     package struct OwnReport: Hashable, Sendable {

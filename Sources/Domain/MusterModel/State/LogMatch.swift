@@ -5,6 +5,8 @@ package struct LogMatch: Hashable, Sendable {
     package var index: LogIndex
     /// The term of that leader.
     package var term: Term
+    /// The last applied entry by the report of the member itself; nil if it has stated none.
+    package var ownWord: LogIndex?
 
     package init(group: GroupID, index: LogIndex, term: Term) {
         self.group = group

@@ -112,6 +112,21 @@ extension NodeState {
         _modify { yield &fields.own.value.lastCopies }
     }
 
+    package var addressCorrection: AddressCorrection? {
+        get { fields.shared.value.addressCorrection }
+        _modify { yield &fields.own.value.addressCorrection }
+    }
+
+    package var wasInDeletedGroup: Bool {
+        get { fields.shared.value.wasInDeletedGroup }
+        _modify { yield &fields.own.value.wasInDeletedGroup }
+    }
+
+    package var overruledIn: [GroupID] {
+        get { fields.shared.value.overruledIn }
+        _modify { yield &fields.own.value.overruledIn }
+    }
+
     package var permits: Permits? {
         get { fields.shared.value.permits }
         _modify { yield &fields.own.value.permits }

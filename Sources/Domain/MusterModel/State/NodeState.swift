@@ -41,6 +41,12 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var lastPermitEnd: Permit.End?
         /// Nil if none of its last copies was ever missing or given up.
         @Boxed var lastCopies: LastCopies?
+        /// Nil if no command has corrected its address.
+        @Boxed var addressCorrection: AddressCorrection?
+        /// Whether it was a member of a group that is deleted, and has not been removed since (rule 2.10).
+        var wasInDeletedGroup = false
+        /// The groups in which a majority has contradicted its reports (rule 2.11).
+        var overruledIn: [GroupID] = []
         /// Only old data has it.
         @Boxed var plannedStop: PlannedStop?
         /// The flap score (rule 3.8).

@@ -17,7 +17,11 @@ extension NodeProblem: WireObject {
         try field(
             "followsRemoval", &followsRemoval, since: 5, default: false,
             "Whether nothing is wrong yet: the text says what the removal of the node would cause.")
+        try field(
+            "addressChange", &addressChange, since: 9,
+            "With addressWrong: what has changed, if the command updateAddress would correct it.")
     }
 }
 
 extension NodeProblem.Code: WireWord { package static let words = JSONWords<Self>() }
+extension NodeProblem.AddressChange: WireWord { package static let words = JSONWords<Self>() }

@@ -65,6 +65,7 @@ extension Request.Action: WireUnion {
         .cancelMove(group: .zero), .holdUntilBack(node: .zero, lasting: Interval.lengthDefault),
         .holdUntilFinished(node: .zero, lasting: Interval.lengthDefault),
         .finish(node: .zero, settling: Permit.Finish.settlingDefault, needsBoot: false),
+        .readdress(node: .zero),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -85,6 +86,11 @@ extension Request.Action: WireUnion {
                 "Pause the cluster's automation: it only observes until the time is over.")
             try field("lasting", keeping: &duration, "The duration, at most 86,400,000.")
             field.set(&self, to: .pause(lasting: duration))
+        case .readdress(var node):
+            try field.kind(
+                "muster.readdressRequested.v1", &node,
+                "Write the address at which the node's server listens to the engine's member list.")
+            field.set(&self, to: .readdress(node: node))
         case .resume:
             field.kind("muster.resumeRequested.v1", "End the pause of the cluster's automation.")
         case .approve(var proposal):

@@ -10,6 +10,7 @@ extension GroupEvent: EventPart {
         .configurationDisputed(.zero, version: .zero, members: []), .deleted(.zero),
         .desiredChanged(.zero, 0), .replicasAsked(.zero, nil), .recreated(.zero),
         .incarnationObserved(.zero, .zero), .sizeObserved(.zero, 0),
+        .majorityPrevailed(.zero, leader: .zero, overruled: nil), .overrulingEnded(.zero, .zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -47,6 +48,26 @@ extension GroupEvent: EventPart {
                 &self, to: .configurationDisputed(group, version: version, members: members))
         case .deleted, .recreated, .incarnationObserved: try visitExistence(&field)
         case .desiredChanged, .replicasAsked, .sizeObserved: try visitSize(&field)
+        case .majorityPrevailed, .overrulingEnded: try visitDissent(&field)
+        }
+    }
+
+    private mutating func visitDissent<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
+        case .majorityPrevailed(var group, var leader, var overruled):
+            try field.kind(
+                "majorityPrevailed", &group,
+                "A majority of the voters follows a leader, although other reports say something else."
+            )
+            try field("leader", &leader, "That leader.")
+            try field(
+                "overruled", &overruled, "The node whose reports do not count; absent if unknown.")
+            field.set(&self, to: .majorityPrevailed(group, leader: leader, overruled: overruled))
+        case .overrulingEnded(var group, var node):
+            try field.kind("overrulingEnded", &group, "The reports of a node count again.")
+            try field(&node)
+            field.set(&self, to: .overrulingEnded(group, node))
+        default: preconditionFailure("another event: \(self)")
         }
     }
 

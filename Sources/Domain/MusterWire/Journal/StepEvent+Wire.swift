@@ -38,6 +38,7 @@ extension CommandEvent: EventPart {
         .issued(.zero, proofs: []), .reported(.zero, .zero, nil),
         .failed(.zero, .zero, nil, .zero, notBefore: .zero), .inDoubt(.zero, .zero, nil),
         .doubtResolved(.zero, .zero, nil, effect: false), .observationAsked(.zero),
+        .addressAsked(.zero, nil), .addressSettled(.zero, nil),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -75,6 +76,22 @@ extension CommandEvent: EventPart {
             field.kind("observationAsked", "A new view of a group is requested.")
             try field("command", &command, "The command.")
             field.set(&self, to: .observationAsked(command))
+        case .addressAsked, .addressSettled: try visitAddress(&field)
+        }
+    }
+
+    private mutating func visitAddress<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        switch self {
+        case .addressAsked(var command, var request):
+            field.kind("addressAsked", "An agent is to correct the address of its node.")
+            try field("command", &command, "The command.")
+            try field("request", &request, "The request that asks for it; absent for automation.")
+            field.set(&self, to: .addressAsked(command, request))
+        case .addressSettled(var node, var refusal):
+            try field.kind("addressSettled", &node, "The correction of an address has ended.")
+            try field("refusal", &refusal, "Why it failed; absent if it succeeded.")
+            field.set(&self, to: .addressSettled(node, refusal))
+        default: preconditionFailure("another event: \(self)")
         }
     }
 }

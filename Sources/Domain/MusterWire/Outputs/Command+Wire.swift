@@ -39,6 +39,7 @@ extension Command.Action: WireUnion {
         .prepareNode, .syncGroup(source: .zero, scope: .full),
         .startMember(index: nil, minTerm: nil, votedFor: nil), .stopMember, .addMember(as: .voter),
         .promoteMember, .demoteMember, .removeMember, .transferLeadership(to: .zero), .observeGroup,
+        .updateAddress(overwrites: false),
     ])
 
     package mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -78,7 +79,21 @@ extension Command.Action: WireUnion {
             try field("to", &node, "The new leader.")
             field.set(&self, to: .transferLeadership(to: node))
         case .observeGroup: field.kind("observeGroup", "Observe the group and publish its state.")
+        case .updateAddress(var overwrites): try visitAddress(&overwrites, &field)
         }
+    }
+
+    private mutating func visitAddress<V: FieldVisitor>(
+        _ overwrites: inout Bool, _ field: inout V
+    ) throws(V.Failure) {
+        field.kind(
+            "updateAddress",
+            "Write the address of the node's server to the engine's member list. Only a node that reports a problem with addressChange gets it."
+        )
+        try field(
+            "overwrites", &overwrites, default: false,
+            "Whether an entry that somebody has changed is overwritten.")
+        field.set(&self, to: .updateAddress(overwrites: overwrites))
     }
 }
 

@@ -36,6 +36,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var question: StopQuestion?
     /// The loss of last copies that a person has accepted since the node got its present disk.
     package var givenUp = AcceptedRisks()
+    /// Whether others have taken it out of its groups, and no command of Muster has stopped it since.
+    package var isRemovedByOthers = false
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -159,6 +161,9 @@ extension MemberRecord: WireObject {
         try field(
             "givenUp", &givenUp, since: 7, default: .zero,
             "The loss of last copies on this node that a person has accepted.")
+        try field(
+            "removedByOthers", &isRemovedByOthers, since: 9, default: false,
+            "Whether others have taken it out of its groups, and no command has stopped it since.")
     }
 }
 

@@ -10,6 +10,33 @@ extension Evidence: WireObject {
         try field("newest", &newest, "The newest heartbeat; absent if there is none.")
         try field("gap", &gap, "The newest gap of more than a lease; absent if there is none.")
         try field("behind", &behind, "The last heartbeat, if the clock went back by over a lease.")
+        try field(
+            "unheeded", &unheeded, since: 9, default: [],
+            "Confirmed views that the state did not reflect.")
+    }
+}
+
+extension UnheededView: WireObject {
+    package static var zero: Self { Self(observer: .zero, report: .zero, since: .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("observer", &observer, "The node that says that it leads.")
+        try field("report", &report, "Its newest report about the group.")
+        try field("since", &since, "The append time of the first such report.")
+        try field("heard", &heard, "The append time of the newest one.")
+        try field(
+            "deferred", &isDeferred, default: false,
+            "Whether it is to be recorded as soon as it counts.")
+        try field("outrankedBy", &outrankedBy, "The node that has reported a later term.")
+    }
+}
+
+extension Allegiance: WireObject {
+    package static var zero: Self { Self(leader: nil, term: .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("leader", &leader, "The leader; absent if the report names none.")
+        try field("term", &term, "The term; 0 if the report has none that counts.")
     }
 }
 
@@ -114,6 +141,7 @@ extension MemberEvidence: WireObject, WireMapValue {
         try field("caughtUpSince", &caughtUpSince, "Since when all views show it as caught up.")
         try field("progressed", &progressed, "When it last came closer to the leader.")
         try field("own", &own, "The last report of its own agent; absent if there is none.")
+        try field("allegiance", &allegiance, since: 9, "The leadership in that report.")
     }
 }
 

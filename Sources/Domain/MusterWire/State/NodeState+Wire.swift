@@ -60,6 +60,15 @@ extension NodeState: WireKeyed, WireMapValue {
         try field("permits", &permits, since: 6, "Its permits to stop; absent if it has none.")
         try field("lastPermitEnd", &lastPermitEnd, since: 6, "The end of its last permit.")
         try field("lastCopies", &lastCopies, since: 7, "Last copies that are missing or given up.")
+        try field(
+            "addressCorrection", &addressCorrection, since: 9,
+            "The newest command to correct its address.")
+        try field(
+            "overruledIn", &overruledIn, since: 9, default: [],
+            "The groups in which a majority has contradicted its reports.")
+        try field(
+            "wasInDeletedGroup", &wasInDeletedGroup, since: 9, default: false,
+            "Whether it was a member of a group that is deleted, and was not removed since.")
     }
 
     /// What the node has reported itself.
@@ -94,6 +103,17 @@ extension PendingRemoval: WireObject {
     }
 }
 
+extension AddressCorrection: WireObject {
+    package static var zero: Self { Self(since: .zero) }
+
+    package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("outstanding", &outstanding, "The command; absent if it has ended.")
+        try field("since", &since, "When it was issued, or when it has ended.")
+        try field("requests", &requests, default: [], "The requests that wait for it.")
+        try field("failures", &failures, default: 0, "How many commands in a row have failed.")
+    }
+}
+
 extension FlapScore: WireObject {
     package static var zero: FlapScore { FlapScore() }
 
@@ -119,6 +139,8 @@ extension LogMatch: WireKeyed {
         try field(&group)
         try field("index", &index, "The index of the entry.")
         try field("term", &term, "The term of the leader that reported it.")
+        try field(
+            "ownWord", &ownWord, since: 9, "The last applied entry by the member's own report.")
     }
 }
 

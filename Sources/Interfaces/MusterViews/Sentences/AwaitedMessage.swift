@@ -51,7 +51,7 @@ struct AwaitedMessage {
         case .removeMember: view("is no member")
         case .transferLeadership: "a groupObserved with a confirmed view from the new leader"
         case .observeGroup: self.view(of: command.group)
-        case .syncGroup, .startMember, .stopMember: "nothing else"
+        case .syncGroup, .startMember, .stopMember, .updateAddress: "nothing else"
         }
     }
 }

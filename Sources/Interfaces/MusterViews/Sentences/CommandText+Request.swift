@@ -57,6 +57,7 @@ extension CommandText {
             ("move", [group.text], ["--from", old.text, "--to", new.text])
         case .pause(let lasting): ("pause", [], ["--for", time(lasting)])
         case .resume: ("resume", [], [])
+        case .readdress(let node): ("readdress", [node.text], [])
         case .retry(let node): ("retry", [node.text], [])
         case .approve(let proposal): ("approve", ["\(proposal)"], [])
         case .adopt(let node): ("adopt", [], node.map { ["--identity-of", $0.text] } ?? [])

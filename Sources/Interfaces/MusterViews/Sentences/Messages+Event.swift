@@ -154,6 +154,14 @@ extension Messages {
             "the settings of \(group.text) ask for no number of replicas any more"
         case .sizeObserved(let group, let bytes):
             "a replica of \(group.text) has \(byteCount(bytes))"
+        case .majorityPrevailed(let group, let leader, let overruled):
+            "a majority of \(group.text) follows \(leader.text)"
+                + (overruled.map {
+                    ", so the reports of \($0.text) that say otherwise do not count"
+                }
+                    ?? ", so its view replaces a wrong one")
+        case .overrulingEnded(let group, let node):
+            "the reports of \(node.text) about \(group.text) count again"
         }
     }
 
@@ -246,6 +254,10 @@ extension Messages {
             place(node, group) + "command \(id) \(effect ? "took effect" : "had no effect")"
         case .observationAsked(let command):
             "an observation is requested: \(action(command))"
+        case .addressAsked(let command, _): "command: \(action(command))"
+        case .addressSettled(let node, nil): "the address of \(node.text) was corrected"
+        case .addressSettled(let node, let refusal?):
+            "the address of \(node.text) was not corrected: \(sentence(refusal))"
         }
     }
 

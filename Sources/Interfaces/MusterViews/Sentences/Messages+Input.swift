@@ -62,6 +62,7 @@ extension Messages {
         case .release(let node): "release \(node.text)"
         case .cancelMove(let group): "cancel the move of \(group.text)"
         case .place: "start the moves that placement wants"
+        case .readdress(let node): "correct the address of \(node.text)"
         case .drain(let node): "move the replicas of \(node.text) to other nodes"
         case .move(let group, let old, let new):
             "move the replica of \(group.text) from \(old.text) to \(new.text)"

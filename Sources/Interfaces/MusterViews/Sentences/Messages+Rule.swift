@@ -132,8 +132,10 @@ extension Messages {
         case .desiredChanged:
             "joins increase the target size of a group; only a person can reduce it"
         case .recreated: "nothing that was known of a group applies to another incarnation"
+        case .majorityPrevailed:
+            "a majority of the voters that agrees for a lease prevails over any one node"
         case .leaderObserved, .configurationObserved, .configurationDisputed, .deleted,
-            .incarnationObserved, .sizeObserved:
+            .incarnationObserved, .sizeObserved, .overrulingEnded:
             nil
         }
     }
@@ -200,14 +202,14 @@ extension Messages {
 
     private static func rule(_ event: CommandEvent, _ values: Values) -> String? {
         switch event {
-        case .issued(let command, _): rule(command, values)
+        case .issued(let command, _), .addressAsked(let command, _): rule(command, values)
         case .failed:
             "a command that failed without effect is repeated after a delay that doubles each time"
                 + values.of(\.attemptsMax)
         case .inDoubt:
             "a command with an unknown outcome is not repeated; the group is not changed until a "
                 + "leader's view shows the outcome"
-        case .reported, .doubtResolved, .observationAsked: nil
+        case .reported, .doubtResolved, .observationAsked, .addressSettled: nil
         }
     }
 

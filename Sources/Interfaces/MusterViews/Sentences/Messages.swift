@@ -183,6 +183,9 @@ package enum Messages {
             "a voter is demoted only if a majority of the other voters is healthy and enough "
                 + "voters remain"
         case .observeGroup: "an observation changes nothing"
+        case .updateAddress:
+            "the address of a server that has moved is corrected; an entry that somebody has changed "
+                + "is overwritten only on request"
         }
     }
 }

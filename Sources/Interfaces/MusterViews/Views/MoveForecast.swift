@@ -110,7 +110,7 @@ extension Request.Action {
         case .add, .promote, .demote, .transfer, .replace, .cancel, .cancelMove, .extend, .hold,
             .holdUntilBack, .holdUntilFinished, .finish,
             .pause, .retry,
-            .adopt, .forget:
+            .adopt, .forget, .readdress:
             false
         }
     }

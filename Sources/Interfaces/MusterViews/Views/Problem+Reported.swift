@@ -58,6 +58,9 @@ extension Problem {
         let names = nodes.map(\.text).joined(separator: " ")
         let since = problem.since.map { " (since \(Messages.moment($0)))" } ?? ""
         let text = "\(names): \(problem.sentence)\(since)"
+        if problem.addressChange != nil, let node = nodes.first {
+            return text + Messages.help(advice(node), in: cluster)
+        }
         guard let node = nodes.first(where: { !advice($0).isEmpty }),
             problem.code == .serverDown || state.isPlaced && problem.code == .serverSilent
         else { return text }

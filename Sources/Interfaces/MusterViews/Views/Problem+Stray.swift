@@ -23,7 +23,7 @@ extension Problem {
                 let help = Messages.help(advice(node), in: cluster)
                 let byItself =
                     state.isStranger(node, to: stray.group)
-                    ? "; \(node.text) is no member, so Muster accepts its view only when a member names "
+                    ? "; \(node.text) is no member of the group, so Muster accepts its view only when a member names "
                         + "it as the leader" + help
                     : "; after a forced recovery, Muster accepts it as soon as the earlier voters "
                         + "have no leader"

@@ -65,6 +65,7 @@ struct ProblemSearch {
             add("removals are blocked since \(since): \(Messages.sentence(guarded))")
         }
         found += Problem.strays(in: state, evidence, cluster) { advice(on: .stray($0)) }
+        found += DissentProblems(state: state, evidence: evidence, cluster: cluster).all
         for (id, node) in state.nodes { check(id, node) }
         // Held nodes do not count in proofs, but their groups are not in a worse condition.
         var health = snapshot

@@ -9,7 +9,7 @@ enum RequestCommands {
     static let all = [
         configure, add, remove, replace, promote, demote, transfer, cancel, extend, hold, finish,
         release,
-        drain, move, place, pause, resume, retry, approve, adopt, forget,
+        drain, move, place, pause, resume, retry, approve, adopt, forget, readdress,
     ]
 
     // MARK: Members
@@ -188,6 +188,16 @@ enum RequestCommands {
         let length = call.duration("by") ?? .seconds(300)
         return try nodes(call).map { .extend(node: $0, by: length) }
     }
+
+    private static let readdress = command(
+        "readdress", "correct the address of a member in the list of its engine",
+        discussion: """
+            Only for etcd, and only while `status` reports that the list does not lead to the \
+            member. The agent of the node writes the address at which its server listens. This \
+            undoes an `etcdctl member update`, so do not use it while you move the member.
+            """,
+        examples: [.init("readdress e2 --reason 'wrong update'", "let the others reach e2 again")]
+    ) { call in try nodes(call).map { .readdress(node: $0) } }
 
     // MARK: Automation
 

@@ -91,7 +91,7 @@ extension Request.Action {
         case .configure, .cancel, .cancelMove, .extend, .hold, .release, .drain, .move, .place,
             .pause, .resume,
             .adopt, .holdUntilBack, .holdUntilFinished, .finish,
-            .forget:
+            .forget, .readdress:
             false
         }
     }

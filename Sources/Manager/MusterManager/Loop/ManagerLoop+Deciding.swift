@@ -109,8 +109,11 @@ extension ManagerLoop {
         case .groupObserved(let report):
             // Reports about space come regularly, and matter only if they lead to a decision.
             if report.groups.isEmpty { return }
-            guard let credible = ahead(index).credible(report) else { break }
-            hear(credible: credible, heard, index)
+            ahead(index).hear(
+                report, heard, said: nil, isFact: true, into: &pipelines[index].evidence)
+        case .groupDeleted(let member, let group, let incarnation):
+            ahead(index).hearDeletion(
+                of: group, incarnation, by: member, heard, into: &pipelines[index].evidence)
         default:
             break
         }

@@ -108,16 +108,19 @@ extension ManagerLoop {
     /// Adds a report about groups to the evidence.
     private mutating func hear(_ report: GroupsReport, _ heard: Evidence.Heard, _ place: Int) {
         let report = pipelines[place].evidence.marked.complete(report, at: heard.appended)
-        guard let credible = ahead(place).credible(report, said: heard.appended) else { return }
-        hear(credible: credible, heard, place)
-        if !isResting(place) { pipelines[place].look(at: report) }
+        let isUnheeded = ahead(place).hear(
+            report, heard, said: heard.appended, isFact: false, into: &pipelines[place].evidence)
+        if isUnheeded || mayEndDissent(report, place) {
+            pipelines[place].look = .everything
+        } else if !isResting(place) {
+            pipelines[place].look(at: report)
+        }
     }
 
-    mutating func hear(credible report: GroupsReport, _ heard: Evidence.Heard, _ place: Int) {
-        let lease = lease(place)
-        let outranked = pipelines[place].evidence.hear(report, heard, lease: lease)
-        if outranked.isEmpty { return }
-        ahead(place).dropHearsay(about: outranked, from: &pipelines[place].evidence)
+    /// Whether the report may let a deferred view count, or end the overruling of its node.
+    private func mayEndDissent(_ report: GroupsReport, _ place: Int) -> Bool {
+        pipelines.span[place].evidence.unheeded.contains { $0.isDeferred }
+            || ahead(place).nodes.look(report.observer.node) { !$0.overruledIn.isEmpty } == true
     }
 
     /// Whether no report about groups can lead to a decision, so that only the clock matters.

@@ -93,7 +93,7 @@ extension SimulatedEngine {
             }
         case .addMember, .promoteMember, .demoteMember, .removeMember, .transferLeadership:
             return try change(work)
-        case .observeGroup: break
+        case .observeGroup, .updateAddress: break
         }
         return .succeeded
     }

@@ -62,6 +62,10 @@ package enum Promise: String, CaseIterable, Sendable {
     case disksAreToldApart = "DisksAreToldApart"
     /// Neither a stray cluster nor another incarnation is taken for the known group.
     case historiesAreToldApart = "HistoriesAreToldApart"
+    /// A node that is not listed neither becomes a member nor leads by its own word.
+    case onlyMembersSpeak = "OnlyMembersSpeak"
+    /// No report about another node gets a working voter stopped or cleared.
+    case noSingleWordHarms = "NoSingleWordHarms"
     /// A change with an unknown result is observed, not repeated.
     case doubtIsResolved = "DoubtIsResolved"
     /// The reason that blocks a step is written when it changes, and only then.

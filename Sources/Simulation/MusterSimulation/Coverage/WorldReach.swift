@@ -12,6 +12,8 @@ package enum WorldReach {
     /// Why a kind of event cannot occur.
     package static let eventsOutside = [
         "clusterForgotten": "nobody begins a cluster of a world by mistake",
+        "addressAsked": "no server of a world moves",
+        "addressSettled": "no server of a world moves",
         "copiesGivenUp": withCopies,
         "copiesMissed": withCopies,
         "inventoryChanged": withCopies,

@@ -61,6 +61,8 @@ package struct ScheduleOptions: Sendable {
     var hasNewStreams = false
     /// Whether nodes start with earlier disks, snapshots and empty disks.
     var hasReturningDisks = false
+    /// Those who report nonsense; nil if nobody does.
+    var liars: Liars?
     /// Whether servers fail on a disk that was set back.
     var failsOnShortLog = false
 
@@ -136,6 +138,7 @@ package struct ScheduleOptions: Sendable {
         if stoppingOperators > 0 { parts.append("\(stoppingOperators) operators stop nodes") }
         if statesServerStart { parts.append("serverStart") }
         if failsOnShortLog { parts.append("servers fail on short logs") }
+        if let liars { parts.append("x1 lies" + (liars.member.map { ", and n\($0 + 1)" } ?? "")) }
         if statesIncarnations { parts.append("incarnations") }
         if rough.pace > 1 { parts.append("pace \(rough.pace)") }
         if !bad.defects.isEmpty { parts.append(bad.told) }

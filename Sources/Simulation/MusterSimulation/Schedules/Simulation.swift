@@ -23,6 +23,8 @@ package struct Simulation: Sendable {
     package var hasCopies = false
     /// Whether nodes start with earlier disks, snapshots and empty disks.
     package var hasReturningDisks = false
+    /// Whether an outsider and a member report nonsense.
+    package var hasLiars = false
     /// Whether the run ends at the first failure.
     package var stopsAtFailure = false
     /// An additional condition for each schedule.
@@ -105,6 +107,7 @@ package struct Simulation: Sendable {
             if hasStops { $0.addStops(seed) }
             if hasCopies { $0.addStreams(seed) }
             if hasReturningDisks { $0.addReturningDisks(seed) }
+            if hasLiars { $0.addLiars(seed) }
             if isCalm { $0.makeCalm() }
             $0.only = only
         }

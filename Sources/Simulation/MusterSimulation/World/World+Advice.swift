@@ -13,6 +13,9 @@ extension World {
         let open = state.openAdvice(evidence: heard, at: logNow)
         let next = open.first { each in
             if options.hasReturningDisks, !isPrinted(each.advice) { return false }
+            if each.advice.action.node == Liars.outsider.node {
+                return each.advice.action == .forget(node: Liars.outsider.node)
+            }
             if case .stray(let node) = each.subject { return isRightToAccept(node) }
             if case .shortLog(let node) = each.subject { return hasAllEntries(node) }
             // Only a person knows which data is the right one.

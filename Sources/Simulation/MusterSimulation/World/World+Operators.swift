@@ -17,6 +17,9 @@ extension World {
     var firstPolicy: PolicyPatch {
         var patch = PolicyPatch()
         patch.joinPolicy = .open
+        if options.liars != nil {
+            (patch.joinPolicy, patch.listed) = (.listed, nodes.map(\.identity.node))
+        }
         patch.votersMin = options.votersMin
         patch.heartbeatInterval = paced(1500)
         patch.lease = paced(3000)

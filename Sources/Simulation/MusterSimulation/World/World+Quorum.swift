@@ -28,7 +28,10 @@ extension World {
         _ work: Work, _ seat: SimulatedGroup.Seat?, in model: SimulatedGroup
     ) throws(Violation) {
         let command = work.command
-        if let stated = command.incarnation, stated != incarnation(of: model.id) {
+        // A server that states no incarnation is in the one that a liar has invented.
+        if let stated = command.incarnation, options.statesIncarnations,
+            stated != incarnation(of: model.id)
+        {
             throw violation(.historiesAreToldApart, "\(work.id) is for another incarnation")
         }
         let members = model.members.map {

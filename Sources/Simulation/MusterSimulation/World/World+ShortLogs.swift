@@ -99,6 +99,11 @@ extension World {
             let known = reference.state.nodes[node]?.identity
             // The end of the log was read long before the announcement reached the manager.
             if let known, announcedLate.contains(known) { continue }
+            // A lie may cause a suspicion, but `judgeLies` checks that it costs no data.
+            if let liar = options.liars?.member, refusal.text == "leader" || place(of: node) == liar
+            {
+                continue
+            }
             // Its agent has said how long the log of another server is.
             if strayed.contains(node) { continue }
             // It is compared with the log of a group that is deleted by now.

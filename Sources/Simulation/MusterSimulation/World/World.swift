@@ -217,6 +217,7 @@ package struct World {
         if let interval = options.operatorInterval { add(.operators, in: interval) }
         beginStoppingOperators()
         beginStreams()
+        if options.liars != nil { add(.lies, in: .seconds(2)) }
         add(.calm, in: options.calmAfter)
         while !isOver, let (at, event) = queue.next() {
             now = max(now, at)
@@ -264,6 +265,7 @@ package struct World {
         case .operators: operate()
         case .stopper(let index): try turn(ofOperator: index)
         case .streamUser: useStreams()
+        case .lies: tellLies()
         case .neighbour: disturbNeighbour()
         case .wish: wishOfLeader()
         case .planned(let fault): make(fault)
@@ -296,6 +298,7 @@ package struct World {
             coverage.note(reference.newest)
             judgeShortLogs()
             judgeStrays()
+            judgeLies()
             tell("decided \(reference.decisions.count): \(reference.newest)")
             for event in reference.newest {
                 narrate(EventNotation.line(event))

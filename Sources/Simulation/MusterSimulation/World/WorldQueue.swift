@@ -36,6 +36,8 @@ enum WorldEvent {
     case stopper(Int)
     /// The next turn of the people who use streams.
     case streamUser
+    /// The next turn of the `Liars`.
+    case lies
     case neighbour
     case wish
     indirect case planned(WorldFault)

@@ -1,0 +1,56 @@
+internal import MusterModel
+
+/// Rules 2.5 and 2.11: may the server of a node be stopped that a leader reports as removed, although Muster has
+/// not removed it?
+///
+/// The word of that leader is all that Muster has. If it is wrong, the stop takes a voter from the group. So the
+/// node is heard first: a server that was really removed gets no entries any more, and soon has no leader.
+struct RemovalByOthers {
+    private let decider: Decider
+    private let known: NodeState
+    private let removed: Timestamp
+
+    /// Nil if Muster has removed the node itself.
+    init?(_ decider: Decider, _ known: NodeState, _ tombstone: Tombstone) {
+        guard tombstone.reason == .external else { return nil }
+        self.decider = decider
+        self.known = known
+        removed = tombstone.at
+    }
+
+    private var node: NodeID { known.identity.node }
+
+    /// Nil if the server may be stopped now.
+    var waitBeforeStop: Wait? {
+        if decider.limits.onlyObserves { return Wait(.mode(.removal), until: .request) }
+        let breaks = decider.cluster.breaks
+        // A forced recovery has left its earlier members behind on purpose.
+        if breaks.contains(where: { $0.at == removed }) { return nil }
+        if let group = decider.groups.keys.first(where: takesPart) {
+            return decider.wait(for: .removalContradicted(in: group, node), since: removed)
+        }
+        // A server that has no leader for a moment looks like a removed one, and so does one that has just started.
+        // A group that was said to be deleted may be reported again.
+        let heard = (hasReported ? removed : max(known.started, removed)) + decider.limits.lease
+        let deletion = breaks.last { $0.at > removed }.map { $0.at + ClusterState.reportDelayMax }
+        let end = max(heard, deletion ?? heard)
+        if decider.hasCome(end) { return nil }
+        return Wait(
+            .unreported(breaks.suffix(1).map(\.group) + decider.groups.keys), until: .time(end))
+    }
+
+    private var hasReported: Bool {
+        decider.groups.keys.contains {
+            GroupContext(decider, $0, mover: nil).recentOwnReport(of: node)?.identity
+                == known.identity
+        }
+    }
+
+    private func takesPart(in group: GroupID) -> Bool {
+        switch GroupContext(decider, group, mover: nil).ownState(node) {
+        case .follower: true
+        case .leader: MemberPoll(decider, group).hasAnyFollower(of: node)
+        case .learner, .candidate, .stopped, nil: false
+        }
+    }
+}

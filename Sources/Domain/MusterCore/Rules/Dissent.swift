@@ -1,0 +1,117 @@
+internal import MusterModel
+
+/// Rules 2.10 and 2.11: what becomes of a confirmed view that the state does not reflect?
+///
+/// | the view | the members | result |
+/// |---|---|---|
+/// | was deferred | do not contradict it any more, or one of them follows its node | it is recorded |
+/// | stands for the deletion of its group | no majority follows a leader any more | the group ends |
+/// | has a lower term or version than was reported | a majority follows it | it prevails |
+/// | any | a majority follows another leader | its node is overruled |
+/// | comes from outside of the configuration | | it is recorded as stray |
+///
+/// The last three rows need a view that has lasted for a lease. Reports that are merely late have ended by then.
+///
+/// For example, n1 leads in term 5, and the agent of n2 reports term 1000. The views of n1 stop counting at
+/// once, because a later term may be true. n1 and n3 go on reporting term 5, so n2 is overruled a lease later.
+/// That ends when n2 follows the known leader, or when another member follows n2.
+struct Dissent {
+    private let decider: Decider
+    private var cluster: ClusterState { decider.cluster }
+
+    init(_ decider: Decider) { self.decider = decider }
+
+    /// The events of the first view that has any.
+    var events: [Event] {
+        decider.evidence.firstUnheeded { !events(for: $0).isEmpty }.map(events(for:)) ?? []
+    }
+
+    /// The events that let the reports of an overruled node count again.
+    func endOfOverruling(of node: NodeID, in overruled: [GroupID]) -> [Event] {
+        overruled.filter { isOver(for: node, in: $0) }.map { .group(.overrulingEnded($0, node)) }
+    }
+
+    private func isOver(for node: NodeID, in group: GroupID) -> Bool {
+        guard let known = decider.groups[group], known.has(node) else { return true }
+        if known.leader != node, MemberPoll(decider, group).hasFollower(of: node) { return true }
+        // Its later term has to leave the evidence first.
+        let seen = decider.evidence.group(group)
+        return seen.termMax <= known.term
+            && seen.allegiance(of: node)?.agrees(
+                with: Allegiance(leader: known.leader, term: known.term))
+                == true
+    }
+
+    private func events(for view: UnheededView) -> [Event] {
+        let lease = decider.limits.lease
+        guard decider.now - view.heard <= cluster.lifetime(of: view),
+            decider.current(view.observer) != nil
+        else {
+            return []
+        }
+        if view.isDeletion {
+            decider.wake(at: decider.now + decider.limits.observationInterval)
+            return decider.decideDeletion(
+                of: view.report.group, view.report.incarnation, by: view.observer, said: nil)
+        }
+        if view.isDeferred {
+            let report = GroupsReport(observer: view.observer, groups: [view.report])
+            let recorded = decider.decideReport(report, said: view.heard)
+            if !recorded.isEmpty { return recorded }
+        }
+        guard view.heard - view.since > lease, let known = decider.groups[view.report.group] else {
+            return []
+        }
+        var next = 0
+        let speaker = cluster.speaker(view.observer)
+        switch cluster.standing(of: view.report, by: speaker, view.heard, next: &next) {
+        case .counts, .successor, .overruled: return judge(view, known)
+        case .hearsay where cluster.isStranger(view.observer.node, to: view.report.group):
+            return decider.recordStray(view.report, by: view.observer)
+        case .hearsay, .stray, .unvouched, .otherIncarnation: return []
+        }
+    }
+
+    private func judge(_ view: UnheededView, _ known: GroupState) -> [Event] {
+        let (node, entry) = (view.observer.node, view.report)
+        let poll = MemberPoll(decider, entry.group)
+        if let leader = poll.leader(beside: node) {
+            // The view of that leader corrects the state first.
+            guard leader == known.leader, !cluster.isOverruled(node, in: entry.group) else {
+                return []
+            }
+            return [.group(.majorityPrevailed(entry.group, leader: leader, overruled: node))]
+        }
+        guard entry.incarnation ?? known.incarnation == known.incarnation,
+            poll.hasMajority(for: node, in: entry.term)
+        else { return [] }
+        let corrections = corrections(by: view, known)
+        let wrong =
+            entry.term < known.term || known.leader != node ? known.leader : view.outrankedBy
+        let overruled = wrong.flatMap { wrong in
+            decider.nodes[wrong] != nil && !cluster.isOverruled(wrong, in: entry.group)
+                ? wrong : nil
+        }
+        // A later leader is recorded when its fact comes.
+        if entry.term > known.term || corrections.isEmpty && overruled == nil { return [] }
+        return [.group(.majorityPrevailed(entry.group, leader: node, overruled: overruled))]
+            + corrections
+    }
+
+    /// The events that put the view in place of a wrong leader, term or version.
+    private func corrections(by view: UnheededView, _ known: GroupState) -> [Event] {
+        let (node, entry) = (view.observer.node, view.report)
+        var events: [Event] = []
+        if known.leader != node || known.term != entry.term {
+            events.append(.group(.leaderObserved(entry.group, leader: node, term: entry.term)))
+        }
+        guard let new = entry.view, let old = known.configuration, new.version < old.version,
+            new.members.contains(where: { $0.member.role == .voter })
+        else { return events }
+        let members = new.members.map(\.member).sorted { $0.node < $1.node }
+        let observed = GroupEvent.configurationObserved(
+            entry.group, version: new.version, members: members, pending: new.pending)
+        return events + [.group(observed)]
+            + decider.drift(entry.group, known, from: old.members, to: members)
+    }
+}
