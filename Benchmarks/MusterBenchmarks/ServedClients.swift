@@ -27,9 +27,8 @@ struct ServedClients {
     /// The log of a node, with an open connection.
     func connect(_ node: NodeID, of cluster: ClusterID) async throws -> RemoteLog {
         var credential = Credential()
-        (credential.token, credential.fingerprint) = (
-            tokens[Self.holder(node, cluster)], fingerprint
-        )
+        credential.token = tokens[Self.holder(node, cluster)]
+        credential.fingerprints = fingerprint.map { [$0] } ?? []
         let log = try RemoteLog(url) { credential }
         // A server that has just started does not answer yet.
         try await Self.wait("the server answers") { (try? await log.holder()) != nil }

@@ -41,7 +41,7 @@ struct OpenServer: Sendable {
         }
         self.log = log
         url = "https://\(server.address)"
-        credential.fingerprint = OwnCertificate.fingerprint(of: certificate)
+        credential.fingerprints = OwnCertificate.fingerprint(of: certificate).map { [$0] } ?? []
         work = Task {
             async let following: Void = source.run()
             await server.run()

@@ -164,3 +164,11 @@ groups:
         annotations:
           summary: "Inputs could not be understood."
           runbook_url: file:///usr/share/muster/alerts.md#musterinputsquarantined
+      - alert: MusterCertificateExpiring
+        expr: muster_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.address }} expires within three weeks."
+          runbook_url: file:///usr/share/muster/alerts.md#mustercertificateexpiring

@@ -81,7 +81,7 @@ package struct ConsoleServer: Sendable {
             if let gateway, !router.isProbe(request) {
                 gateway.keeper.reply(to: request) { self.reply(to: route, for: $0, gateway) }
             } else {
-                self.reply(to: route)
+                replyWithoutGateway(to: route, request)
             }
         return reply.map { [counts, name = route.name] response, length in
             // The time that a reader waits for records says nothing about the server.
@@ -107,7 +107,11 @@ package struct ConsoleServer: Sendable {
                     }
                 }
             }
-        case .readiness, .metrics, .server, .query, .events:
+        case .server:
+            if !holder.role.isOfCluster {
+                return .prompt(server(allowsRequests: holder.role == .operator))
+            }
+        case .readiness, .metrics, .query, .events:
             if !holder.role.isOfCluster { return reply(to: route) }
         }
         return .prompt(.problem(403, "the \(holder) may not use \(route.name)"))
@@ -118,7 +122,7 @@ package struct ConsoleServer: Sendable {
         case .log, .publish: .prompt(.problem(404, "the log is not served here"))
         case .answer(let response): .prompt(response)
         case .readiness(let isVerbose): .prompt(readiness(isVerbose: isVerbose))
-        case .server: .prompt(server)
+        case .server: .prompt(server(allowsRequests: tokens != nil))
         case .openAPI: .prompt(description)
         case .metrics: .later { _ in await metrics() }
         case .query(let call):
@@ -126,34 +130,38 @@ package struct ConsoleServer: Sendable {
                 await cache.answer(call)
                     ?? .problem(503, "too many queries at a time").with("Retry-After", "1")
             }
-        case .request(let command, let arguments): .later { await ask(command, arguments, $0) }
+        case .request: .prompt(.problem(403, "requests need a token"))
         case .events(let cluster): .later { await events(of: cluster, $0) }
         }
     }
 
-    // MARK: Answers
-
-    /// Sends a request for a change in the name of the owner of the token.
-    private func ask(
-        _ command: MusterCommandLine.Command, _ arguments: [String], _ request: HTTPRequest
-    ) async -> HTTPResponse {
+    /// Everybody may read. A request for a change is sent in the name of the owner of its token, and
+    /// its body is read only if there is one.
+    private func replyWithoutGateway(to route: ServeRouter.Route, _ request: HTTPRequest)
+        -> HTTPServer.Reply
+    {
+        guard case .request(let command, let arguments) = route else { return reply(to: route) }
         let words = (request.header("authorization") ?? "").split(separator: " ")
         guard words.count == 2, words[0].lowercased() == "bearer" else {
-            return .problem(401, "requests need a bearer token").with("WWW-Authenticate", "Bearer")
+            return .refusal(
+                .problem(401, "requests need a bearer token").with("WWW-Authenticate", "Bearer"))
         }
-        if let refusal = Self.refusal(ofBody: request) { return refusal }
+        if let refusal = Self.refusal(ofBody: request) { return .refusal(refusal) }
         do throws(CommandError) {
             guard let owner = try tokens?.owner(of: String(words[1])) else {
                 call.logger.warning(
                     "a request with an unknown token", ["from": .text(request.peer)])
-                return .problem(401, "the token is not known")
-                    .with("WWW-Authenticate", "Bearer error=\"invalid_token\"")
+                return .refusal(
+                    .problem(401, "the token is not known")
+                        .with("WWW-Authenticate", "Bearer error=\"invalid_token\""))
             }
-            return await ask(command, arguments, request, as: owner)
+            return .later { await ask(command, arguments, $0, as: owner) }
         } catch {
-            return .problem(error)
+            return .refusal(.problem(error))
         }
     }
+
+    // MARK: Answers
 
     private static func refusal(ofBody request: HTTPRequest) -> HTTPResponse? {
         let type = (request.header("content-type") ?? "").lowercased().prefix { $0 != ";" }
@@ -187,10 +195,10 @@ package struct ConsoleServer: Sendable {
         return HTTPResponse(200, "text/plain; version=0.0.4", page.text)
     }
 
-    private var server: HTTPResponse {
+    private func server(allowsRequests: Bool) -> HTTPResponse {
         .json([
             "version": .text(call.program.version), "now": .time(SystemClock.wallMilliseconds()),
-            "allowsRequests": .flag(tokens != nil || gateway != nil),
+            "allowsRequests": .flag(allowsRequests),
         ])
     }
 
@@ -247,7 +255,11 @@ extension HTTPResponse {
         HTTPResponse(status, json: Array((JSONRendering.line(value) + "\n").utf8))
     }
 
-    static func readiness(_ isReady: Bool, _ isVerbose: Bool, _ detail: String) -> HTTPResponse {
+    /// A server whose certificate has expired is not ready, because its clients refuse it.
+    static func readiness(_ isWorking: Bool, _ isVerbose: Bool, _ work: String) -> HTTPResponse {
+        let warning = ServedCertificates.warning
+        let isReady = isWorking && warning?.hasExpired != true
+        let detail = work + (warning.map { "; \($0.sentence)" } ?? "")
         let word = isReady ? "ok" : "not ready"
         return HTTPResponse(
             isReady ? 200 : 503, "text/plain", (isVerbose ? "\(word): \(detail)" : word) + "\n")

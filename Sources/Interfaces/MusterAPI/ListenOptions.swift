@@ -42,6 +42,10 @@ package enum ListenOptions {
         CommandOption(
             "listen-path", value: "PATH", .text,
             "the prefix of all URL paths, for a proxy that does not remove it"),
+        CommandOption(
+            "listen-idle", value: "TIME", .duration,
+            "how long an idle connection stays open; make it longer than a load balancer keeps it",
+            default: "75s"),
     ].map(\.asSetting)
 
     /// Returns the settings of the server; nil if no address was given.
@@ -51,7 +55,7 @@ package enum ListenOptions {
     ///   - own: makes the certificate and the key if the options name none.
     package static func settings(
         _ call: Invocation, option: String = "listen",
-        own: ((ListenAddress) throws -> HTTPSettings.Security)? = nil
+        own: (@Sendable (ListenAddress) throws -> HTTPSettings.Security)? = nil
     ) throws -> HTTPSettings? {
         guard let text = call.text(option) else { return nil }
         guard let address = ListenAddress(text) else {
@@ -60,10 +64,16 @@ package enum ListenOptions {
                 advice: "use for example \(standard), or 0.0.0.0:6878 for all networks")
         }
         var settings = HTTPSettings(address: address)
-        let made = call.text("listen-certificate") == nil ? try own?(address) : nil
-        settings.security = try security(call, made)
+        settings.idleTime = call.duration("listen-idle") ?? settings.idleTime
+        guard (.seconds(1) ... .seconds(86_400)).contains(settings.idleTime) else {
+            throw CommandError.usage("--listen-idle needs a time between 1s and 24h")
+        }
+        let read = { @Sendable in
+            try security(call, call.text("listen-certificate") == nil ? try own?(address) : nil)
+        }
+        settings.security = try read()
         if settings.security != nil {
-            settings.readSecurity = { try security(call, made) }
+            settings.readSecurity = read
             settings.logger = call.logger
         }
         return settings

@@ -41,7 +41,7 @@ package final class MonitoringServer: Sendable {
     package func run(
         _ name: String, on log: (any EventLog)? = nil, stopLimit: Duration? = .seconds(30),
         beside others: [Service] = [],
-        own: ((ListenAddress) throws -> HTTPSettings.Security)? = nil,
+        own: (@Sendable (ListenAddress) throws -> HTTPSettings.Security)? = nil,
         _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
         var services = [Service(name, run: work)] + others

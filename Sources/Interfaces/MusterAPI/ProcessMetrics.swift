@@ -35,6 +35,10 @@ struct ProcessMetrics: Sendable {
         }
         page.add(
             "process_open_fds", .gauge, "Open files and connections.", Double(Self.openFiles()))
+        page.add(
+            "muster_certificate_expiry_timestamp_seconds", .gauge,
+            "When the certificate of an address of this process expires, in seconds since 1970.",
+            ServedCertificates.ends.map { .init(["address": $0.address], Double($0.end)) })
     }
 
     private static func openFiles() -> Int {

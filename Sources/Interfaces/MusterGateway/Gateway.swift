@@ -29,7 +29,9 @@ package final class Gateway: Sendable {
     package static func adjusted(_ settings: HTTPSettings) -> HTTPSettings {
         var settings = settings
         settings.connectionsMax = 16_384
-        settings.connectionMemory = 16 << 10
+        settings.expectsClaims = true
+        // The library reads a request into one half, and copies its cookies into the other.
+        settings.connectionMemory = 48 << 10
         settings.bodyMax = LogQuestion.bytesMax
         return settings
     }

@@ -8,12 +8,16 @@ import MusterWire
 /// Each line has a name and a value. No message repeats a value, because it may be a token.
 package struct Credential: Sendable {
     package var token: String?
-    /// The hash of the server's public key, as curl writes it.
-    package var fingerprint: String?
+    /// The hashes of the public keys that the server may have, as curl writes them.
+    package var fingerprints: [String] = []
+    /// The URL of an HTTP proxy through which the server is reached.
+    private(set) var proxy: String?
     /// Paths of PEM files. Without an authority and a fingerprint, those of the system are trusted.
     private(set) var authority: String?
     private(set) var certificate: String?
     private(set) var key: String?
+    /// The file that it was read from.
+    private var path: String?
 
     /// The start of the tokens that Muster makes, for scanners of secrets.
     package static let tokenPrefix = "mst_"
@@ -40,6 +44,17 @@ package struct Credential: Sendable {
         if let trouble = take(Array(bytes[..<count]), in: folder) {
             throw .permission(log: log, reason: "\(path) \(trouble)")
         }
+        self.path = path
+    }
+
+    /// Takes the fingerprints that the file has now, so that a new key of the server needs no restart.
+    mutating func readFingerprintsAgain() {
+        // A file that is being written is read again at the next attempt.
+        guard let path, let new = try? Credential(file: path, for: ""), !new.fingerprints.isEmpty
+        else {
+            return
+        }
+        fingerprints = new.fingerprints
     }
 
     /// - Returns: what is wrong with the file; nil if nothing is.
@@ -47,8 +62,8 @@ package struct Credential: Sendable {
         if bytes.count > Self.bytesMax { return "has more than \(Self.bytesMax) bytes" }
         let lines = String(decoding: SavedText.utf8(bytes), as: UTF8.self)
             .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        for (index, line) in lines.map(\.bare).enumerated()
-        where !line.isEmpty && !line.hasPrefix("#") {
+        for (index, line) in lines.map(\.withoutComment.bare).enumerated()
+        where !["", "---", "..."].contains(line) {
             if let trouble = take(line: line, in: folder) {
                 return "has in line \(index + 1) \(trouble)"
             }
@@ -66,14 +81,17 @@ package struct Credential: Sendable {
         switch name.lowercased() {
         case "token": return take(token: value)
         case "fingerprint":
-            fingerprint = value
+            fingerprints.append(value)
             let hash = value.hasPrefix("sha256//") ? Base64.bytes(of: "\(value.dropFirst(8))") : nil
             return hash?.count == 32 ? nil : "a fingerprint that is not sha256// and 44 characters"
+        case "proxy":
+            proxy = value
+            return value.hasPrefix("http://") ? nil : "a proxy that is not http://HOST:PORT"
         case "authority": authority = path
         case "certificate": certificate = path
         case "key": key = path
         case _ where value.isEmpty: return take(token: String(line))
-        default: return "none of token, fingerprint, authority, certificate and key"
+        default: return "none of token, fingerprint, authority, certificate, key and proxy"
         }
         return access(path, R_OK) == 0 ? nil : "a file that cannot be read"
     }
@@ -87,6 +105,24 @@ package struct Credential: Sendable {
 }
 
 extension Substring {
+    /// The line up to a `#` at its beginning or after a space, outside of quotes.
+    fileprivate var withoutComment: Substring {
+        var quote: Character?
+        var previous: Character = " "
+        for (index, character) in zip(indices, self) {
+            let beginsWord = previous.isWhitespace || previous == "=" || previous == ":"
+            if character == quote {
+                quote = nil
+            } else if quote == nil, beginsWord, character == "\"" || character == "'" {
+                quote = character
+            } else if quote == nil, character == "#", previous.isWhitespace {
+                return self[..<index]
+            }
+            previous = character
+        }
+        return self
+    }
+
     /// The text without spaces and quotes at its ends.
     fileprivate var bare: Substring {
         func isPadding(_ character: Character) -> Bool {

@@ -56,6 +56,8 @@ final class LogServers: Sendable {
     /// How long an answer may take. With another server at hand, that is less than a node's lease.
     private var patience: Duration { .seconds(servers.count > 1 ? 5 : 15) }
 
+    var certificateLeft: Int? { connections.certificateLeft }
+
     func close() async { await connections.close() }
 
     /// Asks one server after the other.

@@ -28,6 +28,9 @@ package final class RemoteLog: EventLog {
         .badURL(url, reason: "this needs the log behind the server: sqlite:PATH or kafka://…")
     }
 
+    /// For how many seconds the certificate of the last answer was still valid; nil before the first.
+    package var certificateLeft: Int? { servers.certificateLeft }
+
     /// Who the server takes this client for.
     package func holder() async throws(LogError) -> Holder? { try await ask(.facts).holder }
 

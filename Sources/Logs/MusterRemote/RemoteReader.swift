@@ -7,7 +7,7 @@ import Synchronization
 /// Reads with requests that wait at the server. Each names its positions, so any server can answer it.
 ///
 /// At the end of its partitions, a request outlasts the call of `next` that began it. So an idle reader
-/// asks only three times a minute, whatever its caller's time limit is.
+/// asks only six times a minute, whatever its caller's time limit is.
 final class RemoteReader: LogReader {
     private let servers: LogServers
     /// Wakes `next`.

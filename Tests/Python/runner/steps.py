@@ -25,6 +25,7 @@ LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterMa
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
 COPY_SEEDS = "292,405,87001271,87001555,87001700"
+ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371"
 SIMULATED = "MusterSimulationTests"
 
@@ -128,10 +129,12 @@ def of_claims() -> list[Step]:
         claim("simulation", simulation(150)),
         claim("simulation-copies", f"{{muster}} simulate --copies --kept {COPY_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
+        claim("simulation-liars", "{muster} simulate --liars --seed {seed} --schedules 16 --jobs 2"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),
+        claim("https-front", PYTHON + "serving/test_served_front.py {muster}"),
         claim("https-repairs", PYTHON + "serving/test_served_repairs.py {muster}"),
         claim("kafka-controllers", PYTHON + "kafka_controllers/test_kraft.py {muster}"),
         claim("kafka-protocol-story", PYTHON + "kafka_log/test_protocol.py {muster} Story", needs=KAFKA),
@@ -244,6 +247,8 @@ def of_muster() -> list[Step]:
         *(Step(f"rolling-upgrade-{number}", PYTHON + f"manager/test_released.py {{muster}} {number}", lanes=2, after=WITH_RELEASES)
           for number in released.RELEASES),
         Step("external-package", PYTHON + "installing/test_external_package.py {muster}", lanes=2),
+        Step("only-observing", ONLY_OBSERVING + " EtcdTests RabbitTests NatsTests ZooKeeperTests"),
+        Step("only-observing-kafka", ONLY_OBSERVING + " KafkaTests", needs=KAFKA),
         Step("agents", PYTHON + "agent/test_agent_input.py {muster}"),
         Step("hook-mistakes", PYTHON + "agent/test_own_store.py {muster} -k each_of_ten_mistakes"),
         Step("managers-killed", PYTHON + "manager/test_managers.py {muster} {build}/EmbeddedManager", has_long_form=True),
@@ -259,6 +264,7 @@ def of_searches() -> list[Step]:
         search("simulation-weak", f"{simulation(10_000)} --weak", 3600),
         search("simulation-many-copies", "{muster} simulate --copies --seed {seed} --schedules 5000 --jobs 2", 3600),
         search("simulation-many-stops", "{muster} simulate --stops --seed {seed} --schedules 20000 --jobs 2", 7200),
+        search("simulation-many-liars", "{muster} simulate --liars --seed {seed} --schedules 5000 --jobs 2", 3600),
         search("simulation-many-disks", "{muster} simulate --disks --seed {seed} --schedules 5000 --jobs 2", 3600),
         search("simulation-rough", simulation(10_000, rough=True), 3600, judge=reach.rough),
         search("deliberate-bugs", PYTHON + "manager/test_deliberate_bugs.py {work}/bugs", 1800),

@@ -32,6 +32,7 @@ CASES = {
     "MusterLogUnreadable": ("muster_log_readable", "0x300", "1x300"),
     "MusterDecisionsSuspended": ("muster_log_suspended", "1x300", "0x300"),
     "MusterLogUnsafe": ("muster_log_unsafe_settings", "1x300", "0x300"),
+    "MusterCertificateExpiring": ("muster_certificate_expiry_timestamp_seconds", "1800000x300", "1900000x300"),
     "MusterNoManager": ("muster_managers", "0x300", "1x300"),
     "MusterMajorityLost": ('muster_cluster_health{cluster="c"}', "4x300", "2x300"),
     "MusterHealthUnknown": ('muster_cluster_health{cluster="c"}', "5x300", "2x300"),
@@ -146,9 +147,10 @@ class MonitoringTests(unittest.TestCase):
             agent.end()
 
     def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
-        # Problems of nodes have a series only while they last.
+        # Problems of nodes have a series only while they last, and a certificate only with HTTPS.
         wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {
-            "muster_cluster_node_problems", "muster_cluster_held_node_problems", "muster_placement_node_failures"}
+            "muster_cluster_node_problems", "muster_cluster_held_node_problems", "muster_placement_node_failures",
+            "muster_certificate_expiry_timestamp_seconds"}
         self.assertGreater(len(wanted), 5)
         wait_for(f"the console has {sorted(wanted)}",
                  lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))

@@ -14,6 +14,8 @@ package struct AccessFolder: Sendable {
     private static let list = "credentials.jsonl"
     private static let certificate = "certificate.pem"
     private static let key = "key.pem"
+    private static let nextCertificate = "certificate.next.pem"
+    private static let nextKey = "key.next.pem"
     private static let note = "server"
     private static let journal = "journal"
     private static let bytesMax = 64 << 20
@@ -67,13 +69,63 @@ package struct AccessFolder: Sendable {
 
     // MARK: The server
 
-    /// The server's own key and certificate. Each is made if it is missing.
+    /// The server's own key and certificate. Each is made if it is missing, and so is the certificate of
+    /// a key that is to follow.
     package func security(names: [String]) throws(LocalProblem) -> HTTPSettings.Security {
-        let key = try content(of: Self.key, orElse: OwnCertificate.makeKey)
-        let certificate = try content(of: Self.certificate) {
-            OwnCertificate.make(key: key, names: names)
+        let lock = try locked()
+        defer { close(lock) }
+        let key = try made(Self.key, by: OwnCertificate.makeKey)
+        let certificate = try made(Self.certificate) { OwnCertificate.make(key: key, names: names) }
+        if let next = try read(Self.nextKey) {
+            // Only clients other than Muster's need it before the change.
+            _ = try? made(Self.nextCertificate) { OwnCertificate.make(key: next, names: names) }
         }
         return HTTPSettings.Security(certificate: certificate, key: key)
+    }
+
+    /// Makes the key that is to follow, unless it exists.
+    ///
+    /// - Returns: its fingerprint.
+    package func prepareNextKey() throws(LocalProblem) -> String {
+        let lock = try locked()
+        defer { close(lock) }
+        if try read(Self.nextKey) == nil { try remove(Self.nextCertificate) }
+        return try fingerprint(ofKey: made(Self.nextKey, by: OwnCertificate.makeKey))
+    }
+
+    /// The fingerprint of the key that is to follow; nil if there is none.
+    package func nextFingerprint() throws(LocalProblem) -> String? {
+        guard let key = try read(Self.nextKey) else { return nil }
+        return try fingerprint(ofKey: key)
+    }
+
+    /// Puts that key in place of the present one. After a crash at any point, the folder has a key, and either
+    /// its certificate or none.
+    ///
+    /// - Returns: its fingerprint; nil if there is no such key.
+    package func useNextKey() throws(LocalProblem) -> String? {
+        let lock = try locked()
+        defer { close(lock) }
+        guard let key = try read(Self.nextKey) else { return nil }
+        let new = try fingerprint(ofKey: key)
+        try remove(Self.certificate)
+        try write(key, to: Self.key)
+        if let certificate = try read(Self.nextCertificate) {
+            try write(certificate, to: Self.certificate)
+        }
+        if case (let url?, _?) = try server() {
+            try write(Array("\(url)\n\(new)\n".utf8), to: Self.note)
+        }
+        try remove(Self.nextKey)
+        try remove(Self.nextCertificate)
+        return new
+    }
+
+    private func fingerprint(ofKey key: [UInt8]) throws(LocalProblem) -> String {
+        guard
+            let found = OwnCertificate.make(key: key, names: []).flatMap(OwnCertificate.fingerprint)
+        else { throw LocalProblem("\(path)/\(Self.nextKey) is no key; delete it") }
+        return found
     }
 
     /// What the server that has started last has noted for new credentials.
@@ -110,6 +162,11 @@ package struct AccessFolder: Sendable {
     {
         let lock = try locked()
         defer { close(lock) }
+        return try made(name, by: make)
+    }
+
+    /// The same for a caller that holds the lock.
+    private func made(_ name: String, by make: () -> [UInt8]?) throws(LocalProblem) -> [UInt8] {
         if let known = try read(name) { return known }
         guard let made = make() else { throw LocalProblem("GnuTLS cannot make \(path)/\(name)") }
         try write(made, to: name)
@@ -118,6 +175,12 @@ package struct AccessFolder: Sendable {
 
     private func read(_ name: String) throws(LocalProblem) -> [UInt8]? {
         try LocalFile.read("\(path)/\(name)", max: Self.bytesMax)
+    }
+
+    private func remove(_ name: String) throws(LocalProblem) {
+        let file = "\(path)/\(name)"
+        guard unlink(file) == 0 || errno == ENOENT else { throw .last(file) }
+        try LocalFile.keepNames(of: file)
     }
 
     /// What root writes belongs to the owner of the folder, so that the server can read it.

@@ -66,7 +66,7 @@ package final class Gatekeeper: Sendable {
         } catch {
             // A refusal before the body ends the connection, and a new one costs more than a short body.
             let length = request.header("content-length").flatMap { Int($0) } ?? .max
-            return length <= 4096 ? .direct { $1(error) } : .prompt(error)
+            return length <= 4096 ? .refusal(error) : .prompt(error)
         }
     }
 

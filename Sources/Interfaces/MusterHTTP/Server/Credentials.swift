@@ -9,12 +9,15 @@ internal import Synchronization
 /// Thread: any, because the credentials do not change. This justifies `@unchecked Sendable`.
 final class Credentials: @unchecked Sendable {
     private let handle: gnutls_certificate_credentials_t
+    /// When the certificate expires, in seconds since 1970; nil: never.
+    let end: Int64?
 
     /// - Returns: nil if a certificate or the key cannot be used, or if they do not belong together.
     init?(_ security: HTTPSettings.Security) {
         var made: gnutls_certificate_credentials_t?
         guard gnutls_certificate_allocate_credentials(&made) == 0, let made else { return nil }
         handle = made
+        end = ServedCertificates.end(of: security.certificate)
         let isUsable = Self.withText(security.certificate) { certificate in
             Self.withText(security.key) { key in
                 gnutls_certificate_set_x509_key_mem(made, certificate, key, GNUTLS_X509_FMT_PEM)
@@ -61,6 +64,8 @@ final class CurrentCredentials: Sendable {
         /// Content that cannot be used, and how often it was found.
         var rejected: HTTPSettings.Security?
         var rejections = 0
+        /// The last warning about the end of the certificate.
+        var warning: String?
     }
 
     /// - Returns: nil if the certificates or the key cannot be used.
@@ -71,6 +76,18 @@ final class CurrentCredentials: Sendable {
     }
 
     var value: Credentials { state.withLock { $0.credentials } }
+
+    /// Makes the end of the certificate known, and warns of it whenever the number of days changes.
+    func noteEnd(at address: ListenAddress) {
+        ServedCertificates.note(value.end, at: address)
+        let warning = value.end.flatMap { end in
+            ServedCertificates.warning(
+                about: "the certificate of \(address)",
+                secondsLeft: end - SystemClock.wallMilliseconds() / 1000)
+        }
+        let before = state.withLock { exchange(&$0.warning, with: warning) }
+        if let warning, warning != before { settings.logger.warning(warning) }
+    }
 
     /// Uses the files if they have changed. Another program may be replacing them one by one, so a
     /// problem is reported only if the next call finds the same content.

@@ -31,19 +31,23 @@ final class Exchange: Sendable {
     /// - Returns: false to close the connection.
     func proceed(_ method: String, upload: UnsafeRawBufferPointer) -> Bool {
         switch state.withLock({ $0 }) {
-        case .begun: return begin(method)
+        case .begun:
+            let isAccepted = begin(method)
+            if case .answered = state.withLock({ $0 }) { core.noteUnreadInput(of: connection) }
+            return isAccepted
         case .reading(var request, let reply):
             if upload.isEmpty {
                 request.body = body.withLock { exchange(&$0, with: []) }
                 return finish(request, reply)
             }
+            if !reply.needsBody || request.isReading { return true }
             // A body without an announced length may turn out to be too long. The rest of it is
             // discarded, because the library accepts a response only at the end.
             let isTooLong = body.withLock { body in
                 if body.count <= core.settings.bodyMax { body += upload }
                 return body.count > core.settings.bodyMax
             }
-            if isTooLong { state.withLock { $0 = .reading(request, .prompt(tooLong)) } }
+            if isTooLong { state.withLock { $0 = .reading(request, .refusal(tooLong)) } }
         case .answered: break
         }
         return true
@@ -87,7 +91,7 @@ final class Exchange: Sendable {
     private func finish(_ request: HTTPRequest, _ reply: HTTPServer.Reply) -> Bool {
         core.setDeadline(of: connection, in: nil, isAsking: false)
         switch reply {
-        case .prompt(let response): return queue(response)
+        case .prompt(let response), .refusal(let response): return queue(response)
         case _ where core.isCrowded && !core.isClaimed(connection):
             return queue(.problem(503, "too many clients are connected").with("Retry-After", "5"))
         case .later(let answer): suspend { respond in Task { respond(await answer(request)) } }
@@ -149,5 +153,14 @@ final class Exchange: Sendable {
                 }, list)
         }
         return headers
+    }
+}
+
+extension HTTPServer.Reply {
+    fileprivate var needsBody: Bool {
+        switch self {
+        case .prompt, .refusal: false
+        case .later, .direct: true
+        }
     }
 }

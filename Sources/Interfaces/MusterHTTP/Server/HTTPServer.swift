@@ -18,6 +18,8 @@ package final class HTTPServer: Sendable {
         /// Immediately with this response, even if there are too many connections for other
         /// requests.
         case prompt(HTTPResponse)
+        /// With this response, after the body was read and dropped. So the connection stays open.
+        case refusal(HTTPResponse)
         /// By a separate task, which receives the request with its body.
         case later(@Sendable (HTTPRequest) async -> HTTPResponse)
         /// By a function that runs on the thread of the server when the body is read. It must not block,
@@ -30,6 +32,7 @@ package final class HTTPServer: Sendable {
         {
             switch self {
             case .prompt(let response): .prompt(change(response, .zero))
+            case .refusal(let response): .refusal(change(response, .zero))
             case .later(let answer):
                 .later { request in
                     let begin = ContinuousClock.now
@@ -58,15 +61,16 @@ package final class HTTPServer: Sendable {
         _ settings: HTTPSettings, _ handler: @escaping Handler
     ) throws(HTTPServerError) {
         var settings = settings
-        settings.connectionsMax = max(
-            16, min(settings.connectionsMax, ListenSocket.raiseFileLimit() - 128))
         var credentials: CurrentCredentials?
         if let security = settings.security {
             credentials = CurrentCredentials(security, settings)
             if credentials == nil { throw Self.unusable }
         }
-        let core = ServerCore(settings, credentials, handler)
         let sockets = try ListenSocket.all(of: settings.address)
+        // The library has one limit for each address, and all clients may come to the same one.
+        let total = min(settings.connectionsMax, ListenSocket.raiseFileLimit() - 128)
+        settings.connectionsMax = max(16, total) / sockets.count
+        let core = ServerCore(settings, credentials, handler)
         // The library keeps the pointer to the core until it is stopped. This object keeps the core
         // alive.
         var options = muster_http_options()
@@ -75,8 +79,9 @@ package final class HTTPServer: Sendable {
         options.handle = ServerCore.handle
         options.completed = ServerCore.completed
         options.notify = ServerCore.notify
-        options.connections = UInt32(settings.connectionsMax / sockets.count)
-        options.idle_seconds = UInt32(HTTPSettings.idleTimeMax.components.seconds)
+        options.connections = UInt32(settings.connectionsMax)
+        options.idle_seconds = UInt32(
+            max(settings.idleTime, HTTPSettings.idleTimeDefault).components.seconds)
         options.memory = settings.connectionMemory
         let daemons = sockets.compactMap { socket in
             Self.start(socket.descriptor, options, settings.security).map(LibraryPointer.init)
@@ -131,12 +136,17 @@ package final class HTTPServer: Sendable {
     /// Then it answers the waiting requests and stops the server.
     package func run() async {
         var rounds = 0
+        core.credentials?.noteEnd(at: address)
+        defer { ServedCertificates.note(nil, at: address) }
         while !Task.isCancelled {
             // A cancellation ends the wait, and the condition of the loop sees it.
             try? await Task.sleep(for: .milliseconds(500))
             core.closeLateConnections(now: .now)
             rounds += 1
-            if rounds.isMultiple(of: 4) { core.credentials?.renew() }
+            if rounds.isMultiple(of: 4) {
+                core.credentials?.renew()
+                core.credentials?.noteEnd(at: address)
+            }
         }
         core.stop()
         let isStopped = Latch()

@@ -27,6 +27,8 @@ package struct HTTPSettings: Sendable {
     package var logger = Logger.silent
     /// The maximum number of open connections. Some of them are reserved for prompt responses.
     package var connectionsMax = 4096
+    /// Whether known clients claim their connections, so that all others may be closed to make room.
+    package var expectsClaims = false
 
     /// The maximum size of a request body, in bytes.
     package var bodyMax = 64 << 10
@@ -35,7 +37,9 @@ package struct HTTPSettings: Sendable {
     /// The time limit for sending a whole response to a client that has claimed its connection.
     static let responseTimeMax: Duration = .seconds(60)
     /// How long a connection may stay open between two requests.
-    static let idleTimeMax: Duration = .seconds(75)
+    package var idleTime = Self.idleTimeDefault
+    /// Longer than the minute after which most load balancers drop a connection themselves.
+    package static let idleTimeDefault: Duration = .seconds(75)
     /// The maximum size of the address in a request, and of all headers, in bytes.
     static let headMax = 16 << 10
     /// The memory of a connection, in bytes. A request that does not fit into it gets an error from

@@ -14,6 +14,7 @@ final class ServerCore: Sendable {
     private let state = Mutex(State())
     /// Held while a connection resumes, so that `stop` can wait for it.
     private let resuming = Mutex(())
+    private let lingering = LingeringClose()
 
     private struct State {
         var connections: [LibraryPointer: Connection] = [:]
@@ -51,6 +52,9 @@ final class ServerCore: Sendable {
         /// The client that has claimed it last.
         var owner: String?
         var peer: Peer?
+        let opened = ContinuousClock.now
+        /// Whether it was answered while the client may still be sending.
+        var hasUnreadInput = false
     }
 
     /// The other end of a connection.
@@ -104,7 +108,7 @@ final class ServerCore: Sendable {
         guard let context = context?.pointee, let core = ServerCore.core(closure), let connection
         else { return }
         core.setDeadline(
-            of: LibraryPointer(pointer: connection), in: HTTPSettings.idleTimeMax, isAsking: false)
+            of: LibraryPointer(pointer: connection), in: core.settings.idleTime, isAsking: false)
         Unmanaged<Exchange>.fromOpaque(context).release()
     }
 
@@ -119,10 +123,11 @@ final class ServerCore: Sendable {
                 deadline: .now + HTTPSettings.requestTimeMax, credentials: credentials)
             core.state.withLock { $0.connections[place] = entry }
         } else {
-            core.state.withLock { state in
+            let closed = core.state.withLock { state in
                 state.setOwner(of: place, to: nil)
-                state.connections[place] = nil
+                return state.connections.removeValue(forKey: place)
             }
+            if let closed, closed.hasUnreadInput { core.lingering.keepOpen(closed.descriptor) }
         }
     }
 
@@ -157,6 +162,10 @@ final class ServerCore: Sendable {
         }
     }
 
+    func noteUnreadInput(of connection: LibraryPointer) {
+        state.withLock { $0.connections[connection]?.hasUnreadInput = true }
+    }
+
     func isClaimed(_ connection: LibraryPointer) -> Bool {
         state.withLock { $0.connections[connection]?.owner != nil }
     }
@@ -189,10 +198,11 @@ final class ServerCore: Sendable {
         let isCrowded = isCrowded
         state.withLock { state in
             // Strangers that only hold connections make room for known clients.
-            let makesRoom = isCrowded && !state.owners.isEmpty
+            let makesRoom = isCrowded && settings.expectsClaims
             for (place, connection) in state.connections {
-                guard let deadline = connection.deadline,
-                    deadline < now || makesRoom && connection.owner == nil
+                let isStranger =
+                    connection.owner == nil && now - connection.opened > Self.timeToClaim
+                guard let deadline = connection.deadline, deadline < now || makesRoom && isStranger
                 else { continue }
                 state.connections[place]?.deadline = nil
                 if connection.isAsking, settings.security == nil {
@@ -205,6 +215,9 @@ final class ServerCore: Sendable {
             }
         }
     }
+
+    /// The time for a handshake and the headers of the first request, while connections are scarce.
+    private static let timeToClaim = Duration.seconds(1)
 
     private static let timeOut = Array(
         "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n".utf8)

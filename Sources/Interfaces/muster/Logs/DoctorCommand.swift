@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterHTTP
 import MusterJournal
 import MusterLog
 import MusterLogChoice
@@ -84,6 +85,7 @@ struct Checkup: ResultObject {
             try await call.withLog(for: call.flag("write") ? .publish : .read) { log in
                 if let holder = try await (log as? RemoteLog)?.holder() {
                     note("rights", .ok, "\(log.url) accepts the credential of the \(holder)")
+                    lookAtCertificate(of: log)
                     if holder.role.isOfCluster {
                         if let full = try await LogJudgement.Finding.fullDisk(of: log) {
                             note(full)
@@ -102,6 +104,15 @@ struct Checkup: ResultObject {
                 note(rest, .skipped, "the log cannot be used")
             }
         }
+    }
+
+    /// The certificate that this client gets may be that of a proxy.
+    private mutating func lookAtCertificate(of log: any EventLog) {
+        guard let left = (log as? RemoteLog)?.certificateLeft,
+            let warning = ServedCertificates.warning(
+                about: "the certificate of \(log.url)", secondsLeft: Int64(left))
+        else { return }
+        note("certificate", left > 0 ? .warning : .failed, warning)
     }
 
     private mutating func look(at log: any EventLog, since start: ContinuousClock.Instant) async {

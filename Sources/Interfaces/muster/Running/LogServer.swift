@@ -78,9 +78,12 @@ enum LogServer {
         }
     }
 
+    /// The warning if a certificate of this process ends soon; nil otherwise.
+    static var warningOfCertificate: String? { ServedCertificates.warning?.sentence }
+
     /// Client certificates need TLS at the manager's `--listen` too. It then has the same certificate.
     static func securityOfMonitoring(_ call: Invocation)
-        -> ((MusterHTTP.ListenAddress) throws -> HTTPSettings.Security)?
+        -> (@Sendable (MusterHTTP.ListenAddress) throws -> HTTPSettings.Security)?
     {
         if call.text(address.name) == nil || call.text("listen-authority") == nil { return nil }
         return { try folder(call).security(names: names(call, $0)) }

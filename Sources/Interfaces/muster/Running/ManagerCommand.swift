@@ -94,6 +94,7 @@ enum ManagerCommand {
         options.allowsShortRemovalDelay = call.flag("allow-short-removal-delay")
         options.version = call.program.version
         options.warning = try LogServer.warningOfNewJournal(call)
+        options.passingWarning = { LogServer.warningOfCertificate }
         return options
     }
 

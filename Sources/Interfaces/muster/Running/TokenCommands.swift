@@ -12,10 +12,10 @@ import MusterViews
 enum TokenCommands {
     static let command = Command(
         "token", "create, list and revoke the credentials for --serve-log",
-        commands: [create, list, revoke])
+        commands: [create, list, revoke, rotateKey])
 
     private static let grants = Command.Result.list(
-        "credentials", of: Grant.self, "the credentials, the oldest first", name: "id",
+        "credentials", of: CredentialRow.self, "the credentials, the oldest first", name: "id",
         empty: "no credentials")
 
     private static let create = Command(
@@ -51,6 +51,7 @@ enum TokenCommands {
             ?? Grant(holder, tokenHash: Grant.hash(of: token), created: now)
         try LogServer.using {
             let (url, fingerprint) = try folder.server()
+            let next = try folder.nextFingerprint()
             try folder.change { try add(grant, to: &$0) }
             var lines: [EscapedText] = [
                 "# Muster: the credential \(grant.id) of the \(holder.description)",
@@ -58,17 +59,23 @@ enum TokenCommands {
             ]
             lines +=
                 name == nil ? ["token: \(token)"] : ["certificate: client.pem", "key: client.key"]
-            if let fingerprint { lines.append("fingerprint: \(fingerprint)") }
+            if let fingerprint {
+                lines += [fingerprint, next].compactMap { $0 }.map { "fingerprint: \($0)" }
+            }
             try call.output.print(EscapedText.joined(lines, by: "\n"))
         }
         return .ok
     }
 
     private static let list = Command(
-        "list", "list the credentials", examples: [.init("token list", "list all credentials")],
+        "list", "list the credentials",
+        discussion:
+            "If the log can be read, the list marks the credentials of nodes that were removed.",
+        examples: [.init("token list", "list all credentials")],
         options: [LogServer.access], exitCodes: [.notFound, .notPermitted], result: grants
     ) { call in
-        try call.show(list: LogServer.using { try folder(call).grants() })
+        let all = try LogServer.using { try folder(call).grants() }
+        try call.show(list: await CredentialRow.rows(of: all, call))
         return .ok
     }
 
@@ -83,8 +90,41 @@ enum TokenCommands {
         result: grants
     ) { call in
         let word = call.argument("CREDENTIAL") ?? ""
-        try call.show(
-            list: LogServer.using { try folder(call).change { try take(word, from: &$0) } })
+        let revoked = try LogServer.using { try folder(call).change { try take(word, from: &$0) } }
+        try call.show(list: revoked.map { CredentialRow(grant: $0) })
+        return .ok
+    }
+
+    private static let rotateKey = Command(
+        "rotate-key", "change the server's own key without an outage",
+        discussion: """
+            The first call makes the next key, and prints a line with its fingerprint. Add that \
+            line to every credential file. Then --finish lets the server use the key. Neither the \
+            server nor its clients need a restart.
+            """,
+        examples: [
+            .init("token rotate-key", "make the next key, and print its fingerprint"),
+            .init("token rotate-key --finish", "use that key, and delete the present one"),
+        ],
+        options: [
+            CommandOption(flag: "finish", summary: "use the next key from now on"),
+            LogServer.access,
+        ], exitCodes: [.notFound, .conflict, .notPermitted]
+    ) { call in
+        let folder = try folder(call)
+        guard try LogServer.using({ try folder.server().fingerprint }) != nil else {
+            throw CommandError(
+                .conflict, "the server does not use a key of its own",
+                advice: "replace the files of --listen-certificate and --listen-key instead")
+        }
+        let fingerprint = try LogServer.using {
+            try call.flag("finish") ? folder.useNextKey() : folder.prepareNextKey()
+        }
+        guard let fingerprint else {
+            throw CommandError(
+                .notFound, "there is no next key", advice: "run `muster token rotate-key` first")
+        }
+        try call.output.print("fingerprint: \(fingerprint)")
         return .ok
     }
 
@@ -156,17 +196,4 @@ enum TokenCommands {
         all.removeAll(where: found.contains)
         return found
     }
-}
-
-extension Grant: ResultObject {
-    static let form = ResultForm<Grant>([
-        .init("id", "the id, as the journal names it") { $0.id },
-        .init("role", "node, observer, reader or operator") { $0.holder.role.rawValue },
-        .init("name", "the name of its holder") { $0.holder.name.text },
-        .init("cluster", "the cluster of a node or an observer") { $0.holder.cluster },
-        .init("certificate", "the common name of its certificate; absent for a token") {
-            $0.certificateName
-        },
-        .init("created", "when it was created") { $0.created },
-    ])
 }

@@ -13,7 +13,11 @@ final class Connections: Sendable {
         var orders: [Transfer.Order] = []
         var cancelled: [UInt64] = []
         var isClosed = false
+        var certificateLeft: Int?
     }
+
+    /// For how many seconds the certificate of the last answer was still valid; nil before the first.
+    var certificateLeft: Int? { state.withLock { $0.certificateLeft } }
 
     private static let abandoned = Transfer.Outcome.failed("the request was ended", wasSent: true)
 
@@ -57,8 +61,9 @@ final class Connections: Sendable {
         await ended.wait()
     }
 
-    private func run(_ credential: Credential) {
+    private func run(_ first: Credential) {
         let running = Running()
+        var credential = first
         while true {
             let news = state.withLock { state in
                 defer { (state.orders, state.cancelled) = ([], []) }
@@ -67,7 +72,12 @@ final class Connections: Sendable {
             for order in news.orders { running.begin(order, credential) }
             running.end(with: Self.abandoned) { news.isClosed || news.cancelled.contains($0.id) }
             if news.isClosed { return }
-            running.proceed(until: bell)
+            running.proceed(until: bell) { transfer, code in
+                if code == CURLE_SSL_PINNEDPUBKEYNOTMATCH { credential.readFingerprintsAgain() }
+                if let left = transfer.certificateLeft {
+                    state.withLock { $0.certificateLeft = left }
+                }
+            }
         }
     }
 }
@@ -95,13 +105,16 @@ private final class Running {
     }
 
     /// Sends and receives what it can, and then waits for a connection or the bell.
-    func proceed(until bell: WakePipe) {
+    ///
+    /// - Parameter willEnd: gets each request that libcurl has ended, before its completion is called.
+    func proceed(until bell: WakePipe, willEnd: (Transfer, CURLcode) -> Void) {
         var count: Int32 = 0
         curl_multi_perform(handle, &count)
         while let message = curl_multi_info_read(handle, &count)?.pointee {
             guard let done = transfers.first(where: { $0.handle == message.easy_handle }) else {
                 continue
             }
+            willEnd(done, message.data.result)
             end(with: done.outcome(message.data.result)) { $0.id == done.order.id }
             // A reader that waits at a silent server would miss its commands for much longer.
             if message.data.result == CURLE_OPERATION_TIMEDOUT {

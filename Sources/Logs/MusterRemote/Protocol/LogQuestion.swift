@@ -28,8 +28,8 @@ package struct LogQuestion: Sendable {
     /// The most records of one request, and its largest body.
     package static let recordsMax = 256
     package static let bytesMax = 1 << 20
-    /// The longest wait. Proxies end a request after a minute or less.
-    package static let waitMax = Duration.seconds(20)
+    /// The longest wait. Some proxies end a request after 15 seconds.
+    package static let waitMax = Duration.seconds(10)
 }
 
 extension LogQuestion: WireObject {

@@ -104,7 +104,10 @@ extension Manager {
         if let warning { logger.warning(warning) }
         let session = ManagerSession(
             of: self, reader,
-            ManagerPresence(log, identity, group: options.group, warning: warning),
+            ManagerPresence(log, identity, group: options.group) {
+                [passing = options.passingWarning] in
+                [warning, passing()].compactMap { $0 }.joined(separator: "; ")
+            },
             shares: Int32(clamping: projection.reader.header?.partitions ?? 1))
         request.observe { [leaving = session.leaving] _ in leaving.open() }
         if request.cause == nil { options.onReady() }

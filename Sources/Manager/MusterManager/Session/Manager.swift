@@ -74,6 +74,8 @@ package struct ManagerOptions: Sendable {
     /// Gets the identity of the journal when it has been read, and returns a warning that only this process
     /// can know; nil if it has none.
     package var warning: @Sendable (Identifier) -> String? = { _ in nil }
+    /// Returns such a warning that may come and go. It is asked twice a second.
+    package var passingWarning: @Sendable () -> String? = { nil }
     /// Gets the live projection whenever `onTurn` is called.
     package var onProjection: (@Sendable (borrowing JournalReader) -> Void)?
 

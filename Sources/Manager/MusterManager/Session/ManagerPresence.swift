@@ -11,18 +11,23 @@ import Synchronization
 final class ManagerPresence: Sendable {
     private let log: any EventLog
     private let record: Mutex<ManagerRecord>
+    private let warning: @Sendable () -> String
 
     /// The interval while nothing changes.
     private static let interval: Duration = .seconds(10)
     /// How long the record of a manager that died is kept.
     private static let restMax: Duration = .seconds(60 * 60)
 
-    init(_ log: any EventLog, _ identity: ManagerIdentity, group: String, warning: String?) {
+    /// - Parameter warning: returns what only this process can know; empty if there is nothing.
+    init(
+        _ log: any EventLog, _ identity: ManagerIdentity, group: String,
+        warning: @escaping @Sendable () -> String
+    ) {
         self.log = log
-        var first = ManagerRecord(
+        self.warning = warning
+        let first = ManagerRecord(
             manager: identity.id, version: identity.version, host: SystemName.host,
             group: group, started: Self.now, interval: Self.interval, partitions: [])
-        first.warning = warning ?? ""
         record = Mutex(first)
     }
 
@@ -37,7 +42,8 @@ final class ManagerPresence: Sendable {
     func run() async {
         var said: (record: ManagerRecord, at: ContinuousClock.Instant)?
         while !Task.isCancelled {
-            let new = record.withLock { $0 }
+            var new = record.withLock { $0 }
+            new.warning = warning()
             if said.map({ $0.record != new || .now - $0.at >= Self.interval }) ?? true {
                 let isFirst = said == nil
                 await append(NewRecord(new.outgoing(), 0))

@@ -79,6 +79,19 @@ static inline struct muster_curl_result muster_curl_outcome(CURL *handle, CURLco
     return result;
 }
 
+// For how many seconds the certificate of the server is still valid. It is known only in a callback of a request.
+// Returns 0 if it is not known.
+static inline int muster_curl_certificate_left(CURL *handle, long *left) {
+    struct curl_tlssessioninfo *info = NULL;
+    if (curl_easy_getinfo(handle, CURLINFO_TLS_SSL_PTR, &info) != CURLE_OK || info == NULL) return 0;
+    if (info->backend != CURLSSLBACKEND_OPENSSL || info->internals == NULL) return 0;
+    X509 *certificate = SSL_get0_peer_certificate((SSL *)info->internals);
+    int days = 0, seconds = 0;
+    if (certificate == NULL || ASN1_TIME_diff(&days, &seconds, NULL, X509_get0_notAfter(certificate)) != 1) return 0;
+    *left = days * 86400L + seconds;
+    return 1;
+}
+
 // Runs the request. `take` also gets the headers of the response, with `head`.
 static inline struct muster_curl_result muster_curl_perform(
     CURL *handle, struct curl_slist *headers, curl_write_callback take, void *head, void *body, void *reason) {

@@ -1,0 +1,57 @@
+internal import CLibmicrohttpd
+internal import Glibc
+internal import Synchronization
+
+/// When the certificates expire with which this process serves HTTPS.
+package enum ServedCertificates {
+    private static let known = Mutex<[String: Int64]>([:])
+
+    /// From how many days before the end people are warned.
+    package static let warningDays = 21
+
+    /// The end in seconds since 1970, for each address that has a certificate with an end.
+    package static var ends: [(address: String, end: Int64)] {
+        known.withLock { $0 }.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+    }
+
+    /// What a person has to know about the certificate that ends first; nil if none ends soon.
+    package static var warning: (sentence: String, hasExpired: Bool)? {
+        guard let (address, end) = ends.min(by: { $0.end < $1.end }) else { return nil }
+        let left = end - Int64(time(nil))
+        return warning(about: "the certificate of \(address)", secondsLeft: left).map {
+            ($0, left <= 0)
+        }
+    }
+
+    /// The sentence about a certificate; nil if it does not end soon.
+    package static func warning(about name: String, secondsLeft: Int64) -> String? {
+        let days = secondsLeft / 86_400
+        if days >= warningDays { return nil }
+        let state =
+            switch days {
+            case _ where secondsLeft <= 0: "has expired"
+            case 0: "expires within a day"
+            case 1: "expires in 1 day"
+            default: "expires in \(days) days"
+            }
+        return "\(name) \(state); renew it, and the server uses the new files without a restart"
+    }
+
+    static func note(_ end: Int64?, at address: ListenAddress) {
+        known.withLock { $0["\(address)"] = end }
+    }
+
+    /// The end of the first certificate in a PEM text; nil if it has none.
+    static func end(of text: [UInt8]) -> Int64? {
+        var read: gnutls_x509_crt_t?
+        guard gnutls_x509_crt_init(&read) == 0 else { return nil }
+        defer { gnutls_x509_crt_deinit(read) }
+        guard
+            Credentials.withText(text, { gnutls_x509_crt_import(read, $0, GNUTLS_X509_FMT_PEM) })
+                == 0
+        else { return nil }
+        let end = Int64(gnutls_x509_crt_get_expiration_time(read))
+        // RFC 5280 writes the year 9999 for a certificate without an end.
+        return end < 0 || end >= 253_370_764_800 ? nil : end
+    }
+}
