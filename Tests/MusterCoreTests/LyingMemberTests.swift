@@ -76,9 +76,59 @@ struct LyingMemberTests {
     ) {
         scene.reportDeletion(by: liar)
         #expect(scene.known != nil)
-        scene.pass(seconds: 6, isTrue ? [:] : Scene.truth)
+        scene.pass(seconds: 11, isTrue ? [:] : Scene.truth)
         scene.wake()
         #expect((scene.known == nil) == isTrue)
+    }
+
+    @Test mutating func `the report of the leader alone outweighs a follower's deletion`() {
+        var named = Scene.view()
+        named.leader = leader
+        scene.pass(seconds: 15, [leader: named, liar: Scene.following(nil)])
+        scene.reportDeletion(by: liar)
+        #expect(scene.known != nil)
+    }
+
+    @Test mutating func `a leader's heartbeats take back a member that a fact has invented`() {
+        let invented = Scene.voters + [NodeID(unchecked: "y")]
+        scene.report(Scene.view(version: 2, of: invented), by: leader)
+        #expect(scene.known?.voters == invented)
+        scene.pass(seconds: 15, truth(but: leader, says: Scene.view(version: 3)))
+        #expect(isTrue && scene.commands == [])
+    }
+
+    @Test mutating func `an overruled leader counts again in its next term`() {
+        scene.report(Scene.view(term: 1000), by: leader)
+        scene.pass(seconds: 11)
+        scene.state.nodes.update(leader) { $0.overruledIn = [Scene.group] }
+        let follower = Scene.following(leader, term: 2)
+        scene.pass(seconds: 5, [leader: Scene.view(term: 2), liar: follower, victim: follower])
+        #expect(scene.state.nodes[leader]?.overruledIn == [])
+    }
+
+    @Test mutating func `one view overrules a node once, also if the node is right again at once`()
+    {
+        let lie = Scene.following(leader, term: 1000)
+        scene.pass(seconds: 15, truth(but: liar, says: lie))
+        for _ in 0..<15 {
+            scene.pass(seconds: 1)
+            scene.report(lie, by: liar, isFact: false)
+        }
+        scene.pass(seconds: 15)
+        #expect(isTrue && scene.obstacle == nil && scene.events.count < 60)
+    }
+
+    @Test mutating func `a new reader does not believe a claim that was overruled`() {
+        let said = scene.state.at
+        let lie = Scene.following(nil, term: 1000)
+        scene.report(lie, by: liar, isFact: false)
+        scene.pass(seconds: 20)
+        var evidence = Evidence()
+        let report = GroupsReport(observer: VotingGroup.identity(liar), groups: [lie])
+        let place = Position(TopicPartition(.heartbeats, 0), Offset(1))
+        let heard = Evidence.Heard(position: place, appended: said)
+        scene.state.hear(report, heard, said: said, isFact: false, into: &evidence)
+        #expect(evidence.groups[Scene.group]?.termMax == Term(0))
     }
 
     @Test mutating func `another incarnation from a follower does not replace the group`() {
@@ -126,6 +176,17 @@ struct LyingMemberTests {
         #expect(scene.known?.voters == [leader, liar])
         scene.pass(seconds: 20)
         #expect(isTrue && scene.commands == [] && scene.obstacle == nil)
+        #expect(scene.state.tombstones.isEmpty && scene.state.nodes[victim]?.refused == nil)
+    }
+
+    @Test
+    mutating func `a member that the leader leaves out is not stopped while a majority lacks`() {
+        var without = Scene.view(version: 9, of: [leader, liar])
+        scene.report(without, by: leader)
+        without.view?.members[1].contactAge = .seconds(60)
+        let searching = Scene.following(nil)
+        scene.pass(seconds: 40, [leader: without, liar: searching, victim: searching])
+        #expect(scene.state.membership(of: victim) == .removed && scene.commands == [])
     }
 
     @Test

@@ -17,7 +17,8 @@ extension Sample {
         match.ownWord = LogIndex(88)
         return [
             .group(.majorityPrevailed(group, leader: n1, overruled: n3)),
-            .group(.overrulingEnded(group, n3)), .node(.problemsChanged(n1, [problem])),
+            .group(.overrulingEnded(group, n3)), .group(.removalWithdrawn(group, n3)),
+            .node(.problemsChanged(n1, [problem])),
             .node(.matchNoted(n1, store: identity.store, matches: [match])),
             .command(.addressAsked(updateAddress, asking)),
             .command(.addressSettled(n1, .attemptsUsedUp(n1, 1, "updateAddress"))),
@@ -48,6 +49,7 @@ extension Sample {
         correction.outstanding = Outstanding(id: id, command: updateAddress, issued: moment)
         (correction.requests, correction.failures) = ([asking], 2)
         state.nodes.update(n1) { ($0.addressCorrection, $0.overruledIn) = (correction, [group]) }
+        state.nodes.update(n1) { $0.overruledUntil = correction.since }
         state.nodes.update(n1) { $0.wasInDeletedGroup = true }
         return state
     }()

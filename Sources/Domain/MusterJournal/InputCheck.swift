@@ -210,7 +210,7 @@ struct InputCheck {
         let answer = state.answer(
             to: input, evidence: Evidence(), at: max(state.at, pending.appended))
         if case .request = input.content { return (answer.events, true) }
-        return (answer.events, answer.read == nil)
+        return (answer.events, answer.read == nil && !answer.events.mayBeDeferred)
     }
 
     private mutating func compare(_ pending: Pending, with answer: Answer) {

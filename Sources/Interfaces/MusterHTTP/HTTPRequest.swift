@@ -24,6 +24,8 @@ package struct HTTPRequest: Sendable {
     package var peer = ""
     /// The common name of the client's certificate; nil if it has none that the server trusts.
     package var certificateName: String?
+    /// Whether the client's certificate does not count because its time is over.
+    package var hasExpiredCertificate = false
     /// Says whose the connection is, and returns how many connections this client has. Call it only
     /// while the request is being answered.
     package var claim: @Sendable (_ owner: String) -> Int = { _ in 1 }

@@ -84,9 +84,7 @@ package struct Credential: Sendable {
             fingerprints.append(value)
             let hash = value.hasPrefix("sha256//") ? Base64.bytes(of: "\(value.dropFirst(8))") : nil
             return hash?.count == 32 ? nil : "a fingerprint that is not sha256// and 44 characters"
-        case "proxy":
-            proxy = value
-            return value.hasPrefix("http://") ? nil : "a proxy that is not http://HOST:PORT"
+        case "proxy": return take(proxy: value)
         case "authority": authority = path
         case "certificate": certificate = path
         case "key": key = path
@@ -94,6 +92,18 @@ package struct Credential: Sendable {
         default: return "none of token, fingerprint, authority, certificate, key and proxy"
         }
         return access(path, R_OK) == 0 ? nil : "a file that cannot be read"
+    }
+
+    /// libcurl would repeat a URL that it cannot read, and so its password.
+    private mutating func take(proxy url: String) -> String? {
+        proxy = url
+        let scheme = "http://"
+        guard url.hasPrefix(scheme) else { return "a proxy that is not http://HOST:PORT" }
+        let rest = url.dropFirst(scheme.count)
+        let login = rest[..<(rest.lastIndex(of: "@") ?? rest.startIndex)]
+        return login.contains { "@/#? ".contains($0) }
+            ? "a proxy whose login has one of @ / # ? or a space; write them as %40 %2F %23 %3F %20"
+            : nil
     }
 
     private mutating func take(token value: String) -> String? {

@@ -8,6 +8,8 @@ import Synchronization
 final class LogServers: Sendable {
     let url: String
     private let servers: [String]
+    /// The path of the client's certificate; nil if it has a token.
+    let ownCertificate: String?
     private let connections: Connections
     private let state: Mutex<State>
 
@@ -32,7 +34,9 @@ final class LogServers: Sendable {
         self.url = url
         servers = try Self.servers(of: url)
         state = Mutex(State(current: servers.indices.randomElement() ?? 0))
-        connections = Connections(try credential())
+        let credential = try credential()
+        ownCertificate = credential.certificate
+        connections = Connections(credential)
     }
 
     /// Reads `https://HOST[:PORT][/PATH]`, or several with commas between them.

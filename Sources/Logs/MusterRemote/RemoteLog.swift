@@ -31,6 +31,9 @@ package final class RemoteLog: EventLog {
     /// For how many seconds the certificate of the last answer was still valid; nil before the first.
     package var certificateLeft: Int? { servers.certificateLeft }
 
+    /// The path of the client's certificate; nil if it has a token.
+    package var ownCertificate: String? { servers.ownCertificate }
+
     /// Who the server takes this client for.
     package func holder() async throws(LogError) -> Holder? { try await ask(.facts).holder }
 

@@ -41,14 +41,14 @@ class FrontCase(unittest.TestCase):
 
 
 class CertificateTests(FrontCase):
-    def issue(self, days: int) -> None:
-        """Replaces the certificate of the server with one that ends in so many days. The key stays."""
+    def issue(self, days: int, name: str = "server") -> None:
+        """Replaces a certificate with one that ends in so many days. The key stays."""
         folder = self.log.folder
-        request = subprocess.check_output(["openssl", "req", "-new", "-key", "server.key", "-subj", "/CN=server"], cwd=folder)
+        request = subprocess.check_output(["openssl", "req", "-new", "-key", f"{name}.key", "-subj", f"/CN={name}"], cwd=folder)
         (folder / "names").write_text("subjectAltName=IP:127.0.0.1\n")
         subprocess.run(["openssl", "x509", "-req", "-CA", "authority.pem", "-CAkey", "authority.key", "-days", str(days), "-extfile", "names",
                         "-out", "new.pem"], input=request, cwd=folder, check=True, capture_output=True)
-        (folder / "new.pem").rename(folder / "server.pem")
+        (folder / "new.pem").rename(folder / f"{name}.pem")
 
     def get(self, path: str, by: pathlib.Path | None = None) -> tuple[int, str]:
         """Asks as a probe does, which does not check the certificate."""
@@ -88,6 +88,16 @@ class CertificateTests(FrontCase):
         self.issue(90)
         wait_for("the server is ready again", lambda: self.get("/readyz")[0] == 200)
         self.log.muster("doctor", by=node)
+
+    def test_the_end_of_a_client_certificate_is_announced_and_named(self) -> None:
+        self.log.certificate("authority", "-days", 400)
+        self.begin("--listen-authority", "authority.pem")
+        node = self.file(self.log.credential("node", "n1", "--certificate-name", "client").read_text())
+        self.log.certificate("client")
+        self.issue(15, "client")
+        self.assertRegex(self.log.muster("doctor", by=node).stdout, r"credential +warning .*expires in 14 days")
+        self.issue(-1, "client")
+        self.assertIn("the client's certificate has expired", self.log.muster("doctor", by=node, code=7).stdout)
 
     def test_the_key_changes_as_in_the_guide_while_an_agent_runs(self) -> None:
         old = self.begin()
@@ -153,6 +163,10 @@ class ProxyTests(FrontCase):
         said = self.log.muster("clusters", by=away, code=4).stderr
         self.assertIn("the proxy of the credential cannot be reached", said)
         self.assertNotIn("secret", said)
+        for wrong, code in (("ann:se/secret@127.0.0.1:1", 7), ("ann:secret@127.0.0.1:port", 4)):
+            refused = self.log.muster("clusters", by=self.file(f"{reader.read_text()}proxy: http://{wrong}\n"), code=code)
+            self.assertIn("proxy", refused.stderr)
+            self.assertNotIn("secret", refused.stderr)
 
     def test_an_idle_read_is_answered_whatever_wait_an_earlier_client_asks_for(self) -> None:
         """Envoy ends a request after 15 seconds. The read that asks for more ends with one that asks for 14."""

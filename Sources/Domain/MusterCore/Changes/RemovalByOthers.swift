@@ -29,10 +29,17 @@ struct RemovalByOthers {
         if let group = decider.groups.keys.first(where: takesPart) {
             return decider.wait(for: .removalContradicted(in: group, node), since: removed)
         }
-        // A server that has no leader for a moment looks like a removed one, and so does one that has just started.
+        // A group without a majority may need this server, and gains nothing by its stop.
+        if let doubt = known.groups.lazy.map(\.group).compactMap(doubt).first {
+            return decider.wait(for: doubt, since: removed)
+        }
+        // A server that has no leader for a moment looks like a removed one, and so does one that has just returned.
         // A group that was said to be deleted may be reported again.
-        let heard = (hasReported ? removed : max(known.started, removed)) + decider.limits.lease
-        let deletion = breaks.last { $0.at > removed }.map { $0.at + ClusterState.reportDelayMax }
+        let isBackSince = max(known.started, known.livenessSince, removed)
+        let heard = (hasReported ? removed : isBackSince) + decider.limits.lease
+        let deletion = breaks.last { $0.at > removed }.map {
+            $0.at + ClusterState.reportDelayMax + decider.limits.lease * 2
+        }
         let end = max(heard, deletion ?? heard)
         if decider.hasCome(end) { return nil }
         return Wait(
@@ -46,10 +53,17 @@ struct RemovalByOthers {
         }
     }
 
+    /// Why the group may not work without the node; nil if nothing speaks for that.
+    private func doubt(about group: GroupID) -> Refusal? {
+        let context = GroupContext(decider, group, mover: nil)
+        if let version = context.register.disputed { return .disputed(in: group, "\(version)") }
+        return context.condition == .lost ? context.quorumLost ?? context.noLeader : nil
+    }
+
     private func takesPart(in group: GroupID) -> Bool {
         switch GroupContext(decider, group, mover: nil).ownState(node) {
         case .follower: true
-        case .leader: MemberPoll(decider, group).hasAnyFollower(of: node)
+        case .leader: MemberPoll(decider, group).isNamedAsLeader(node)
         case .learner, .candidate, .stopped, nil: false
         }
     }

@@ -88,7 +88,8 @@ extension ClusterState {
             new.conflictStart = old.conflictStart
             new.regressed = old.regressed
             new.notes = old.notes
-            (new.strays, new.overruledIn) = (old.strays, old.overruledIn)
+            new.strays = old.strays
+            (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
             new.problems = old.problems
             new.space = old.space
             new.failedCopies = old.failedCopies?.afterStart(at: at)
@@ -142,8 +143,18 @@ extension ClusterState {
         case .majorityPrevailed(let group, _, let overruled):
             if let overruled { nodes.update(overruled) { $0.overruledIn.append(group) } }
         case .overrulingEnded(let group, let node):
-            nodes.update(node) { $0.overruledIn.removeAll { $0 == group } }
+            nodes.update(node) { [at] known in
+                known.overruledIn.removeAll { $0 == group }
+                known.overruledUntil = at
+            }
+        case .removalWithdrawn(_, let node): unbury(node)
         }
+    }
+
+    private mutating func unbury(_ node: NodeID) {
+        guard let store = nodes[node]?.identity.store else { return }
+        tombstones[store] = nil
+        nodes.update(node) { if $0.refused?.code == .tombstoned { $0.refused = nil } }
     }
 
     /// Rule 2.6: a learner that existed before Muster stays a learner.

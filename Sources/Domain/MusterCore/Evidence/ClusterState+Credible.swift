@@ -123,7 +123,7 @@ extension ClusterState {
                 return leads && entry.term >= known.term ? .stray : .hearsay
             }
             guard isAnotherLeader || entry.term > known.term else { return .counts }
-            if speaker.overruledIn.contains(entry.group) { return .overruled }
+            if speaker.isOverruled(in: entry.group, at: said) { return .overruled }
             // A stray server may request votes forever, each time in a later term.
             let isApart =
                 entry.term > known.term && entry.state != .follower

@@ -77,7 +77,7 @@ extension ClusterState {
 
     /// Whether the state has something else than a confirmed view.
     ///
-    /// - Parameter isDeferred: whether later members and settings count, too. Otherwise their fact is on its way.
+    /// - Parameter isDeferred: whether disks and settings count, too. Otherwise their fact is on its way.
     private func differs(
         _ entry: borrowing GroupReport, by observer: NodeIdentity, _ isDeferred: Bool,
         _ next: inout Int
@@ -90,7 +90,7 @@ extension ClusterState {
                 return isUnvouched(entry, by: observer)
             }
             if known.leader != observer.node || known.term != entry.term { return true }
-            if view.version < old.version { return true }
+            if view.version < old.version || !old.hasSeats(of: view) { return true }
             return isDeferred
                 && (!old.agrees(with: view.members.map(\.member)) || old.pending != view.pending
                     || entry.incarnation ?? known.incarnation != known.incarnation
@@ -106,5 +106,15 @@ extension ClusterState {
     private func isFromBeforeBreak(of group: GroupID, _ said: Timestamp?) -> Bool {
         guard let said else { return false }
         return breaks.contains { $0.group == group && said <= $0.at }
+    }
+}
+
+extension GroupState.Configuration {
+    /// Whether the view has the same nodes in the same roles. Every heartbeat asks this, so it makes no list.
+    fileprivate func hasSeats(of view: borrowing LeaderView) -> Bool {
+        view.members.count == members.count
+            && view.members.allSatisfy { seen in
+                members.contains { $0.node == seen.member.node && $0.role == seen.member.role }
+            }
     }
 }

@@ -9,6 +9,14 @@ struct Speaker {
     let mayBringGroups: Bool
     /// The groups in which a majority has contradicted it.
     let overruledIn: [GroupID]
+    /// The end of its last overruling; nil if there was none.
+    let overruledUntil: Timestamp?
+
+    /// Whether its claim of that moment to another leadership is without effect. A new reader of the log hears
+    /// old claims again.
+    func isOverruled(in group: GroupID, at said: Timestamp) -> Bool {
+        overruledIn.contains(group) || overruledUntil.map { said < $0 } == true
+    }
 }
 
 extension ClusterState {
@@ -18,7 +26,8 @@ extension ClusterState {
         return Speaker(
             identity: identity, belongsToCluster: belongs,
             mayBringGroups: belongs || isAdmittedByPolicy(identity),
-            overruledIn: nodes.look(node) { $0.overruledIn } ?? [])
+            overruledIn: nodes.look(node) { $0.overruledIn } ?? [],
+            overruledUntil: nodes.look(node) { $0.overruledUntil } ?? nil)
     }
 
     /// Whether anything but its own word connects the node with the cluster. While a cluster has no

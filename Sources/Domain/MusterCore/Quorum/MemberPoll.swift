@@ -45,6 +45,20 @@ struct MemberPoll {
             }
     }
 
+    /// Whether the group may still exist, although that member has said at the poll's moment that it is deleted.
+    ///
+    /// A leader's word needs a majority against it. That of another member needs only the leader, which gets a
+    /// lease to speak.
+    func doubtsDeletion(by node: NodeID) -> Bool {
+        if leader(beside: node) != nil { return true }
+        guard let leader = voters.first(where: { $0.node == decider.groups[group]?.leader }),
+            leader.node != node
+        else { return false }
+        if let own = ownReport(of: leader) { return own.state == .leader }
+        return decider.nodes[leader.node]?.liveness != .down
+            && decider.now - (moment ?? decider.now) < decider.limits.lease
+    }
+
     /// Whether a majority follows that leader in that term.
     func hasMajority(for leader: NodeID, in term: Term) -> Bool {
         let voters = voters
@@ -62,6 +76,13 @@ struct MemberPoll {
         return members.contains { $0.node != node && allegiance(of: $0)?.leader == node }
     }
 
+    /// Whether another voter follows the node in a term after that one.
+    func hasFollower(of node: NodeID, after term: Term) -> Bool {
+        voters.filter { $0.node != node }.compactMap(allegiance).contains {
+            $0.leader == node && $0.term > term
+        }
+    }
+
     /// Whether a voter that the stray view leaves out still follows its node. Then it is no forced recovery.
     func followsDespite(_ stray: Stray, of node: NodeID) -> Bool {
         voters.contains { voter in
@@ -71,9 +92,13 @@ struct MemberPoll {
     }
 
     /// Whether any node names that one as its leader, also for one that was removed.
-    func hasAnyFollower(of node: NodeID) -> Bool {
-        decider.nodes.keys.contains {
-            $0 != node && allegiance(of: Member(node: $0, store: nil, role: .voter))?.leader == node
+    ///
+    /// A leader names itself only when a majority has just confirmed it. That counts unless it leads other voters.
+    func isNamedAsLeader(_ node: NodeID) -> Bool {
+        let stray = decider.cluster.stray(node, in: group)?.configuration.members
+        let isApart = stray.flatMap { decider.groups[group]?.configuration?.isAbandoned(by: $0) }
+        return decider.nodes.keys.filter { $0 != node || isApart != true }.contains {
+            allegiance(of: Member(node: $0, store: nil, role: .voter))?.leader == node
         }
     }
 

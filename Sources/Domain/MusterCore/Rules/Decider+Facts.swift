@@ -41,11 +41,9 @@ extension Decider {
         }
     }
 
-    /// Rule 2.11: while a majority follows another node, the deletion stays in the evidence.
-    ///
-    /// - Parameter said: nil: now.
+    /// Rule 2.11: while the other members may contradict it, the deletion stays in the evidence.
     func decideDeletion(
-        of group: GroupID, _ stated: GroupIncarnation?, by identity: NodeIdentity, said: Timestamp?
+        of group: GroupID, _ stated: GroupIncarnation?, by identity: NodeIdentity, said: Timestamp
     ) -> [Event] {
         guard current(identity) != nil, let known = groups[group],
             stated ?? known.incarnation == known.incarnation ?? stated
@@ -54,8 +52,7 @@ extension Decider {
         let isMember =
             known.configuration == nil
             ? cluster.isMember(identity.node) : cluster.isMember(identity, of: group)
-        guard isMember, MemberPoll(self, group, at: said).leader(beside: identity.node) == nil
-        else {
+        guard isMember, !MemberPoll(self, group, at: said).doubtsDeletion(by: identity.node) else {
             return []
         }
         return end(of: group, by: .deleted(group))

@@ -187,6 +187,9 @@ extension Decider {
                     changed: changed.map(\.node)))
         ]
         if cluster.isPlaced { return events }
+        events += appeared.filter(wasOnlyReportedAsRemoved).map {
+            .group(.removalWithdrawn(group, $0.node))
+        }
         // The wanted number of voters follows changes that were made by hand.
         let voters = new.filter { $0.role == .voter }.map(\.node)
         let staying = UInt32(cluster.stayingVoters(voters, of: group))
@@ -200,6 +203,14 @@ extension Decider {
             events.append(.group(.desiredChanged(group, lasting)))
         }
         return events
+    }
+
+    /// Whether the member's disk counts as removed by the word of a leader, and its server was not stopped for that.
+    private func wasOnlyReportedAsRemoved(_ member: Member) -> Bool {
+        guard let store = nodes[member.node]?.identity.store, member.store == store,
+            let tombstone = tombstones[store], changes[member.node] == nil
+        else { return false }
+        return tombstone.reason == .external && !tombstone.stopped
     }
 
     /// Whether Muster caused the change of a member. With another disk it is another member: one

@@ -5,12 +5,13 @@ internal import MusterModel
 /// | the view | the members | result |
 /// |---|---|---|
 /// | was deferred | do not contradict it any more, or one of them follows its node | it is recorded |
-/// | stands for the deletion of its group | no majority follows a leader any more | the group ends |
+/// | stands for the deletion of its group | do not report the group any more | the group ends |
+/// | comes from the known leader, and has other members | | it is recorded, although no fact has come |
 /// | has a lower term or version than was reported | a majority follows it | it prevails |
 /// | any | a majority follows another leader | its node is overruled |
 /// | comes from outside of the configuration | | it is recorded as stray |
 ///
-/// The last three rows need a view that has lasted for a lease. Reports that are merely late have ended by then.
+/// The last four rows need a view that has lasted for a lease. Reports that are merely late have ended by then.
 ///
 /// For example, n1 leads in term 5, and the agent of n2 reports term 1000. The views of n1 stop counting at
 /// once, because a later term may be true. n1 and n3 go on reporting term 5, so n2 is overruled a lease later.
@@ -33,7 +34,11 @@ struct Dissent {
 
     private func isOver(for node: NodeID, in group: GroupID) -> Bool {
         guard let known = decider.groups[group], known.has(node) else { return true }
-        if known.leader != node, MemberPoll(decider, group).hasFollower(of: node) { return true }
+        let poll = MemberPoll(decider, group)
+        let isElected =
+            known.leader == node
+            ? poll.hasFollower(of: node, after: known.term) : poll.hasFollower(of: node)
+        if isElected { return true }
         // Its later term has to leave the evidence first.
         let seen = decider.evidence.group(group)
         return seen.termMax <= known.term
@@ -52,16 +57,15 @@ struct Dissent {
         if view.isDeletion {
             decider.wake(at: decider.now + decider.limits.observationInterval)
             return decider.decideDeletion(
-                of: view.report.group, view.report.incarnation, by: view.observer, said: nil)
+                of: view.report.group, view.report.incarnation, by: view.observer, said: view.since)
         }
-        if view.isDeferred {
+        let hasLasted = view.heard - view.since > lease
+        if view.isDeferred || hasLasted && isOfKnownLeader(view) {
             let report = GroupsReport(observer: view.observer, groups: [view.report])
             let recorded = decider.decideReport(report, said: view.heard)
             if !recorded.isEmpty { return recorded }
         }
-        guard view.heard - view.since > lease, let known = decider.groups[view.report.group] else {
-            return []
-        }
+        guard hasLasted, let known = decider.groups[view.report.group] else { return [] }
         var next = 0
         let speaker = cluster.speaker(view.observer)
         switch cluster.standing(of: view.report, by: speaker, view.heard, next: &next) {
@@ -72,14 +76,18 @@ struct Dissent {
         }
     }
 
+    private func isOfKnownLeader(_ view: UnheededView) -> Bool {
+        decider.groups.look(view.report.group) {
+            $0.leader == view.observer.node && $0.term == view.report.term
+        } ?? false
+    }
+
     private func judge(_ view: UnheededView, _ known: GroupState) -> [Event] {
         let (node, entry) = (view.observer.node, view.report)
         let poll = MemberPoll(decider, entry.group)
         if let leader = poll.leader(beside: node) {
             // The view of that leader corrects the state first.
-            guard leader == known.leader, !cluster.isOverruled(node, in: entry.group) else {
-                return []
-            }
+            guard leader == known.leader, mayOverrule(node, by: view) else { return [] }
             return [.group(.majorityPrevailed(entry.group, leader: leader, overruled: node))]
         }
         guard entry.incarnation ?? known.incarnation == known.incarnation,
@@ -88,14 +96,20 @@ struct Dissent {
         let corrections = corrections(by: view, known)
         let wrong =
             entry.term < known.term || known.leader != node ? known.leader : view.outrankedBy
-        let overruled = wrong.flatMap { wrong in
-            decider.nodes[wrong] != nil && !cluster.isOverruled(wrong, in: entry.group)
-                ? wrong : nil
-        }
+        let overruled = wrong.flatMap { mayOverrule($0, by: view) ? $0 : nil }
         // A later leader is recorded when its fact comes.
         if entry.term > known.term || corrections.isEmpty && overruled == nil { return [] }
         return [.group(.majorityPrevailed(entry.group, leader: node, overruled: overruled))]
             + corrections
+    }
+
+    /// A view from before the end of the last overruling has had its effect. Otherwise the two decisions would
+    /// follow each other without end.
+    private func mayOverrule(_ node: NodeID, by view: UnheededView) -> Bool {
+        decider.nodes.look(node) { known in
+            !known.overruledIn.contains(view.report.group)
+                && known.overruledUntil.map { view.heard > $0 } ?? true
+        } ?? false
     }
 
     /// The events that put the view in place of a wrong leader, term or version.

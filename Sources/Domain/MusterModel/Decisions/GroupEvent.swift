@@ -23,12 +23,14 @@ package enum GroupEvent: Hashable, Sendable {
     indirect case majorityPrevailed(GroupID, leader: NodeID, overruled: NodeID?)
     /// The reports of an overruled node count again.
     indirect case overrulingEnded(GroupID, NodeID)
+    /// A member that was reported as removed is in the group again, on the same disk and without a stop.
+    indirect case removalWithdrawn(GroupID, NodeID)
 
     /// The node that it is about; nil if there is none.
     var node: NodeID? {
         switch self {
         case .majorityPrevailed(_, _, let node): node
-        case .overrulingEnded(_, let node): node
+        case .overrulingEnded(_, let node), .removalWithdrawn(_, let node): node
         default: nil
         }
     }
@@ -40,7 +42,7 @@ package enum GroupEvent: Hashable, Sendable {
             .deleted(let group), .recreated(let group), .incarnationObserved(let group, _),
             .desiredChanged(let group, _), .replicasAsked(let group, _, _),
             .sizeObserved(let group, _), .majorityPrevailed(let group, _, _),
-            .overrulingEnded(let group, _):
+            .overrulingEnded(let group, _), .removalWithdrawn(let group, _):
             group
         }
     }

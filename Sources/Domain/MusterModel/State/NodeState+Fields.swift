@@ -127,6 +127,11 @@ extension NodeState {
         _modify { yield &fields.own.value.overruledIn }
     }
 
+    package var overruledUntil: Timestamp? {
+        get { fields.shared.value.overruledUntil }
+        _modify { yield &fields.own.value.overruledUntil }
+    }
+
     package var permits: Permits? {
         get { fields.shared.value.permits }
         _modify { yield &fields.own.value.permits }

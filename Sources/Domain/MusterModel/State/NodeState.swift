@@ -47,6 +47,8 @@ package struct NodeState: Hashable, Sendable {
         var wasInDeletedGroup = false
         /// The groups in which a majority has contradicted its reports (rule 2.11).
         var overruledIn: [GroupID] = []
+        /// The end of the last overruling. What it has claimed until then stays without effect. Nil if there was none.
+        @Boxed var overruledUntil: Timestamp?
         /// Only old data has it.
         @Boxed var plannedStop: PlannedStop?
         /// The flap score (rule 3.8).

@@ -55,3 +55,19 @@ package struct Allegiance: Hashable, Sendable {
             && (term == Term(0) || other.term == Term(0) || term == other.term)
     }
 }
+
+extension [Event] {
+    /// Whether the reports of members may put these events off, so that their input has no decision. They cannot
+    /// do that for an election.
+    package var mayBeDeferred: Bool {
+        if case .group(.recreated)? = first { return true }
+        if case .group(.deleted)? = first { return true }
+        return allSatisfy { event in
+            switch event {
+            case .group(.leaderObserved): false
+            case .group: true
+            default: false
+            }
+        }
+    }
+}

@@ -11,6 +11,7 @@ extension GroupEvent: EventPart {
         .desiredChanged(.zero, 0), .replicasAsked(.zero, nil), .recreated(.zero),
         .incarnationObserved(.zero, .zero), .sizeObserved(.zero, 0),
         .majorityPrevailed(.zero, leader: .zero, overruled: nil), .overrulingEnded(.zero, .zero),
+        .removalWithdrawn(.zero, .zero),
     ]
 
     mutating func visitCase<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -48,7 +49,7 @@ extension GroupEvent: EventPart {
                 &self, to: .configurationDisputed(group, version: version, members: members))
         case .deleted, .recreated, .incarnationObserved: try visitExistence(&field)
         case .desiredChanged, .replicasAsked, .sizeObserved: try visitSize(&field)
-        case .majorityPrevailed, .overrulingEnded: try visitDissent(&field)
+        case .majorityPrevailed, .overrulingEnded, .removalWithdrawn: try visitDissent(&field)
         }
     }
 
@@ -67,6 +68,12 @@ extension GroupEvent: EventPart {
             try field.kind("overrulingEnded", &group, "The reports of a node count again.")
             try field(&node)
             field.set(&self, to: .overrulingEnded(group, node))
+        case .removalWithdrawn(var group, var node):
+            try field.kind(
+                "removalWithdrawn", &group,
+                "A member that was reported as removed is in the group again, on the same disk.")
+            try field(&node)
+            field.set(&self, to: .removalWithdrawn(group, node))
         default: preconditionFailure("another event: \(self)")
         }
     }

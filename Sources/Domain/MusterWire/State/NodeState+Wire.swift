@@ -66,6 +66,7 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "overruledIn", &overruledIn, since: 9, default: [],
             "The groups in which a majority has contradicted its reports.")
+        try field("overruledUntil", &overruledUntil, since: 9, "The end of its last overruling.")
         try field(
             "wasInDeletedGroup", &wasInDeletedGroup, since: 9, default: false,
             "Whether it was a member of a group that is deleted, and was not removed since.")

@@ -95,6 +95,9 @@ package final class Gatekeeper: Sendable {
             guard let known else { throw stranger("the token is unknown or revoked", request) }
             return known
         }
+        if request.hasExpiredCertificate {
+            throw stranger("the client's certificate has expired", request)
+        }
         guard let name = request.certificateName else {
             throw Self.unauthorized(
                 "this server needs a token, or a certificate that it trusts", request)

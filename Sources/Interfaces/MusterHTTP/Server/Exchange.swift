@@ -73,6 +73,7 @@ final class Exchange: Sendable {
         var request = HTTPRequest(method, target, headers: headers)
         let peer = core.peer(of: connection)
         (request.peer, request.certificateName) = (peer.address, peer.certificateName)
+        request.hasExpiredCertificate = peer.hasExpiredCertificate
         request.claim = { [core, connection] in core.claim(connection, for: $0) }
         // The library would read chunks, however short the handler takes the body to be.
         if request.header("content-length") != nil, request.header("transfer-encoding") != nil {

@@ -23,18 +23,33 @@ package enum ServedCertificates {
         }
     }
 
-    /// The sentence about a certificate; nil if it does not end soon.
+    /// The sentence about a client's certificate, from its PEM file; nil if it does not end soon.
+    package static func warning(aboutClientFile path: String) -> String? {
+        var file = gnutls_datum_t()
+        guard gnutls_load_file(path, &file) == 0 else { return nil }
+        defer { free(file.data) }
+        let text = Array(UnsafeBufferPointer(start: file.data, count: Int(file.size)))
+        return end(of: text).flatMap { state(secondsLeft: $0 - Int64(time(nil))) }.map {
+            "the certificate of the credential \($0); renew it"
+        }
+    }
+
+    /// The sentence about a server's certificate; nil if it does not end soon.
     package static func warning(about name: String, secondsLeft: Int64) -> String? {
+        state(secondsLeft: secondsLeft).map {
+            "\(name) \($0); renew it, and the server uses the new files without a restart"
+        }
+    }
+
+    private static func state(secondsLeft: Int64) -> String? {
         let days = secondsLeft / 86_400
         if days >= warningDays { return nil }
-        let state =
-            switch days {
-            case _ where secondsLeft <= 0: "has expired"
-            case 0: "expires within a day"
-            case 1: "expires in 1 day"
-            default: "expires in \(days) days"
-            }
-        return "\(name) \(state); renew it, and the server uses the new files without a restart"
+        return switch days {
+        case _ where secondsLeft <= 0: "has expired"
+        case 0: "expires within a day"
+        case 1: "expires in 1 day"
+        default: "expires in \(days) days"
+        }
     }
 
     static func note(_ end: Int64?, at address: ListenAddress) {

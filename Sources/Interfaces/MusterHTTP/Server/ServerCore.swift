@@ -61,6 +61,7 @@ final class ServerCore: Sendable {
     struct Peer {
         let address: String
         let certificateName: String?
+        let hasExpiredCertificate: Bool
         let checked = ContinuousClock.now
     }
 
@@ -149,7 +150,10 @@ final class ServerCore: Sendable {
             name = String(decoding: bytes.prefix(count), as: UTF8.self)
         }
         let address = ListenSocket.peer(of: muster_http_socket(connection.pointer))
-        let peer = Peer(address: address, certificateName: name)
+        let hasExpired =
+            name == nil && settings.security?.authorities != nil
+            && muster_http_has_expired_certificate(connection.pointer) == 1
+        let peer = Peer(address: address, certificateName: name, hasExpiredCertificate: hasExpired)
         state.withLock { $0.connections[connection]?.peer = peer }
         return peer
     }

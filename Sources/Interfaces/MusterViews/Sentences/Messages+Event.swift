@@ -162,6 +162,8 @@ extension Messages {
                     ?? ", so its view replaces a wrong one")
         case .overrulingEnded(let group, let node):
             "the reports of \(node.text) about \(group.text) count again"
+        case .removalWithdrawn(let group, let node):
+            "\(node.text) is in \(group.text) again, so it does not count as removed any more"
         }
     }
 

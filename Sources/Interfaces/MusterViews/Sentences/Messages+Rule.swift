@@ -135,7 +135,7 @@ extension Messages {
         case .majorityPrevailed:
             "a majority of the voters that agrees for a lease prevails over any one node"
         case .leaderObserved, .configurationObserved, .configurationDisputed, .deleted,
-            .incarnationObserved, .sizeObserved, .overrulingEnded:
+            .incarnationObserved, .sizeObserved, .overrulingEnded, .removalWithdrawn:
             nil
         }
     }

@@ -17,7 +17,7 @@ extension Problem {
             let repair =
                 "; if that group is a mistake, "
                 + disk.sentence(
-                    then: ", and found no new cluster there: Muster adds the empty node")
+                    then: ", and found no new cluster there: Muster then treats it as a new node")
             let mayBeEmptied = disk.mayBeEmptied
             return known.strays.map { stray in
                 let help = Messages.help(advice(node), in: cluster)

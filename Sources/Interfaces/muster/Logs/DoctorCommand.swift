@@ -108,6 +108,11 @@ struct Checkup: ResultObject {
 
     /// The certificate that this client gets may be that of a proxy.
     private mutating func lookAtCertificate(of log: any EventLog) {
+        if let own = (log as? RemoteLog)?.ownCertificate,
+            let warning = ServedCertificates.warning(aboutClientFile: own)
+        {
+            note("credential", .warning, warning)
+        }
         guard let left = (log as? RemoteLog)?.certificateLeft,
             let warning = ServedCertificates.warning(
                 about: "the certificate of \(log.url)", secondsLeft: Int64(left))

@@ -124,6 +124,8 @@ enum TokenCommands {
             throw CommandError(
                 .notFound, "there is no next key", advice: "run `muster token rotate-key` first")
         }
+        // The line is appended to files, whose last line may have no end.
+        try call.output.print("")
         try call.output.print("fingerprint: \(fingerprint)")
         return .ok
     }

@@ -110,8 +110,11 @@ final class Transfer {
             cString: reason.pointee == 0 ? curl_easy_strerror(code) : UnsafePointer(reason))
         let cause =
             switch code {
-            case CURLE_COULDNT_CONNECT where hasProxy, CURLE_COULDNT_RESOLVE_PROXY:
+            case CURLE_COULDNT_CONNECT where hasProxy:
                 "the proxy of the credential cannot be reached (\(said))"
+            // The words of libcurl may have the whole URL, with its password.
+            case CURLE_COULDNT_RESOLVE_PROXY:
+                "the proxy of the credential has no known host, or no valid port"
             case CURLE_COULDNT_CONNECT where result.error != 0:
                 String(cString: strerror(Int32(result.error)))
             case CURLE_OPERATION_TIMEDOUT: "the time limit has passed"

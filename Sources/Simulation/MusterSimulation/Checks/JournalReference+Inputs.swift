@@ -67,7 +67,7 @@ extension JournalReference {
         state.next = SortedMap()
         let moment = max(state.at, appended)
         let events = state.decide(input, evidence: Evidence(), at: moment)
-        if events.isEmpty || Self.mayBeDeferred(events) { return true }
+        if events.isEmpty || events.mayBeDeferred { return true }
         guard case .fact(.nodeUp(let up)) = input.content,
             let known = state.nodes[up.identity.node], known.conflict != nil
         else { return false }
@@ -76,20 +76,6 @@ extension JournalReference {
             identity: known.identity, boot: known.boot,
             heard: Evidence.Heard(position: position, appended: moment), copies: [])
         return state.decide(input, evidence: heard, at: moment).isEmpty
-    }
-
-    /// Rule 2.11: whether the reports of members may have put these events off. They cannot do that for an
-    /// election, or for the first view of a group.
-    private static func mayBeDeferred(_ events: [Event]) -> Bool {
-        if case .group(.recreated)? = events.first { return true }
-        if case .group(.deleted)? = events.first { return true }
-        return events.allSatisfy { event in
-            switch event {
-            case .group(.leaderObserved): false
-            case .group: true
-            default: false
-            }
-        }
     }
 
     // MARK: NoStaleInput

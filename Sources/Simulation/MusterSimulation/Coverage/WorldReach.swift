@@ -17,6 +17,9 @@ package enum WorldReach {
         "copiesGivenUp": withCopies,
         "copiesMissed": withCopies,
         "inventoryChanged": withCopies,
+        "majorityPrevailed": withLiars,
+        "overrulingEnded": withLiars,
+        "removalWithdrawn": withLiars,
         "moveEnded": "only worlds with --placed have moves",
         "moveStarted": "only worlds with --placed have moves",
         "nodeDrained": "only worlds with --placed have moves",
@@ -47,6 +50,7 @@ package enum WorldReach {
         "notSeeded": "every engine of a world has learners: nobody is added as a voter",
     ].merging(old(Refusal.Code.old.map(\.rawValue))) { own, _ in own }
 
+    private static let withLiars = "only worlds with --liars are sure to have false reports"
     private static let withStops = "only the operators of worlds with --stops ask for permits"
     private static let withCopies = "only the engines of worlds with --copies have protected groups"
 

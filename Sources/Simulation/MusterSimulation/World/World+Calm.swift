@@ -212,6 +212,10 @@ extension World {
         if case .group(.driftDetected(_, _, _, let changed)) = event {
             madeByHand.formUnion(changed.filter { before.changes[$0]?.kind == .join })
         }
+        // The lie of a leader that a member is gone counts as such a change.
+        if options.liars != nil, case .group(.driftDetected(_, _, let vanished, _)) = event {
+            madeByHand.formUnion(vanished)
+        }
         // A voter that a request adds to further groups as a learner keeps its votes.
         if case .change(.started(let join, _)) = event, join.kind == .join, join.role != .voter,
             before.groups.keys.contains(where: { before.isVoter(join.node, in: $0) })

@@ -64,6 +64,13 @@ static inline int muster_http_has_certificate(struct MHD_Connection *connection)
     return session != NULL && gnutls_certificate_verify_peers(session, &purpose, 1, &status) == 0 && status == 0;
 }
 
+// Whether the client has shown a certificate whose time is over.
+static inline int muster_http_has_expired_certificate(struct MHD_Connection *connection) {
+    gnutls_session_t session = muster_http_session(connection);
+    unsigned int status = 0;
+    return session != NULL && gnutls_certificate_verify_peers2(session, &status) == 0 && (status & GNUTLS_CERT_EXPIRED) != 0;
+}
+
 // Writes the common name of the client's certificate to `name`, which has `size` bytes. Returns its length, or 0.
 static inline size_t muster_http_certificate_name(struct MHD_Connection *connection, void *name, size_t size) {
     unsigned int count = 0;
