@@ -195,6 +195,23 @@ class VolumeTests(Copies, unittest.TestCase):
         self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
         self.assert_nothing_is_lost()
 
+    def test_a_volume_with_only_the_folder_of_jetstream_is_missed_too(self):
+        self.begin()
+        self.muster("configure", "--replacement", "act", "--removal", "act")
+        holder = self.create("single")
+        self.wait_for_protection(holder, "APP/single")
+        holder.server.terminate()
+        holder.server.wait()
+        holder.kill()
+        (holder.data / "jetstream").rename(holder.home / "volume")
+        self.agent(holder)
+        self.nodes = {name: self.nodes[name] for name in sorted(self.nodes, key=holder.name.__eq__)}
+        self.wait_for_status("had the only replica of APP/single", f"muster replace {holder.name} --with {holder.name}")
+        self.assertIn("APP/single", self.muster("replace", holder.name, "--with", holder.name, code=6))
+        self.muster("replace", holder.name, "--with", holder.name, "--risk-group", "APP/single", "--reason", "it is gone", "--timeout", "3m")
+        self.settle("the node is back without the stream")
+        self.assert_nothing_is_lost()
+
     def test_a_person_gives_the_stream_up_and_the_journal_tells_it(self):
         holder, _ = self.boot_without_volume()
         self.assertIn("APP/single", self.muster("replace", holder.name, "--with", holder.name, code=6))

@@ -64,6 +64,12 @@ def with_missing(groups: dict[str, Group], survey: Survey, look: Look) -> dict[s
     return kept
 
 
+def only_replicas() -> list[str]:
+    """The streams on disk that no other server had at the last observation."""
+    groups = [Group(**fields) for fields in server.recall(GROUPS).get("groups", {}).values()]
+    return sorted(group.name for group in groups if group.kind == "stream" and group.storage == "disk" and len(group.members) == 1)
+
+
 def has_files(key: str) -> bool:
     """Whether it is a stream that is still on the disk. NATS deletes the files with the stream."""
     account, _, stream = key.rpartition("/")

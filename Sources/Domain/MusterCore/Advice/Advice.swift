@@ -89,7 +89,9 @@ extension Decider {
         guard let override = refusal(of: advice)?.override, override != .protected else {
             return advice
         }
-        return Advice(advice.action, overrides: advice.overrides + [override], to: advice.purpose)
+        var overriding = advice
+        overriding.overrides.append(override)
+        return overriding
     }
 
     /// The events of the request; nil if it would be refused.

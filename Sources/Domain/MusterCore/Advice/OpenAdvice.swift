@@ -131,7 +131,7 @@ extension ClusterState {
             .replace(node: node, with: node),
             to: "go on without that data if the disk is gone for good")
         advice.riskedGroups = LastCopyGuard(decider, known).atStake.harms.riskedGroups
-        return advice
+        return decider.despitePolicy(advice)
     }
 
     /// The requests that help if the server of a member does not work; empty if it does.
