@@ -11,7 +11,7 @@ extension EtcdExecutor {
     func problem(_ failure: EtcdClient.Problem, _ what: String) -> NodeProblem {
         let text = "\(what): \(failure)"
         switch failure {
-        case .refused(let code, _) where Self.codesOfAccess.contains(code):
+        case .refused(let code, let reason) where Self.isAboutAccess(code, reason):
             return NodeProblem(
                 .accessRefused, group: options.group, text,
                 advice: "check --etcd-user and its password, and the permissions of its role for "
@@ -32,6 +32,12 @@ extension EtcdExecutor {
 
     /// The gRPC codes for a missing permission and for missing or wrong credentials.
     private static let codesOfAccess = [7, 16]
+
+    /// etcd calls a missing user and a wrong password an invalid argument.
+    private static func isAboutAccess(_ code: Int, _ reason: String) -> Bool {
+        codesOfAccess.contains(code) || reason.contains("user name is empty")
+            || reason.contains("authentication failed")
+    }
 
     /// The observation if the member's server runs but cannot be asked. The node is announced by
     /// what its folder says, if that is known.

@@ -47,14 +47,14 @@ package struct Credential: Sendable {
         self.path = path
     }
 
-    /// Takes the fingerprints that the file has now, so that a new key of the server needs no restart.
-    mutating func readFingerprintsAgain() {
-        // A file that is being written is read again at the next attempt.
-        guard let path, let new = try? Credential(file: path, for: ""), !new.fingerprints.isEmpty
-        else {
-            return
-        }
-        fingerprints = new.fingerprints
+    /// Takes what the file has now, so that a new token or a new key of the server needs no restart.
+    mutating func readAgain() {
+        // A file that is being written is read again at the next attempt. It must not end the check of the key.
+        guard let path, let new = try? Credential(file: path, for: ""),
+            fingerprints.isEmpty || !new.fingerprints.isEmpty,
+            authority == nil || new.authority != nil
+        else { return }
+        self = new
     }
 
     /// - Returns: what is wrong with the file; nil if nothing is.

@@ -20,7 +20,8 @@ def read(path: pathlib.Path) -> str:
 
 
 class Container:
-    def __init__(self, pod, spec: dict, image: pathlib.Path):
+    def __init__(self, pod, spec: dict, image: pathlib.Path | None):
+        """Without an image, it never starts."""
         self.pod, self.spec, self.image = pod, spec, image
         self.process, self.starts, self.is_ready, self.probed, self.failures = None, 0, False, 0.0, 0
         security = pod.spec["securityContext"]
@@ -73,10 +74,10 @@ class Container:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(process, number)
 
-    def execute(self, *words: str) -> subprocess.CompletedProcess:
+    def execute(self, *words: str, stdin=subprocess.DEVNULL) -> subprocess.CompletedProcess:
         """Like `kubectl exec`."""
         inside = ["nsenter", f"--target={self.first_process}", "--mount", "--pid", "--net", "--uts", "--root", "--wd"]
-        return subprocess.run([*inside, *self.as_user, *words], env=self.variables, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        return subprocess.run([*inside, *self.as_user, *words], env=self.variables, stdin=stdin, capture_output=True, text=True, check=False)
 
     def probe(self) -> None:
         probe = self.spec.get("readinessProbe")
@@ -100,4 +101,4 @@ class Container:
 
     def status(self) -> dict:
         return {"name": self.spec["name"], "image": self.spec["image"], "imageID": "", "ready": self.is_ready, "restartCount": max(0, self.starts - 1),
-                "state": {"running": {}} if self.is_running else {"waiting": {"reason": "CrashLoopBackOff"}}}
+                "state": {"running": {}} if self.is_running else {"waiting": {"reason": "CrashLoopBackOff" if self.image else "ImagePullBackOff"}}}

@@ -17,7 +17,7 @@ ADDRESS = "10.90.0.1"
 PROGRAMS = ROOT / ".build/kubernetes"
 PACKAGES = ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "kubernetes-helm=4.2.0", "etcd"]
 CONTROLLERS = ("statefulset,disruption,garbagecollector,serviceaccount,persistentvolume-binder,pvc-protection,pv-protection,"
-               "root-ca-cert-publisher,namespace")
+               "root-ca-cert-publisher,namespace,nodelifecycle,taint-eviction-controller,podgc")
 
 
 def enter() -> None:
@@ -65,7 +65,7 @@ class ControlPlane:
             --service-account-issuer https://{ADDRESS} --service-cluster-ip-range 10.90.200.0/24 --disable-admission-plugins TaintNodesByCondition""")
         wait_for("the API server", lambda: not self.attempt("kubectl get --raw /readyz").returncode, every=1)
         common = "--kubeconfig kubeconfig --secure-port 0 --leader-elect=false"
-        self.start(f"kube-controller-manager {common} --use-service-account-credentials --controllers {CONTROLLERS}")
+        self.start(f"kube-controller-manager {common} --use-service-account-credentials --controllers {CONTROLLERS} --node-monitor-grace-period 30s")
         self.start(f"kube-scheduler {common}")
         wait_for("the controllers", lambda: self.get("serviceaccounts/default"), every=0.5)
         print(self.run("kubectl version; helm version --short"), flush=True)

@@ -1,4 +1,5 @@
 """A stand-in for the kubelets, the volumes, DNS and the proxy of a cluster. The real kubelet would change settings of this machine."""
+import dataclasses
 import itertools
 import os
 import pathlib
@@ -13,15 +14,24 @@ from control_plane import ControlPlane
 from patience import wait_for
 
 
+@dataclasses.dataclass
+class Machine:
+    # Its processes have ended, and its kubelet says nothing.
+    is_dead: bool = False
+    # Its kubelet neither stops nor reports pods, and their processes go on.
+    hangs: bool = False
+
+
 class Pod(threading.Thread):
     """Each pod has a network namespace with a new address."""
 
-    def __init__(self, api: ControlPlane, pod: dict, number: int, images: dict[str, pathlib.Path]):
+    def __init__(self, api: ControlPlane, pod: dict, number: int, images: dict[str, pathlib.Path], machine: Machine):
         super().__init__(daemon=True)
+        self.machine, self.refreshed = machine, time.monotonic()
         self.api, self.object, self.spec, self.name = api, pod, pod["spec"], pod["metadata"]["name"]
         self.address, self.is_gone, self.reported = f"10.90.1.{number}", False, None
         self.volumes = {each["name"]: pod_files.volume(api, pod, each, api.folder / f"pod-{number}") for each in self.spec["volumes"]}
-        self.containers = {each["name"]: Container(self, each, images[each["image"]]) for each in self.spec["containers"]}
+        self.containers = {each["name"]: Container(self, each, images.get(each["image"])) for each in self.spec["containers"]}
         self.pause = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
         wait_for("the network", lambda: os.readlink(f"/proc/{self.pause.pid}/ns/net") != os.readlink("/proc/self/ns/net"), every=0.01)
         self.in_network, self.link = ["nsenter", f"--target={self.pause.pid}", "--net"], f"pod{number}"
@@ -41,14 +51,11 @@ class Pod(threading.Thread):
 
     def run(self) -> None:
         containers = self.containers.values()
-        while not self.is_gone and "deletionTimestamp" not in self.object["metadata"]:
-            for container in containers:
-                if not container.is_running:
-                    time.sleep(min(container.starts, 5))
-                    container.start()
-                container.probe()
-            self.report()
+        while not self.is_gone and not self.machine.is_dead and (self.machine.hangs or "deletionTimestamp" not in self.object["metadata"]):
+            if not self.machine.hangs:
+                self.look_after(containers)
             time.sleep(0.5)
+        self.is_gone |= self.machine.is_dead
         for container in containers if not self.is_gone else []:
             time.sleep(container.spec.get("lifecycle", {}).get("preStop", {}).get("sleep", {}).get("seconds", 0))
             container.signal(signal.SIGKILL if self.is_gone else signal.SIGTERM)
@@ -60,7 +67,21 @@ class Pod(threading.Thread):
         subprocess.run(["ip", "link", "delete", self.link], check=True)
         self.pause.kill()
         self.pause.wait()
-        self.api.ask("DELETE", f"pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.object["metadata"]["uid"]}})
+        if not self.machine.is_dead:
+            self.api.ask("DELETE", f"pods/{self.name}", {"gracePeriodSeconds": 0, "preconditions": {"uid": self.object["metadata"]["uid"]}})
+
+    def look_after(self, containers) -> None:
+        for container in containers:
+            if container.image and not container.is_running:
+                time.sleep(min(container.starts, 5))
+                container.start()
+            container.probe()
+        self.report()
+        if time.monotonic() - self.refreshed > 10:
+            self.refreshed = time.monotonic()
+            for each in self.spec["volumes"]:
+                if "secret" in each:
+                    pod_files.project_secret(self.api, each["secret"], self.volumes[each["name"]], self.spec["securityContext"].get("fsGroup", 0))
 
     def kill(self) -> None:
         for container in self.containers.values():
@@ -71,7 +92,8 @@ class Pod(threading.Thread):
         if states != self.reported:
             self.reported = states
             ready = {"type": "Ready", "status": str(all(each["ready"] for each in states)), "lastTransitionTime": time.strftime("%FT%TZ", time.gmtime())}
-            status = {"phase": "Running", "podIP": self.address, "podIPs": [{"ip": self.address}], "conditions": [ready], "containerStatuses": states}
+            phase = "Running" if all(container.starts for container in self.containers.values()) else "Pending"
+            status = {"phase": phase, "podIP": self.address, "podIPs": [{"ip": self.address}], "conditions": [ready], "containerStatuses": states}
             self.api.ask("PATCH", f"pods/{self.name}/status", {"metadata": {"uid": self.object["metadata"]["uid"]}, "status": status})
 
 
@@ -79,19 +101,23 @@ class Kubelet(threading.Thread):
     def __init__(self, api: ControlPlane, images: dict[str, pathlib.Path]):
         super().__init__(daemon=True)
         self.api, self.images, self.pods, self.numbers, self.is_over = api, images, {}, itertools.count(1), threading.Event()
+        self.machines = {f"w{number}": Machine() for number in range(6)}
         (api.folder / "hosts").touch()
 
     def __enter__(self):
         room = {"cpu": "8", "memory": "8Gi", "pods": "20"}
-        for name in (f"w{number}" for number in range(6)):
+        for name in self.machines:
             self.api.ask("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}},
                                                    "status": {"capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}})
         self.start()
+        self.heart = threading.Thread(target=self.beat, daemon=True)
+        self.heart.start()
         return self
 
     def __exit__(self, *_):
         self.is_over.set()
         self.join()
+        self.heart.join()
         for pod in self.pods.values():
             pod.is_gone = True
         for pod in self.pods.values():
@@ -108,9 +134,17 @@ class Kubelet(threading.Thread):
                     pod.is_gone = True
                     self.pods.pop(name).join()
             for name in wanted.keys() - self.pods.keys():
-                self.pods[name] = Pod(self.api, wanted[name], next(self.numbers), self.images)
-                self.write_names()
-                self.pods[name].start()
+                if not (machine := self.machines[wanted[name]["spec"]["nodeName"]]).is_dead:
+                    self.pods[name] = Pod(self.api, wanted[name], next(self.numbers), self.images, machine)
+                    self.write_names()
+                    self.pods[name].start()
+
+    def beat(self) -> None:
+        while not self.is_over.wait(4):
+            ready = {"type": "Ready", "status": "True", "lastHeartbeatTime": time.strftime("%FT%TZ", time.gmtime())}
+            for name, machine in self.machines.items():
+                if not machine.is_dead:
+                    self.api.ask("PATCH", f"/api/v1/nodes/{name}/status", {"status": {"conditions": [ready]}})
 
     def provide_volumes(self) -> None:
         for claim in self.api.get("persistentvolumeclaims")["items"]:

@@ -3,6 +3,7 @@ import base64
 import os
 import pathlib
 import re
+import time
 
 from control_plane import ADDRESS, ControlPlane
 
@@ -41,9 +42,8 @@ def volume(api: ControlPlane, pod: dict, source: dict, own: pathlib.Path) -> pat
                 (folder / "lost+found").mkdir(0o700)
         case {"emptyDir": _}:
             folder.mkdir(parents=True)
-        case {"secret": {"secretName": name, "defaultMode": mode}}:
-            files = api.get(f"secrets/{name}")["data"]
-            project({key: base64.b64decode(value) for key, value in files.items()}, folder, mode, group)
+        case {"secret": secret}:
+            project_secret(api, secret, folder, group)
         case {"projected": _}:
             _, made = api.ask("POST", f"serviceaccounts/{pod['spec']['serviceAccountName']}/token", {"spec": {"expirationSeconds": 7200}})
             project({"token": made["status"]["token"].encode(), "namespace": b"default", "ca.crt": (api.folder / "ca.crt").read_bytes()}, folder, 0o640, group)
@@ -54,12 +54,23 @@ def volume(api: ControlPlane, pod: dict, source: dict, own: pathlib.Path) -> pat
     return folder
 
 
+def project_secret(api: ControlPlane, secret: dict, folder: pathlib.Path, group: int) -> None:
+    encoded = api.get(f"secrets/{secret['secretName']}").get("data", {})
+    files = {key: base64.b64decode(value) for key, value in encoded.items()}
+    if not folder.exists() or files != {path.name: path.read_bytes() for path in (folder / "..data").iterdir()}:
+        project(files, folder, secret["defaultMode"], group)
+
+
 def project(files: dict[str, bytes], folder: pathlib.Path, mode: int, group: int) -> None:
-    """Each file is a link through the link `..data`."""
-    (folder / "..first").mkdir(parents=True)
-    (folder / "..data").symlink_to("..first")
+    """Each file is a link through the link `..data`, so all change at once."""
+    version = folder / f"..{time.time_ns()}"
+    version.mkdir(parents=True)
     for name, content in files.items():
-        (folder / name).symlink_to(f"..data/{name}")
-        (folder / name).write_bytes(content)
-        (folder / name).chmod(mode)
-        os.chown(folder / name, 0, group)
+        (version / name).write_bytes(content)
+        (version / name).chmod(mode)
+        os.chown(version / name, 0, group)
+    (folder / "..next").symlink_to(version.name)
+    (folder / "..next").rename(folder / "..data")
+    for name in files:
+        if not (folder / name).is_symlink():
+            (folder / name).symlink_to(f"..data/{name}")

@@ -450,6 +450,21 @@ class NotifyTests(unittest.TestCase):
                 self.assertEqual(done.wait(timeout=PATIENCE), 0)
 
 
+class ChartTests(unittest.TestCase):
+    def options(self, *words):
+        return re.findall(r"(?m)^  (?:-., |    )--([a-z-]+)", run(MUSTER, *words).stdout)
+
+    def test_the_schema_knows_the_options_of_the_program(self):
+        """It refuses any other name at `helm install`."""
+        schema = json.loads((ROOT / "packaging/helm/muster/values.schema.json").read_text())
+        policy = self.options("configure", "--help")
+        self.assertEqual(list(schema["properties"]["etcd"]["properties"]["policy"]["properties"]), policy[:policy.index("file")])
+        errands = {"help", "version", "check", "change-running", "founders", "ports", "ready", "force-new-cluster"}
+        for command in ("manager", "agent"):
+            known = {*self.options(command, "--help"), *self.options("options")} - errands
+            self.assertEqual(set(schema["definitions"][f"{command}Option"]["enum"]), known)
+
+
 if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)

@@ -13,6 +13,7 @@ ORDINARY_STOPS = PYTHON + "agent/test_ordinary_stops.py {muster}"
 NATS_COPIES = PYTHON + "agent/test_nats_copies.py {muster}"
 NATS_SETUPS = PYTHON + "agent/test_nats_setups.py {muster}"
 ETCD_STORIES = PYTHON + "etcd/test_etcd_stories.py {muster}"
+IN_KUBERNETES = PYTHON + "in_kubernetes/"
 # The release build of the step `image`, which contains the Swift runtime.
 RELEASE_BUILD = ".build/image/static/release/muster"
 KAFKA = ("kafka",)
@@ -161,8 +162,13 @@ def of_installations() -> list[Step]:
     return [
         Step("image", f"sh -c 'scripts/setup --for test-package; exec {PYTHON}installing/test_image.py .build/image'", 7200),
         Step("released-programs", PYTHON + "fixtures/released.py", 7200),
-        Step("kubernetes-etcd", PYTHON + "in_kubernetes/test_etcd_chart.py .build/image/roots", after=("image",), lanes=2),
-        Step("kubernetes-rabbitmq", PYTHON + "in_kubernetes/test_rabbitmq_chart.py .build/image/roots", after=("image",), lanes=2),
+        Step("kubernetes-etcd", IN_KUBERNETES + "test_etcd_chart.py .build/image/roots", after=("image",), lanes=2),
+        Step("kubernetes-gate", IN_KUBERNETES + "test_etcd_repairs.py .build/image/roots GateTests", after=("image",), lanes=2),
+        Step("kubernetes-machines", IN_KUBERNETES + "test_etcd_repairs.py .build/image/roots MachineTests", after=("image",), lanes=2),
+        Step("kubernetes-recovery", IN_KUBERNETES + "test_etcd_recovery.py .build/image/roots", after=("image",), lanes=2),
+        Step("kubernetes-rendering", IN_KUBERNETES + "test_etcd_secrets.py .build/image/roots RenderingTests", after=("image",), lanes=2),
+        Step("kubernetes-upgrade", IN_KUBERNETES + "test_etcd_secrets.py .build/image/roots UpgradeTests", after=("image", "released-programs"), lanes=2),
+        Step("kubernetes-rabbitmq", IN_KUBERNETES + "test_rabbitmq_chart.py .build/image/roots", after=("image",), lanes=2),
         Step("debian-package", PYTHON + f"installing/test_deb.py {RELEASE_BUILD}", after=("image",)),
         Step("large-clusters", PYTHON + f"manager/test_large_clusters.py {RELEASE_BUILD}", after=("image",)),
     ]

@@ -18,9 +18,14 @@ manager:
     requests: {cpu: 50m, memory: 128Mi}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podLabels: {}
+  podAnnotations: {}
 
 gate:
-  # While Muster is away, Fail refuses evictions and deletions of running pods. Ignore allows them without a proof.
+  # Without the gate, the chart has no objects outside of its namespace, and only the budget protects the pods.
+  enabled: true
+  # While Muster is away, Fail refuses to stop a running pod unless etcd.budget covers that stop. Ignore allows it without a proof.
   failurePolicy: Fail
   # The API server must reach this port of the manager's pod. Private clusters of GKE allow 10250.
   port: 6879
@@ -34,8 +39,10 @@ gate:
 etcd:
   enabled: true
   size: 3
-  # A Secret with ca.crt, tls.crt and tls.key, for servers and clients. Empty: no TLS.
+  # A Secret with ca.crt, tls.crt and tls.key, for servers and clients. Empty: no TLS. Choose at the installation.
   tlsSecret: ""
+  # A PodDisruptionBudget. Kubernetes evicts no pod that has two budgets, so turn it off if you keep one of your own.
+  budget: true
   # Options of `muster configure`, such as `removal-delay: 10m`. One that you take out keeps its last value.
   policy: {}
   # Options of `muster agent`, and etcd's own variables.
@@ -53,17 +60,34 @@ etcd:
     requests: {cpu: 100m, memory: 256Mi}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podLabels: {}
+  podAnnotations: {}
 
+# It cannot change after the installation.
 clusterDomain: cluster.local
 # Whether the first address of a pod is one of IPv6.
 ipv6: false
 
-# A PrometheusRule with Muster's alerts, and a ServiceMonitor. Both need the Prometheus operator.
+# A PrometheusRule with Muster's alerts, and ServiceMonitors for Muster and etcd. They need the Prometheus operator.
 monitoring:
   enabled: false
   labels: {}
 
-# Helm makes these once, and finds them again in the cluster. Tools that only render the chart, such as Argo CD, need
-# all four: a random text, and a certificate for RELEASE-muster.NAMESPACE.svc with its key and its authority.
-# A running agent does not see a new seed or authority: its pod has to get past the gate as in an emergency.
-access: {seed: "", certificate: "", key: "", authority: ""}
+# NetworkPolicies that open etcd's port for peers only to its members.
+networkPolicy:
+  enabled: false
+  # Who may reach etcd and Muster's log, as in `from` of a NetworkPolicy. Include Prometheus. Empty: all pods of the namespace.
+  clients: []
+
+# The secrets between the manager, the agents and the API server. What you do not name here is made once.
+access:
+  # A Secret whose key `seed` has at least 32 random characters. The credentials follow from it.
+  existingSecret: ""
+  # A Secret with ca.crt, tls.crt and tls.key for RELEASE-muster.NAMESPACE.svc, such as one from cert-manager.
+  tlsSecret: ""
+  # The same as values. With them, a running agent does not see a new seed or authority until its pod is deleted.
+  seed: ""
+  certificate: ""
+  key: ""
+  authority: ""

@@ -67,7 +67,8 @@ struct Replenishment {
         let node = known.identity.node
         let leaves = decider.changes[node].map { $0.kind.takesOut && !$0.isInPlace } ?? false
         let awaitsReplacement = decider.cluster.boundElsewhere(known.identity) != nil
-        return known.liveness == .up && !leaves && !awaitsReplacement
+        let hasLostData = known.groups.isEmpty && !decider.cluster.groups(of: node).isEmpty
+        return known.liveness == .up && !leaves && !awaitsReplacement && !hasLostData
             && decider.tombstones[known.identity.store] == nil && !decider.isDead(node)
     }
 }

@@ -87,8 +87,7 @@ extension ClusterState {
             new.conflict = old.conflict
             new.conflictStart = old.conflictStart
             new.regressed = old.regressed
-            new.notes = old.notes
-            new.strays = old.strays
+            (new.notes, new.strays) = (old.notes, old.strays)
             (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
             new.problems = old.problems
             new.space = old.space

@@ -109,11 +109,11 @@ extension ClusterState {
     /// Whether the node left its groups because the cluster accepted the identity of other data. It
     /// still has the earlier data, so it is neither stopped nor cleared.
     ///
-    /// A node that has not started since then, and never reported an identity, has the earlier one.
+    /// A node that has not started since then, and never reported an identity, has the earlier one, unless it is empty.
     func isLeftBehind(_ known: NodeState) -> Bool {
-        guard let engineSince, let tombstone = tombstones[known.identity.store] else {
-            return false
-        }
+        guard let engineSince, let tombstone = tombstones[known.identity.store],
+            !known.blank || !known.groups.isEmpty
+        else { return false }
         return tombstone.reason == .external && tombstone.at >= engineSince
             && (known.engine.map { $0 != engine } ?? (known.started < engineSince))
     }

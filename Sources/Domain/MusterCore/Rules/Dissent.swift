@@ -60,7 +60,9 @@ struct Dissent {
                 of: view.report.group, view.report.incarnation, by: view.observer, said: view.since)
         }
         let hasLasted = view.heard - view.since > lease
-        if view.isDeferred || hasLasted && isOfKnownLeader(view) {
+        if view.isDeferred || hasLasted && isOfKnownLeader(view),
+            isNews(view, about: view.observer.node)
+        {
             let report = GroupsReport(observer: view.observer, groups: [view.report])
             let recorded = decider.decideReport(report, said: view.heard)
             if !recorded.isEmpty { return recorded }
@@ -87,29 +89,32 @@ struct Dissent {
         let poll = MemberPoll(decider, entry.group)
         if let leader = poll.leader(beside: node) {
             // The view of that leader corrects the state first.
-            guard leader == known.leader, mayOverrule(node, by: view) else { return [] }
+            guard leader == known.leader, mayOverrule(node, in: entry.group),
+                isNews(view, about: node)
+            else { return [] }
             return [.group(.majorityPrevailed(entry.group, leader: leader, overruled: node))]
         }
         guard entry.incarnation ?? known.incarnation == known.incarnation,
             poll.hasMajority(for: node, in: entry.term)
         else { return [] }
         let corrections = corrections(by: view, known)
-        let wrong =
-            entry.term < known.term || known.leader != node ? known.leader : view.outrankedBy
-        let overruled = wrong.flatMap { mayOverrule($0, by: view) ? $0 : nil }
+        let outranking = view.outrankedBy.flatMap { isNews(view, about: $0) ? $0 : nil }
+        let wrong = entry.term < known.term || known.leader != node ? known.leader : outranking
+        let overruled = wrong.flatMap { mayOverrule($0, in: entry.group) ? $0 : nil }
         // A later leader is recorded when its fact comes.
         if entry.term > known.term || corrections.isEmpty && overruled == nil { return [] }
         return [.group(.majorityPrevailed(entry.group, leader: node, overruled: overruled))]
             + corrections
     }
 
-    /// A view from before the end of the last overruling has had its effect. Otherwise the two decisions would
-    /// follow each other without end.
-    private func mayOverrule(_ node: NodeID, by view: UnheededView) -> Bool {
-        decider.nodes.look(node) { known in
-            !known.overruledIn.contains(view.report.group)
-                && known.overruledUntil.map { view.heard > $0 } ?? true
-        } ?? false
+    private func mayOverrule(_ node: NodeID, in group: GroupID) -> Bool {
+        decider.nodes[node] != nil && !cluster.isOverruled(node, in: group)
+    }
+
+    /// Whether the view is from after the node's last overruling. An earlier one has had its effect. So each round
+    /// of a claim, its overruling and the end of that needs a new report, and the decisions come to rest.
+    private func isNews(_ view: UnheededView, about node: NodeID) -> Bool {
+        decider.nodes[node]?.overruledUntil.map { view.heard > $0 } ?? true
     }
 
     /// The events that put the view in place of a wrong leader, term or version.

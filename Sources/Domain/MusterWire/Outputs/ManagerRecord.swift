@@ -15,6 +15,8 @@ package struct ManagerRecord: Hashable, Sendable {
     package var partitions: [Int32]
     /// What only this manager knows to be wrong with the log; empty if nothing is.
     package var warning = ""
+    /// What is wrong with its work for Kubernetes; empty if nothing is.
+    package var problem = ""
 
     package init(
         manager: Identifier, version: String, host: String, group: String, started: Timestamp,
@@ -78,5 +80,8 @@ extension ManagerRecord: WireObject {
         try field(
             "warning", &warning, since: 8, default: "",
             "What only this manager knows to be wrong with the log.")
+        try field(
+            "problem", &problem, since: 9, default: "",
+            "What is wrong with its work for Kubernetes.")
     }
 }

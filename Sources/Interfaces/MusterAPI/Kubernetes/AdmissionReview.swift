@@ -1,5 +1,5 @@
 import MusterCommandLine
-import MusterWire
+package import MusterWire
 
 /// Kubernetes' question whether an operation may happen: `admission.k8s.io/v1`.
 struct AdmissionReview: Sendable {
@@ -44,6 +44,16 @@ struct AdmissionReview: Sendable {
         isDry = try request.at("dryRun")?.bool() == true || stages?.isEmpty == false
     }
 
+    /// Whether the pod is deleted because of a taint of its machine. Kubernetes does not try that again.
+    var isByNodeController: Bool {
+        pod?.isDrivenOutByTaint == true
+            && [
+                "system:serviceaccount:kube-system:node-controller",
+                "system:kube-controller-manager",
+            ]
+            .contains(user)
+    }
+
     /// With 429, `kubectl drain` and the autoscalers try again.
     func answer(refusal: String?) -> ResultValue {
         let status = refusal.map { reason -> ResultValue in
@@ -56,29 +66,12 @@ struct AdmissionReview: Sendable {
     }
 }
 
-/// What the gate needs of a pod.
-struct Pod: Sendable {
-    let name: String
-    /// The label `muster/cluster`; nil if the pod is not guarded.
-    let cluster: String?
-    /// The annotation `muster/node`, or else the name of the pod.
-    let node: String
-    /// The annotation `muster/risk-protected`.
-    let risksProtected: Bool
-    /// Whether it has a container that runs, and is not being deleted already.
-    let isAlive: Bool
-
-    init(_ root: JSONValue) throws(JSONReadError) {
-        name = try root.at("metadata", "name")?.string() ?? ""
-        cluster = try root.at("metadata", "labels", "muster/cluster")?.string()
-        let notes = try root.at("metadata", "annotations")
-        node = (try notes?.at("muster/node")?.string() ?? "{pod}").replacing("{pod}", with: name)
-        risksProtected = try notes?.at("muster/risk-protected")?.string() == "true"
-        let running = try root.at("status", "containerStatuses")?.array().read {
-            container throws(JSONReadError) in try container.at("state", "running") != nil
-        }
-        isAlive =
-            try root.at("metadata", "deletionTimestamp") == nil && running?.contains(true) == true
+extension JSONReader {
+    /// Reads an object of Kubernetes. Its `managedFields` may have more members than an input of Muster.
+    package static func read<Value>(
+        ofKubernetes bytes: [UInt8], _ body: (JSONValue) throws(JSONReadError) -> Value
+    ) throws(JSONReadError) -> Value {
+        try JSONReader().read(bytes, .common, body)
     }
 }
 

@@ -11,9 +11,15 @@ actor DeclaredSize {
     private let cluster: ClusterCommands
     /// The options of `configure` for a log in which the cluster has no policy, and for each start.
     private let policy: [String]
-    private let logger: Logger
+    private let warnings: KubernetesWarnings
 
+    /// Nil if the pods have none of Muster's.
+    private var budget: DisruptionBudget?
     private var isConfigured = false
+    /// Why the policy was refused, and when it is tried again; nil if it was not.
+    private var refusedPolicy: (reason: String, next: ContinuousClock.Instant)?
+    /// When the cluster last had the declared size.
+    private var lastReached = ContinuousClock.now
     /// When the id of the cluster is written again, because a tool may replace the ConfigMap.
     private var nextNote = ContinuousClock.now
     /// Why the last round has done nothing; nil if nothing was in its way.
@@ -28,14 +34,18 @@ actor DeclaredSize {
 
     init(
         of set: String, _ api: KubernetesAPI, _ cluster: ClusterCommands, policy: [String],
-        logger: Logger
+        hasBudget: Bool, warnings: KubernetesWarnings
     ) {
         self.set = set
         self.api = api
         self.cluster = cluster
         self.policy = policy
-        self.logger = logger
+        self.warnings = warnings
+        budget = hasBudget ? DisruptionBudget(set, api) : nil
     }
+
+    /// The declared number of pods; nil if the set does not exist.
+    func declared() async throws -> Int? { try await api.replicas(of: set) }
 
     /// Whether the pod is of a set that was scaled to 0. All members stay, and no quorum is wanted.
     func isShutDown(_ pod: String) async throws -> Bool {
@@ -58,31 +68,55 @@ actor DeclaredSize {
         while !Task.isCancelled {
             // A cancellation ends the wait, and the condition of the loop sees it.
             try? await Task.sleep(for: .seconds(2))
-            let found: String?
             do {
-                found = try await advance()
+                let (state, size) = (try await cluster.state(), try await declared())
+                if let state, let size { await keepBudget(state, size) }
+                obstacle = try await advance(state, to: size)
+                warnings.set(.size, to: shortfall(of: state, from: size))
             } catch {
-                found = ClusterCommands.sentence(error)
+                obstacle = ClusterCommands.sentence(error)
+                warnings.set(.size, to: obstacle.map { "the size of \(set) cannot be kept: \($0)" })
             }
-            // Ages in a sentence change with every round.
-            if let found, found.filter({ !$0.isNumber }) != obstacle?.filter({ !$0.isNumber }) {
-                logger.warning("the declared size waits: \(found)")
-            }
-            obstacle = found
         }
     }
 
+    private func keepBudget(_ state: ClusterState, _ size: Int) async {
+        guard var next = budget else { return }
+        let coming = state.nodes.keys.filter {
+            ordinal(of: $0.text) ?? size < size && state.nodes[$0]?.liveness == .up
+        }
+        await warnings.watch(.budget, "the PodDisruptionBudget \(set) cannot be set") {
+            try await next.follow(state, coming: coming)
+        }
+        budget = next
+    }
+
+    /// The problem for `muster status`; nil if there is none, or if it may be over in a moment.
+    private func shortfall(of state: ClusterState?, from size: Int?) -> String? {
+        if let refusedPolicy {
+            return "the policy of \(set) is not accepted: \(refusedPolicy.reason)"
+        }
+        let voters = state?.groups.values.map(\.voters.count).min() ?? 0
+        if size == 0 || size == voters { lastReached = .now }
+        guard .now - lastReached > .seconds(30) else { return nil }
+        guard let size else { return obstacle }
+        let absent = (0..<size).map { "\(set)-\($0)" }.first {
+            state?.nodes[NodeID(unchecked: $0)]?.liveness != .up
+        }
+        let cause =
+            obstacle ?? absent.map { "\($0) is not heard; see `kubectl describe pod \($0)`" }
+        return "\(set) declares \(size) voters, and has \(voters)" + (cause.map { ": \($0)" } ?? "")
+    }
+
     /// - Returns: what is in the way; nil if nothing is.
-    private func advance() async throws -> String? {
-        guard let state = try await cluster.state() else { return nil }
+    private func advance(_ state: ClusterState?, to size: Int?) async throws -> String? {
+        guard let state else { return nil }
         if let engine = state.engine, .now >= nextNote {
             nextNote = .now + .seconds(30)
             try await api.set("formed", to: engine.cluster, in: set)
         }
         guard isConfigured, let limits = state.policy else { return try await configure() }
-        guard let size = try await api.replicas(of: set) else {
-            return "there is no StatefulSet \(set)"
-        }
+        guard let size else { return "there is no StatefulSet \(set)" }
         guard (Int(limits.votersMin)...Int(limits.votersMax)).contains(size) else {
             return "the policy allows \(limits.votersMin) to \(limits.votersMax) voters"
         }
@@ -98,17 +132,19 @@ actor DeclaredSize {
     }
 
     private func configure() async throws -> String? {
-        let (words, reason) = (["configure"] + policy, "the settings of \(set)")
-        if let refusal = try await cluster.run(words + ["--dry-run"], because: reason).refusal {
-            return refusal
+        if let refusedPolicy, .now < refusedPolicy.next { return refusedPolicy.reason }
+        let refusal: String?
+        do {
+            let reason = "the settings of \(set)"
+            let outcome = try await cluster.run(["configure"] + policy, because: reason)
+            if outcome.code == .timedOut { return outcome.sentence }
+            refusal = outcome.refusal
+        } catch let error as CommandError where error.exitCode == .usage {
+            refusal = error.message.text
         }
-        let refusal = try await cluster.run(words, because: reason).refusal
         isConfigured = refusal == nil
-        // Only the manager refuses a short removal delay, and each refusal is in the journal.
-        if let refusal {
-            logger.error("the policy is not accepted: \(refusal)")
-            try await Task.sleep(for: .seconds(60))
-        }
+        // Each refusal is in the journal.
+        refusedPolicy = refusal.map { ($0, .now + .seconds(60)) }
         return refusal
     }
 

@@ -1,6 +1,7 @@
 import MusterAgent
 import MusterCommandLine
 import MusterHTTP
+import MusterModel
 import MusterRuntime
 import MusterWire
 
@@ -31,39 +32,108 @@ struct KubernetesAPI: Sendable {
         return String(decoding: bytes.split { $0 <= 0x20 }.first ?? [], as: UTF8.self)
     }
 
+    // MARK: Reading
+
     /// Nil if the pod does not exist.
     func pod(_ name: String) async throws -> Pod? {
-        try await ask("api/v1", "pods", name).map { try JSONReader().read($0, .input, Pod.init) }
+        try await ask(path("api/v1", "pods", name)).map {
+            try JSONReader.read(ofKubernetes: $0, Pod.init)
+        }
+    }
+
+    /// The pods with the label of that cluster.
+    func pods(of cluster: ClusterID) async throws -> [Pod] {
+        let selector = HTTPTarget.encode("muster/cluster=\(cluster.text)")
+        let body = try await ask("api/v1/namespaces/\(namespace)/pods?labelSelector=\(selector)")
+        return try JSONReader.read(ofKubernetes: body ?? []) { root throws(JSONReadError) in
+            try root.at("items")?.array().read(Pod.init) ?? []
+        }
     }
 
     /// The declared number of pods; nil if the set does not exist.
     func replicas(of set: String) async throws -> Int? {
-        try await ask("apis/apps/v1", "statefulsets", set).map {
-            try JSONReader().read($0, .input) { root throws(JSONReadError) in
+        try await ask(path("apis/apps/v1", "statefulsets", set)).map {
+            try JSONReader.read(ofKubernetes: $0) { root throws(JSONReadError) in
                 Int(try root.at("spec", "replicas")?.integer(UInt32.self) ?? 0)
             }
         }
     }
 
-    /// Sets one key of a ConfigMap.
-    func set(_ key: String, to value: String, in map: String) async throws {
-        let patch: ResultValue = ["data": .object([.init(name: key, value: .text(value))])]
-        if try await ask("api/v1", "configmaps", map, patch: JSONRendering.line(patch)) == nil {
-            throw LocalProblem("there is no ConfigMap \(map)")
+    /// The keys of a Secret that `ChartSecrets` keeps there.
+    func secret(_ name: String) async throws -> [String: [UInt8]] {
+        guard let body = try await ask(path("api/v1", "secrets", name)) else {
+            throw LocalProblem("there is no Secret \(name)")
+        }
+        let keys: [StaticString] = ["seed", "gate", "key", "certificate", "authority", "reader"]
+        return try JSONReader.read(ofKubernetes: body) { root throws(JSONReadError) in
+            var found: [String: [UInt8]] = [:]
+            for key in keys {
+                found["\(key)"] = try root.at("data", key).flatMap { each throws(JSONReadError) in
+                    Base64.bytes(of: try each.string())
+                }
+            }
+            return found
         }
     }
 
-    private func ask(_ group: String, _ kind: String, _ name: String, patch: String? = nil)
-        async throws -> [UInt8]?
-    {
-        let path = "\(group)/namespaces/\(namespace)/\(kind)/\(HTTPTarget.encode(name))"
+    // MARK: Writing
+
+    /// Sets one key of a ConfigMap.
+    func set(_ key: String, to value: String, in map: String) async throws {
+        let data = ResultValue.object([.init(name: key, value: .text(value))])
+        try await change(path("api/v1", "configmaps", map), by: ["data": data])
+    }
+
+    /// Sets these keys of a Secret, and leaves its others.
+    func fill(secret name: String, with files: [String: [UInt8]]) async throws {
+        if files.isEmpty { return }
+        let data = files.map { ResultValue.Member(name: $0, value: .text(Base64.text(of: $1))) }
+        try await change(path("api/v1", "secrets", name), by: ["data": .object(data)])
+    }
+
+    func setMinAvailable(_ count: Int, in budget: String) async throws {
+        let spec: ResultValue = ["minAvailable": .number(Int64(count))]
+        try await change(path("apis/policy/v1", "poddisruptionbudgets", budget), by: ["spec": spec])
+    }
+
+    /// Tells all webhooks of a ValidatingWebhookConfiguration the path and the authority of the gate.
+    func connect(webhooks name: String, to gate: String, trusting authority: [UInt8]) async throws {
+        let kind = "apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+        let path = "\(kind)/\(HTTPTarget.encode(name))"
+        guard let body = try await ask(path) else { throw LocalProblem("there is no \(path)") }
+        let names = try JSONReader.read(ofKubernetes: body) { root throws(JSONReadError) in
+            try root.at("webhooks")?.array().read { each throws(JSONReadError) in
+                try each.at("name")?.string() ?? ""
+            } ?? []
+        }
+        let service: ResultValue = ["path": .text(gate)]
+        let client: ResultValue = [
+            "caBundle": .text(Base64.text(of: authority)), "service": service,
+        ]
+        let webhooks = names.map { ["name": .text($0), "clientConfig": client] as ResultValue }
+        try await change(path, by: ["webhooks": .array(webhooks)])
+    }
+
+    // MARK: Requests
+
+    private func path(_ group: String, _ kind: String, _ name: String) -> String {
+        "\(group)/namespaces/\(namespace)/\(kind)/\(HTTPTarget.encode(name))"
+    }
+
+    private func change(_ path: String, by patch: ResultValue) async throws {
+        if try await ask(path, patch: JSONRendering.line(patch)) == nil {
+            throw LocalProblem("there is no \(path)")
+        }
+    }
+
+    private func ask(_ path: String, patch: String? = nil) async throws -> [UInt8]? {
         guard let place = HTTPPlace("\(server)/\(path)") else {
             throw LocalProblem("\(server) is no address")
         }
         // Kubernetes renews the token.
         let headers = [
             "Authorization: Bearer " + (try Self.line(of: account + "/token")),
-            "Content-Type: application/merge-patch+json", "Accept: application/json",
+            "Content-Type: application/strategic-merge-patch+json", "Accept: application/json",
         ]
         var exchange = HTTPExchange(
             place: place, headers: headers, body: patch, limit: .seconds(4), security: security)

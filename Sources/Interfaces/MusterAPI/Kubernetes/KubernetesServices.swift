@@ -33,47 +33,127 @@ package enum KubernetesServices {
         CommandOption(
             "gate-policy", value: "NAME=VALUE", .text,
             "with --gate-set: an option of `configure`, applied at each start", repeats: true),
+        CommandOption(
+            flag: "gate-budget",
+            summary: "with --gate-set: keep the PodDisruptionBudget of that name at the quorum"),
+        CommandOption(
+            "gate-probe", value: "CONTAINER", .text,
+            "the container that is ready only as a voter that has caught up; the gate then also counts ready pods"
+        ),
+        CommandOption(
+            "gate-secrets", value: "NAME", .text,
+            "fill the Secrets NAME-access and NAME-agents, and the folder of --access from them"),
+        CommandOption(
+            "gate-credential", value: "POD=NODE", .text,
+            "with --gate-secrets: a pod that gets a credential", repeats: true),
+        CommandOption(
+            "gate-seed", value: "FILE", .file,
+            "with --gate-secrets: the random text from which the credentials follow"),
+        CommandOption(
+            "gate-authority", value: "FILE", .file,
+            "with --gate-secrets: the authority of --listen-certificate"),
+        CommandOption(
+            "gate-webhooks", value: "NAME", .text,
+            "with --gate-secrets: the webhook configuration that gets the gate's path and authority"
+        ),
     ].map(\.asSetting)
 
     /// Whether the options ask for the gate, which sends requests.
     package static func isWanted(_ call: Invocation) -> Bool { call.text("gate") != nil }
 
+    /// With `--gate-secrets`, writes the files that the listeners need.
+    package static func prepare(_ call: Invocation) async throws {
+        guard let secrets = try secrets(call) else { return }
+        do {
+            try await secrets.provide()
+        } catch {
+            let reason = ClusterCommands.sentence(error)
+            throw CommandError(.unreachable, "the secrets cannot be made: \(reason)")
+        }
+    }
+
     /// Starts to listen, and returns the services; none without `--gate`. The caller runs the log.
-    package static func services(_ call: Invocation, _ log: SharedLog) throws -> [Service] {
+    package static func services(
+        _ call: Invocation, _ log: SharedLog, warnings: KubernetesWarnings
+    ) throws -> [Service] {
         guard var settings = try ListenOptions.settings(call, option: "gate") else {
             if call.text("gate-set") != nil { throw CommandError.usage("--gate-set needs --gate") }
             return []
         }
-        guard settings.security != nil, let path = call.text("gate-secret"),
-            let name = call.text("gate-cluster")
-        else {
-            throw CommandError.usage(
-                "--gate needs --listen-certificate, --gate-cluster and --gate-secret")
+        guard settings.security != nil, let path = call.text("gate-secret") else {
+            throw missingOptions
         }
-        let (api, secret, id): (KubernetesAPI, String, ClusterID)
-        do {
-            api = try KubernetesAPI(
-                environment: call.context.environment, account: call.text("gate-account") ?? "")
-            secret = try KubernetesAPI.line(of: path)
-            id = try ClusterID(name)
-        } catch {
-            throw CommandError.usage("the gate cannot start: \(String(describing: error))")
-        }
+        let (api, id) = try place(call)
+        let secret = try starting { try KubernetesAPI.line(of: path) }
         guard secret.utf8.count >= 16 else {
             throw CommandError.usage(
                 "\(path) needs at least 16 characters", advice: "use `openssl rand -hex 32`")
         }
-        let cluster = ClusterCommands(id: id, program: call.program, log: log)
-        let policy = call.texts("gate-policy").map { "--" + $0 }
-        let size = call.text("gate-set").map {
-            DeclaredSize(of: $0, api, cluster, policy: policy, logger: call.logger)
+        let cluster = ClusterCommands(id: id, program: call.program, log: log) {
+            [context = call.context] in Timestamp(milliseconds: context.now())
         }
+        let size = call.text("gate-set").map {
+            DeclaredSize(
+                of: $0, api, cluster, policy: call.texts("gate-policy").map { "--" + $0 },
+                hasBudget: call.flag("gate-budget"), warnings: warnings)
+        }
+        let limit = call.duration("gate-hold") ?? Interval.lengthDefault
+        let permits = PodPermits(api: api, cluster: cluster, limit: limit, logger: call.logger)
         let gate = PodGate(
-            api: api, cluster: cluster, size: size, secret: Grant.hash(of: secret),
-            holdLimit: call.duration("gate-hold") ?? Interval.lengthDefault, logger: call.logger)
+            api: api, cluster: id,
+            stops: StopJudge(permits, size: size, container: call.text("gate-probe")),
+            secret: PodGate.hash(ofSecret: secret), logger: call.logger)
         settings.bodyMax = PodGate.bodyMax
         let server = try HTTPServer.start(settings, option: "gate", gate.reply)
-        let sizing = size.map { size in [Service("size") { await size.run() }] } ?? []
-        return [Service("gate") { await server.run() }] + sizing
+        var services = [
+            Service("gate") { await server.run() },
+            warnings.service(
+                .pods, "the gate cannot watch the pods", every: .seconds(2), permits.look),
+        ]
+        if let size { services.append(Service("size") { await size.run() }) }
+        if let secrets = try secrets(call) {
+            // An authority may be renewed, and a tool may replace the objects.
+            let failure = "the secrets cannot be handed out"
+            services.append(
+                warnings.service(.secrets, failure, every: .seconds(15), secrets.provide))
+        }
+        return services
+    }
+
+    private static func secrets(_ call: Invocation) throws -> ChartSecrets? {
+        guard let name = call.text("gate-secrets") else { return nil }
+        guard let folder = call.text("access") else {
+            throw CommandError.usage("--gate-secrets needs --access")
+        }
+        let (api, id) = try place(call)
+        let nodes = try call.texts("gate-credential").map { pair in
+            let parts = pair.split(separator: "=", maxSplits: 1).map(String.init)
+            return (parts.first ?? "", try starting { try NodeID(parts.last ?? "") })
+        }
+        return ChartSecrets(
+            name: name, api: api, cluster: id, folder: folder, nodes: nodes,
+            seedFile: call.text("gate-seed"), authorityFile: call.text("gate-authority"),
+            webhooks: call.text("gate-webhooks"))
+    }
+
+    private static func place(_ call: Invocation) throws -> (KubernetesAPI, ClusterID) {
+        guard let name = call.text("gate-cluster") else { throw missingOptions }
+        return try starting {
+            let account = call.text("gate-account") ?? ""
+            let api = try KubernetesAPI(environment: call.context.environment, account: account)
+            return (api, try ClusterID(name))
+        }
+    }
+
+    private static var missingOptions: CommandError {
+        .usage("--gate needs --listen-certificate, --gate-cluster and --gate-secret")
+    }
+
+    private static func starting<Value>(_ body: () throws -> Value) throws -> Value {
+        do {
+            return try body()
+        } catch {
+            throw CommandError.usage("the gate cannot start: \(String(describing: error))")
+        }
     }
 }

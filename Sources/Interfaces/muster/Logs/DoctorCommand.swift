@@ -164,7 +164,7 @@ struct Checkup: ResultObject {
             switch finding.aspect {
             case .journal: "journal"
             case .inputs: "lag"
-            case .ownership, .managers: "managers"
+            case .ownership, .managers, .kubernetes: "managers"
             case .space: "log"
             case .settings: "topics"
             case .rights: "rights"

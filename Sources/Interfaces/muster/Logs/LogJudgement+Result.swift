@@ -59,7 +59,7 @@ extension LogJudgement.Finding {
         case .space: row(.journal, .suspending, "a full disk", "free space")
         case .rights:
             row(.journal, .advice, "records that this user may not see", "the permission Read")
-        case .settings: nil
+        case .settings, .kubernetes: nil
         }
     }
 }

@@ -44,7 +44,9 @@ enum ManagerCommand {
         exitCodes: [.notPermitted, .interrupted, .terminated]
     ) { call in
         try confirmNewLog(call)
-        var options = try options(call)
+        try await KubernetesServices.prepare(call)
+        let warnings = KubernetesWarnings(call.logger)
+        var options = try options(call, warnings)
         let counts = Mutex(ManagerCounts())
         let judgement = Mutex<LogJudgement?>(nil)
         let monitoring = try MonitoringServer(call) { page in
@@ -76,7 +78,7 @@ enum ManagerCommand {
             if server.isEmpty, KubernetesServices.isWanted(call) {
                 server = [Service("log") { await shared.run() }]
             }
-            server += try KubernetesServices.services(call, shared)
+            server += try KubernetesServices.services(call, shared, warnings: warnings)
             try await monitoring.run(
                 "manager", on: log, beside: server, own: LogServer.securityOfMonitoring(call)
             ) { try await manager.run() }
@@ -84,7 +86,9 @@ enum ManagerCommand {
         }
     }
 
-    private static func options(_ call: Invocation) throws -> ManagerOptions {
+    private static func options(_ call: Invocation, _ warnings: KubernetesWarnings) throws
+        -> ManagerOptions
+    {
         var options = ManagerOptions()
         options.partitions = Int32(clamping: call.number("partitions") ?? 4)
         options.replication = try call.replication()
@@ -95,6 +99,7 @@ enum ManagerCommand {
         options.version = call.program.version
         options.warning = try LogServer.warningOfNewJournal(call)
         options.passingWarning = { LogServer.warningOfCertificate }
+        options.problem = { warnings.sentences.joined(separator: "; ") }
         return options
     }
 

@@ -29,6 +29,7 @@ enum ServeCommand {
         exitCodes: [.notPermitted, .notFound, .interrupted, .terminated]
     ) { call in
         StopSignalWatch.succeedUntilWatched()
+        try await KubernetesServices.prepare(call)
         let servesLog = try servesLog(call)
         let tokens = servesLog ? nil : try tokens(call)
         let writes = servesLog || tokens != nil || KubernetesServices.isWanted(call)
@@ -43,7 +44,7 @@ enum ServeCommand {
             if servesLog {
                 try await log.openNow()
                 let server = try LogServer.services(call, log) { call.supervisor?.tell(.ready) }
-                try await call.run(server + KubernetesServices.services(call, log))
+                try await call.run(server + gate(call, log))
             } else {
                 try await run(call, log, tokens)
             }
@@ -111,6 +112,11 @@ enum ServeCommand {
         }
         // A signal stops the services properly from here on, so who reads the note may send one.
         try await call.run(
-            console.services(server, begin: begin) + KubernetesServices.services(call, log))
+            console.services(server, begin: begin) + gate(call, log))
+    }
+
+    /// The services for Kubernetes. Only a manager can pass their warnings on to `muster status`.
+    private static func gate(_ call: Invocation, _ log: SharedLog) throws -> [Service] {
+        try KubernetesServices.services(call, log, warnings: KubernetesWarnings(call.logger))
     }
 }

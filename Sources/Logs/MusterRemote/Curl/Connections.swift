@@ -73,7 +73,9 @@ final class Connections: Sendable {
             running.end(with: Self.abandoned) { news.isClosed || news.cancelled.contains($0.id) }
             if news.isClosed { return }
             running.proceed(until: bell) { transfer, code in
-                if code == CURLE_SSL_PINNEDPUBKEYNOTMATCH { credential.readFingerprintsAgain() }
+                if code == CURLE_SSL_PINNEDPUBKEYNOTMATCH || transfer.isUnknownToServer {
+                    credential.readAgain()
+                }
                 if let left = transfer.certificateLeft {
                     state.withLock { $0.certificateLeft = left }
                 }

@@ -81,6 +81,8 @@ final class Transfer {
     private func security(_ credential: Credential) -> [CURLcode] {
         let needsAuthority = credential.fingerprints.isEmpty || credential.authority != nil
         let fingerprints = credential.fingerprints.joined(separator: ";")
+        // An authority may be renewed, and libcurl would keep its file for a day. Some builds have no such cache.
+        _ = set(CURLOPT_CA_CACHE_TIMEOUT, 5)
         return [
             set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2),
             set(CURLOPT_PINNEDPUBLICKEY, fingerprints.isEmpty ? nil : fingerprints),
@@ -101,6 +103,9 @@ final class Transfer {
     private func set(_ option: CURLoption, _ value: String?) -> CURLcode {
         muster_curl_set_text(handle, option, value)
     }
+
+    /// Whether the server has answered that it does not know the credential.
+    var isUnknownToServer: Bool { muster_curl_outcome(handle, CURLE_OK).status == 401 }
 
     /// The outcome, after libcurl has ended the request with this code.
     func outcome(_ code: CURLcode) -> Outcome {

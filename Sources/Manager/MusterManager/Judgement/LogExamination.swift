@@ -123,6 +123,9 @@ struct LogExamination {
         var found = Set(live.managers.map(\.record.warning)).subtracting([""]).sorted().map {
             Finding(aspect: .managers, weight: .warning, sentence: $0)
         }
+        found += Set(live.managers.map(\.record.problem)).subtracting([""]).sorted().map {
+            Finding(aspect: .kubernetes, weight: .problem, sentence: $0)
+        }
         let orphans = live.orphans(of: count, since: now - Self.handOverMax)
         if !orphans.isEmpty, let group = live.managers.first?.record.group {
             let sentence = unowned(orphans, group: group)

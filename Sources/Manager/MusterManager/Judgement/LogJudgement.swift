@@ -40,6 +40,8 @@ package struct LogJudgement: Sendable {
         case ownership
         /// No manager runs, or one has a warning of its own.
         case managers
+        /// A manager cannot do what Kubernetes declares.
+        case kubernetes
         case space
         case settings
         /// This user may not ask.

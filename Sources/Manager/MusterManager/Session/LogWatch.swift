@@ -74,7 +74,7 @@ final class LogWatch: Sendable {
             switch finding.weight {
             case .suspends: logger.error("decisions are suspended: \(finding.sentence)")
             // The manager knows that it runs, and has logged why it cannot write.
-            case .problem where finding.aspect == .managers: break
+            case .problem where finding.aspect == .managers || finding.aspect == .kubernetes: break
             case .problem: logger.error(finding.sentence)
             case .warning:
                 if known != nil || finding.aspect == .rights { logger.warning(finding.sentence) }

@@ -104,7 +104,7 @@ extension Manager {
         if let warning { logger.warning(warning) }
         let session = ManagerSession(
             of: self, reader,
-            ManagerPresence(log, identity, group: options.group) {
+            ManagerPresence(log, identity, group: options.group, problem: options.problem) {
                 [passing = options.passingWarning] in
                 [warning, passing()].compactMap { $0 }.joined(separator: "; ")
             },

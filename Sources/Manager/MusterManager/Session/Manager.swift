@@ -76,6 +76,8 @@ package struct ManagerOptions: Sendable {
     package var warning: @Sendable (Identifier) -> String? = { _ in nil }
     /// Returns such a warning that may come and go. It is asked twice a second.
     package var passingWarning: @Sendable () -> String? = { nil }
+    /// The same for `ManagerRecord.problem`.
+    package var problem: @Sendable () -> String = { "" }
     /// Gets the live projection whenever `onTurn` is called.
     package var onProjection: (@Sendable (borrowing JournalReader) -> Void)?
 

@@ -12,19 +12,20 @@ final class ManagerPresence: Sendable {
     private let log: any EventLog
     private let record: Mutex<ManagerRecord>
     private let warning: @Sendable () -> String
+    private let problem: @Sendable () -> String
 
     /// The interval while nothing changes.
     private static let interval: Duration = .seconds(10)
     /// How long the record of a manager that died is kept.
     private static let restMax: Duration = .seconds(60 * 60)
 
-    /// - Parameter warning: returns what only this process can know; empty if there is nothing.
+    /// `problem` and `warning` return what only this process can know; empty if there is nothing.
     init(
         _ log: any EventLog, _ identity: ManagerIdentity, group: String,
-        warning: @escaping @Sendable () -> String
+        problem: @escaping @Sendable () -> String, warning: @escaping @Sendable () -> String
     ) {
         self.log = log
-        self.warning = warning
+        (self.problem, self.warning) = (problem, warning)
         let first = ManagerRecord(
             manager: identity.id, version: identity.version, host: SystemName.host,
             group: group, started: Self.now, interval: Self.interval, partitions: [])
@@ -43,7 +44,7 @@ final class ManagerPresence: Sendable {
         var said: (record: ManagerRecord, at: ContinuousClock.Instant)?
         while !Task.isCancelled {
             var new = record.withLock { $0 }
-            new.warning = warning()
+            (new.problem, new.warning) = (problem(), warning())
             if said.map({ $0.record != new || .now - $0.at >= Self.interval }) ?? true {
                 let isFirst = said == nil
                 await append(NewRecord(new.outgoing(), 0))

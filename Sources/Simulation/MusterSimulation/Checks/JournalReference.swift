@@ -78,6 +78,8 @@ struct JournalReference {
             if JournalEnvelope(of: value).map({ $0.cluster != cluster }) ?? false { return false }
             voids += 1
             voidOffsets.append(record.position.offset)
+            // A manager that decides without end never reads that one of its decisions is void.
+            if voids == 5000 { fail(.everythingConverges, "the decisions do not come to rest") }
             return false
         }
         do {

@@ -1,10 +1,32 @@
 {{- /* Everything that follows from the seed and the certificate. Only one template can know their random values. */ -}}
 {{- $name := include "muster.manager" . }}
-{{- $set := include "muster.set" . }}
 {{- $host := include "muster.host" . }}
+{{- $webhook := dict "root" . }}
+{{- if and .Values.access.certificate (not (and .Values.access.key .Values.access.authority)) }}
+{{- fail "access.certificate needs access.key and access.authority" }}
+{{- end }}
+{{- if include "muster.managerMakesSecrets" . }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-access
+  annotations: {muster/filled-by-manager: "true"}
+{{- $given := dict }}
+{{- range $key, $value := pick .Values.access "seed" "certificate" "key" "authority" }}
+{{- if $value }}{{ $_ := set $given $key (b64enc $value) }}{{ end }}
+{{- end }}
+{{- with $given }}
+data: {{ toJson . }}
+{{- end }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-agents
+{{- else }}
 {{- $access := dict }}
 {{- $stored := (lookup "v1" "Secret" .Release.Namespace (print $name "-access")).data | default dict }}
-{{- range $key, $given := .Values.access }}
+{{- range $key, $given := pick .Values.access "seed" "certificate" "key" "authority" }}
 {{- $_ := set $access $key ($given | default (get $stored $key | b64dec)) }}
 {{- end }}
 {{- $seed := $access.seed | default (randAlphaNum 48) }}
@@ -15,9 +37,8 @@
 {{- end }}
 {{- $secret := print "gate " $seed | sha256sum }}
 {{- $holders := dict "reader" (dict "role" "reader" "name" "reader") }}
-{{- range until (max .Values.gate.pods (ternary 7 1 .Values.etcd.enabled) | int) }}
-{{- $pod := printf "%s-%d" $set . }}
-{{- $_ := set $holders $pod (dict "role" "node" "name" (replace "{pod}" $pod $.Values.gate.node) "cluster" $.Release.Name) }}
+{{- range $pod, $node := include "muster.nodes" . | fromJson }}
+{{- $_ := set $holders $pod (dict "role" "node" "name" $node "cluster" $.Release.Name) }}
 {{- end }}
 {{- $tokens := dict }}
 {{- $grants := list }}
@@ -34,8 +55,8 @@ metadata:
 data:
   seed: {{ b64enc $seed }}
   certificate: {{ b64enc $access.certificate }}
-  key: {{ required "access.certificate needs access.key" $access.key | b64enc }}
-  authority: {{ required "access.certificate needs access.authority" $access.authority | b64enc }}
+  key: {{ b64enc $access.key }}
+  authority: {{ b64enc $access.authority }}
   gate: {{ b64enc $secret }}
   reader: {{ b64enc $tokens.reader }}
   credentials.jsonl: {{ join "\n" $grants | b64enc }}
@@ -50,5 +71,9 @@ data:
   {{- range $pod, $token := omit $tokens "reader" }}
   {{ $pod }}: {{ printf "token: %s\nauthority: authority\n" $token | b64enc }}
   {{- end }}
+{{- $webhook = dict "root" . "secret" $secret "authority" $access.authority }}
+{{- end }}
+{{- if include "muster.hasGate" . }}
 ---
-{{ include "muster.webhooks" (dict "root" . "secret" $secret "authority" $access.authority) }}
+{{ include "muster.webhooks" $webhook }}
+{{- end }}

@@ -4,6 +4,21 @@
 {{- $own := .Values.etcd }}
 {{- $scheme := ternary "http" "https" (empty $own.tlsSecret) }}
 {{- $domain := printf "%s-peers.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
+{{- $hasAllCredentials := include "muster.managerMakesSecrets" . }}
+{{- $least := int (dig "voters-min" 3 $own.policy) }}
+{{- $most := int (dig "voters-max" 7 $own.policy) }}
+{{- if or (lt (int $own.size) $least) (gt (int $own.size) $most) }}
+{{- fail (printf "etcd.size is %v, but etcd.policy allows %d to %d voters" $own.size $least $most) }}
+{{- end }}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- if and (not (include "muster.hasGate" .)) (le (mul 2 $own.size) (int64 (dig "spec" "replicas" 0 $running))) }}
+{{- fail "without the gate, the pods that stay must be a majority of the present ones; lower etcd.size in two steps" }}
+{{- end }}
+{{- range dig "spec" "template" "spec" "containers" list $running }}
+{{- range .env }}
+{{- if and (eq .name "MUSTER_ETCD_PEER") (ne .value (include "muster.peerURL" $)) }}{{ fail (include "muster.fixedValues" $) }}{{ end }}
+{{- end }}
+{{- end }}
 # The manager adds the key `formed`. From then on no empty volume forms a cluster.
 apiVersion: v1
 kind: ConfigMap
@@ -49,6 +64,10 @@ spec:
     metadata:
       labels: {{- $labels | nindent 8 }}
         muster/cluster: {{ quote .Release.Name }}
+        {{- with $own.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
+      {{- with $own.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
       {{- include "muster.pod" (list . $own) | nindent 6 }}
       automountServiceAccountToken: false
@@ -73,7 +92,7 @@ spec:
           command: [muster, agent]
           args:
             - --log=https://{{ include "muster.host" . }}:6878
-            - --credential=/etc/muster/agent/credential
+            - --credential=/etc/muster/agent/{{ if $hasAllCredentials }}$(MUSTER_NODE){{ else }}credential{{ end }}
             - --cluster={{ .Release.Name }}
             - --etcd-run=/usr/bin/etcd
             - --etcd-listen=0.0.0.0
@@ -87,7 +106,7 @@ spec:
             - {name: MUSTER_DATA, value: /var/lib/muster}
             - {name: MUSTER_ETCD_FORMED, valueFrom: {configMapKeyRef: {name: {{ $name }}, key: formed, optional: true}}}
             - {name: MUSTER_ETCD, value: "{{ $scheme }}://$(MUSTER_NODE).{{ $domain }}:2379"}
-            - {name: MUSTER_ETCD_PEER, value: "{{ $scheme }}://$(MUSTER_NODE).{{ $domain }}:2380"}
+            - {name: MUSTER_ETCD_PEER, value: {{ include "muster.peerURL" . | quote }}}
             - {name: ETCDCTL_ENDPOINTS, value: $(MUSTER_ETCD)}
             {{- if $own.tlsSecret }}
             {{- range list "MUSTER_TLS_AUTHORITY" "ETCD_TRUSTED_CA_FILE" "ETCD_PEER_TRUSTED_CA_FILE" "ETCDCTL_CACERT" }}
@@ -120,8 +139,13 @@ spec:
             timeoutSeconds: 6
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
+            {{- if $hasAllCredentials }}
+            # A single file would stay empty if the pod started before the manager.
+            - {name: agents, mountPath: /etc/muster/agent, readOnly: true}
+            {{- else }}
             - {name: agents, mountPath: /etc/muster/agent/credential, subPathExpr: $(MUSTER_NODE), readOnly: true}
             - {name: agents, mountPath: /etc/muster/agent/authority, subPath: authority, readOnly: true}
+            {{- end }}
             {{- if $own.tlsSecret }}
             - {name: tls, mountPath: /etc/muster/tls, readOnly: true}
             {{- end }}

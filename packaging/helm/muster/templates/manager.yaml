@@ -3,14 +3,35 @@ log: {{ .Values.manager.kafka | default "sqlite:/var/lib/muster/muster.db" | quo
 {{- $all := ternary "[::]" "0.0.0.0" .Values.ipv6 }}
 serve-log: "{{ $all }}:6878"
 access: /etc/muster/access
+{{- if .Values.access.tlsSecret }}
+listen-certificate: /etc/muster/tls/tls.crt
+listen-key: /etc/muster/tls/tls.key
+gate-authority: /etc/muster/tls/ca.crt
+{{- else }}
 listen-certificate: /etc/muster/access/certificate
 listen-key: /etc/muster/access/key
+{{- end }}
+{{- if include "muster.managerMakesSecrets" . }}
+gate-secrets: {{ include "muster.manager" . }}
+gate-credential:
+  {{- range $pod, $node := include "muster.nodes" . | fromJson }}
+  - {{ print $pod "=" $node | quote }}
+  {{- end }}
+{{- if .Values.access.existingSecret }}
+gate-seed: /etc/muster/seed/seed
+{{- end }}
+{{- if include "muster.hasGate" . }}
+gate-webhooks: {{ include "muster.manager" . }}.{{ .Release.Namespace }}
+{{- end }}
+{{- end }}
 gate: "{{ $all }}:{{ .Values.gate.port }}"
 gate-cluster: {{ quote .Release.Name }}
 gate-secret: /etc/muster/access/gate
 gate-hold: {{ .Values.gate.hold }}
 {{- if .Values.etcd.enabled }}
 gate-set: {{ include "muster.set" . }}
+gate-probe: etcd
+gate-budget: {{ not (empty (include "muster.hasBudget" .)) }}
 {{- with .Values.etcd.policy }}
 gate-policy:
   {{- range $key, $value := . }}
@@ -22,6 +43,7 @@ gate-policy:
 {{- $name := include "muster.manager" . }}
 {{- $labels := include "muster.labels" (list . "muster") }}
 {{- $own := .Values.manager }}
+{{- $makesSecrets := include "muster.managerMakesSecrets" . }}
 {{- $settings := mergeOverwrite (include "muster.manager.settings" . | fromYaml) $own.settings | toPrettyJson }}
 apiVersion: v1
 kind: Secret
@@ -57,8 +79,10 @@ spec:
   template:
     metadata:
       labels: {{- $labels | nindent 8 }}
+        {{- with $own.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         muster/settings: {{ print $settings .Values.access | sha256sum }}
+        {{- with $own.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       {{- include "muster.pod" (list . $own) | nindent 6 }}
       serviceAccountName: {{ $name }}
@@ -90,13 +114,29 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: settings, mountPath: /etc/muster/settings, readOnly: true}
-            - {name: access, mountPath: /etc/muster/access, readOnly: true}
+            - {name: access, mountPath: /etc/muster/access, readOnly: {{ empty $makesSecrets }}}
+            {{- if .Values.access.existingSecret }}
+            - {name: seed, mountPath: /etc/muster/seed, readOnly: true}
+            {{- end }}
+            {{- if .Values.access.tlsSecret }}
+            - {name: tls, mountPath: /etc/muster/tls, readOnly: true}
+            {{- end }}
             {{- if $own.filesSecret }}
             - {name: files, mountPath: /etc/muster/files, readOnly: true}
             {{- end }}
       volumes:
         - {name: settings, secret: {secretName: {{ $name }}, defaultMode: 0440}}
+        {{- if $makesSecrets }}
+        - {name: access, emptyDir: {medium: Memory}}
+        {{- else }}
         - {name: access, secret: {secretName: {{ $name }}-access, defaultMode: 0440}}
+        {{- end }}
+        {{- with .Values.access.existingSecret }}
+        - {name: seed, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+        {{- end }}
+        {{- with .Values.access.tlsSecret }}
+        - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+        {{- end }}
         {{- with $own.filesSecret }}
         - {name: files, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
         {{- end }}

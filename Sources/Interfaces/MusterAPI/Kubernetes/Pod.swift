@@ -1,0 +1,68 @@
+import MusterModel
+package import MusterWire
+
+/// What the gate needs of a pod.
+package struct Pod: Sendable {
+    let name: String
+    /// It tells the pod from its successors, which have the same name.
+    let uid: String
+    /// The label `muster/cluster`; nil if the pod is not guarded.
+    let cluster: String?
+    /// The annotation `muster/node`, or else the name of the pod.
+    let node: NodeID
+    /// The annotation `muster/risk-protected`.
+    let risksProtected: Bool
+    /// Whether it is being deleted. Its containers may run for any time after that.
+    let isTerminating: Bool
+    /// The condition `Ready`.
+    let isReady: Bool
+    /// Whether Kubernetes has announced its deletion because of a taint.
+    let isDrivenOutByTaint: Bool
+    private let containers: [Container]
+
+    private struct Container {
+        let name: String
+        let runs: Bool
+        let isReady: Bool
+
+        init(_ status: JSONValue) throws(JSONReadError) {
+            name = try status.at("name")?.string() ?? ""
+            runs = try status.at("state", "running") != nil
+            isReady = try status.at("ready")?.bool() ?? false
+        }
+    }
+
+    package init(_ root: JSONValue) throws(JSONReadError) {
+        name = try root.at("metadata", "name")?.string() ?? ""
+        uid = try root.at("metadata", "uid")?.string() ?? ""
+        cluster = try root.at("metadata", "labels", "muster/cluster")?.string()
+        let notes = try root.at("metadata", "annotations")
+        let pattern = try notes?.at("muster/node")?.string() ?? "{pod}"
+        node = NodeID(unchecked: pattern.replacing("{pod}", with: name))
+        risksProtected = try notes?.at("muster/risk-protected")?.string() == "true"
+        isTerminating = try root.at("metadata", "deletionTimestamp") != nil
+        containers = try root.at("status", "containerStatuses")?.array().read(Container.init) ?? []
+        let conditions = try root.at("status", "conditions")?.array().read {
+            each throws(JSONReadError) in
+            (
+                type: try each.at("type")?.string(),
+                holds: try each.at("status")?.string() == "True",
+                reason: try each.at("reason")?.string()
+            )
+        }
+        isReady = conditions?.contains { $0.type == "Ready" && $0.holds } ?? false
+        isDrivenOutByTaint = conditions?.contains { $0.reason == "DeletionByTaintManager" } ?? false
+    }
+
+    /// Whether its kubelet has last reported a container as running. The phase does not tell that.
+    var runs: Bool { containers.contains(where: \.runs) }
+
+    /// Whether Kubernetes has lost its machine. It then takes back `Ready`, and leaves the rest of the last report.
+    var isOnLostMachine: Bool { !isReady && runs && containers.allSatisfy(\.isReady) }
+
+    /// Whether that container passes its probe, and the pod is to stay.
+    func serves(in container: String) -> Bool {
+        !isTerminating && !isOnLostMachine
+            && containers.contains { $0.name == container && $0.isReady }
+    }
+}

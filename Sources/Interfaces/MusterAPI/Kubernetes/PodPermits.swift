@@ -1,0 +1,98 @@
+import MusterCommandLine
+import MusterCore
+import MusterModel
+import MusterRuntime
+
+/// The permits that the gate holds for pods. Each belongs to one pod, whose uid is in its reason.
+///
+/// Kubernetes does not say what it has done after the gate has agreed. So this type watches the pods:
+///
+/// | the pod | its permit |
+/// |---|---|
+/// | is not deleted, for example because a budget has refused | is released |
+/// | is terminating, and its agent is still heard | is extended, or asked for if the pod has none |
+/// | has a successor that is ready | is finished, if no stop has used it up |
+struct PodPermits: Sendable {
+    let api: KubernetesAPI
+    let cluster: ClusterCommands
+    /// How long a permit lasts at first.
+    let limit: Duration
+    let logger: Logger
+
+    /// Kubernetes waits no longer for its other webhooks.
+    static let deletionDelayMax = Duration.seconds(30)
+    /// A permit is extended so long before its end, which leaves time for a request that fails.
+    private static let margin = Duration.seconds(20)
+
+    /// Asks for the permit to stop the pod. Kubernetes may ask several times about one stop, which only renews it.
+    ///
+    /// - Parameter cause: what happens to the pod, and who does that.
+    /// - Returns: the refusal; nil if the pod may stop.
+    func ask(for pod: Pod, because cause: String, isDry: Bool = false) async throws -> String? {
+        // Kubernetes stops the pod at once, so a server that is down cannot come back in between.
+        var words = ["hold", "--until-back", "--already-down", "--for=\(limit.milliseconds)ms"]
+        if isDry { words.append("--dry-run") }
+        if pod.risksProtected || pod.isTerminating { words.append("--risk-protected") }
+        return try await SharedLog.$session.withValue(0) { [words] in
+            try await cluster.run(words, pod.node.text, because: cause + Self.mark + pod.uid)
+                .refusal
+        }
+    }
+
+    /// Whether the pod is being deleted, and Muster's proofs may still count on its server.
+    static func lacksPermit(_ pod: Pod, in state: ClusterState, at now: Timestamp) -> Bool {
+        guard pod.isTerminating, state.isHeard(pod), state.isMember(pod.node) else { return false }
+        return !state.isHeld(pod.node, at: now)
+    }
+
+    /// Brings the permits in line with the pods.
+    func look() async throws {
+        // The pods are read second, so that none is older than a permit.
+        guard let state = try await cluster.state() else { return }
+        let now = cluster.now()
+        for pod in try await api.pods(of: cluster.id) {
+            if Self.lacksPermit(pod, in: state, at: now) {
+                // After a refusal, the gate itself leaves the pod out of account.
+                _ = try await ask(for: pod, because: "the pod \(pod.name) is being deleted")
+            }
+            for permit in state.nodes[pod.node]?.permits?.all ?? [] {
+                guard let (words, reason) = request(about: permit, pod, state, now) else {
+                    continue
+                }
+                _ = try await cluster.run(
+                    words + ["--permit=\(permit.id.text)"], pod.node.text, because: reason)
+            }
+        }
+    }
+
+    /// What has to be done with a permit of the pod's node; nil if nothing.
+    private func request(about permit: Permit, _ pod: Pod, _ state: ClusterState, _ now: Timestamp)
+        -> (words: [String], reason: String)?
+    {
+        let interval = permit.interval
+        guard interval.principal.text == ClusterCommands.principal,
+            interval.reason.contains(Self.mark)
+        else { return nil }
+        if !interval.reason.hasSuffix(Self.mark + pod.uid) {
+            let isOver = permit.awaitsStop && pod.isReady && !pod.isTerminating
+            return isOver
+                ? (["finish", "--settle=5s", "--no-wait"], "the pod \(pod.name) is replaced") : nil
+        }
+        if pod.isTerminating {
+            let isDue = state.isHeard(pod) && interval.until - now < Self.margin
+            let delay = "--by=\(min(limit, .seconds(120)).milliseconds)ms"
+            return isDue ? (["extend", delay], "the pod \(pod.name) is still terminating") : nil
+        }
+        return now - interval.since > Self.deletionDelayMax
+            ? (["release"], "the pod \(pod.name) was not deleted") : nil
+    }
+
+    private static let mark = ", uid "
+}
+
+extension ClusterState {
+    /// Whether the agent of the pod's node is heard, and has not announced its stop.
+    func isHeard(_ pod: Pod) -> Bool {
+        nodes[pod.node].map { $0.liveness == .up && !$0.stopAnnounced } ?? false
+    }
+}

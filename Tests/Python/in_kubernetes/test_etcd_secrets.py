@@ -1,0 +1,116 @@
+#!/usr/bin/env python3
+"""Installs the chart as tools do that only render it, and upgrades an installation of release 4, while a client writes.
+
+  test_etcd_secrets.py IMAGES [CLASS]
+"""
+import base64
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+
+import chart_case
+import control_plane
+import released
+import yaml
+from chart_case import CHART, IMAGES
+from etcd_case import QUICK, EtcdCase
+
+RENDER = f"helm template kv {CHART} --set image=localhost/muster-etcd"
+APPLY = "| kubectl apply --server-side -f -"
+NAMED = "--set access.existingSecret=kv-seed,access.tlsSecret=kv-gate"
+USUAL = ("--set networkPolicy.enabled=true,etcd.priorityClassName=high,manager.priorityClassName=high,"
+         "etcd.podLabels.team=a,manager.podLabels.team=a,etcd.podAnnotations.note=b,manager.podAnnotations.note=b")
+
+
+class RenderingTests(EtcdCase):
+    def secrets(self):
+        return [self.api.get(f"secrets/kv-muster-{name}").get("data") for name in ("access", "agents")]
+
+    def test_the_manager_makes_the_secrets_once(self):
+        self.assertEqual(self.api.run(RENDER), self.api.run(RENDER))
+        self.install(APPLY, RENDER)
+        with self.watched():
+            self.render_again()
+            self.use_a_secret_with_slashes()
+            self.name_the_secrets()
+            self.ask_for_a_policy_that_is_refused()
+
+    def render_again(self):
+        before = self.secrets(), self.uids(), self.uid("kv-muster-0")
+        self.api.run(f"{RENDER} {QUICK} {APPLY}")
+        self.assertEqual((self.secrets(), self.uids(), self.uid("kv-muster-0")), before)
+        self.api.run(f"{RENDER} {QUICK} --show-only templates/access.yaml | kubectl replace -f -")
+        self.until("the replaced Secrets are filled again", lambda: self.secrets() == before[0])
+        self.evict_three_at_once("kv-etcd")
+        self.settle("the gate works after the chart was rendered again")
+
+    def use_a_secret_with_slashes(self):
+        secret = "0123456789/abcdef/0123456789"
+        self.api.ask("PATCH", "secrets/kv-muster-access", {"data": {"gate": base64.b64encode(secret.encode()).decode()}})
+        self.api.run("kubectl delete pod kv-muster-0")
+        self.until("the gate answers", lambda: not self.api.attempt("kubectl delete pod kv-etcd-0 --dry-run=server").returncode)
+        self.assertIn(f"/admit/{secret}", self.api.run("kubectl get validatingwebhookconfigurations -o yaml"))
+
+    def name_the_secrets(self):
+        tls, before = self.folder / "gate-tls", self.uids()
+        control_plane.certificate(tls, "DNS:kv-muster.default.svc")
+        self.api.run(f"""cd {tls}; kubectl create secret generic kv-gate --from-file=ca.crt --from-file=tls.crt --from-file=tls.key
+            kubectl create secret generic kv-seed --from-literal=seed=$(openssl rand -hex 32); kubectl create priorityclass high --value=1000""")
+        self.api.run(f"{RENDER} {QUICK} {NAMED} {APPLY}")
+        self.until("the agents get the authority", lambda: base64.b64decode(self.secrets()[1]["authority"]) == (tls / "ca.crt").read_bytes())
+        self.until("a new permit", lambda: "done after" in self.muster("hold", "kv-etcd-0", "--until-back", "--for", "5s"))
+        self.settle("the agents use the named secrets")
+        self.assertEqual(self.uids(), before)
+        self.api.run(f"{RENDER} {QUICK} {NAMED} {USUAL} {APPLY}")
+        self.settle("the pods have labels, annotations and a priority")
+        for pod in self.api.get("pods")["items"]:
+            self.assertEqual((pod["metadata"]["labels"]["team"], pod["metadata"]["annotations"]["note"], pod["spec"]["priority"]), ("a", "b", 1000))
+        self.assertEqual(len(self.api.run("kubectl get networkpolicies -o name").split()), 2)
+
+    def ask_for_a_policy_that_is_refused(self):
+        manager = self.kubelet.pods["kv-muster-0"]
+        self.api.run(f"{RENDER} {QUICK} {NAMED} {USUAL} --set etcd.policy.removal-delay=1s {APPLY}")
+        self.until("the manager has started again", lambda: self.kubelet.pods.get("kv-muster-0", manager) is not manager)
+        self.until("status names it", lambda: "the policy of kv-etcd is not accepted" in self.muster("status", "-o", "json"))
+
+    def test_the_switches_add_and_take_away_objects(self):
+        def kinds(values):
+            return [each["kind"] for each in yaml.safe_load_all(self.api.run(f"{RENDER} --set {values}")) if each]
+
+        self.assertEqual(kinds("monitoring.enabled=true,etcd.tlsSecret=kv-tls").count("ServiceMonitor"), 2)
+        self.assertEqual([kind for kind in kinds("gate.enabled=false") if kind.startswith(("Validating", "Cluster"))], [])
+        self.assertNotIn("PodDisruptionBudget", kinds("etcd.budget=false"))
+        self.api.run(f"helm install kv {CHART} --set image=localhost/missing,gate.enabled=false,etcd.size=7")
+        self.assertIn("in two steps", self.api.attempt(f"helm upgrade kv {CHART} --reuse-values --set etcd.size=3").stderr)
+
+
+class UpgradeTests(EtcdCase):
+    def image_with(self, program):
+        """The present image with another program, and the libraries of its build."""
+        root = self.folder / "image"
+        subprocess.run(["cp", "--archive", IMAGES["localhost/muster-etcd"], root], check=True)
+        shutil.copy(program, root / "usr/bin/muster")
+        for library in re.findall(r"=> (/\S+)", subprocess.check_output(["ldd", program], text=True)):
+            if not (target := root / library[1:]).exists():
+                target.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(library, target)
+        return root
+
+    def test_an_installation_of_release_4_goes_on(self):
+        IMAGES["localhost/earlier"] = self.image_with(pathlib.Path(os.environ.get("MUSTER_RELEASED") or released.program(4)))
+        self.api.run(f"git archive {released.RELEASES[4]} packaging | tar -x -C {self.folder}")
+        self.install(self.with_tls(), f"helm install kv {self.folder}/{CHART} --set image=localhost/earlier")
+        with self.watched():
+            before, members = self.uids(), self.members()
+            self.upgrade("image=localhost/muster-etcd")
+            self.settle("upgraded")
+            self.assertFalse(self.uids() & before)
+            self.assertEqual(self.members(), members)
+            self.assertEqual(self.api.get("/apis/policy/v1/namespaces/default/poddisruptionbudgets/kv-etcd")["spec"]["minAvailable"], 2)
+            self.until("the cluster is well", lambda: self.status()[0] == 0)
+
+
+if __name__ == "__main__":
+    chart_case.main()
