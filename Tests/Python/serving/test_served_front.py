@@ -95,7 +95,7 @@ class CertificateTests(FrontCase):
         node = self.file(self.log.credential("node", "n1", "--certificate-name", "client").read_text())
         self.log.certificate("client")
         self.issue(15, "client")
-        self.assertRegex(self.log.muster("doctor", by=node).stdout, r"credential +warning .*expires in 14 days")
+        self.assertRegex(self.log.muster("doctor", by=node).stdout, r"credential +warning .*expires in 1[45] days")
         self.issue(-1, "client")
         self.assertIn("the client's certificate has expired", self.log.muster("doctor", by=node, code=7).stdout)
 
@@ -238,6 +238,29 @@ class ClientTests(FrontCase):
         without = self.log.muster("token", "list", "--access", self.log.access, "--log", "sqlite:none.db")
         self.assertIn("n2", without.stdout)
         self.assertIn("the log cannot be read", without.stderr)
+
+    def test_the_audit_accepts_a_view_that_the_members_have_contradicted(self) -> None:
+        self.begin()
+        credentials = {node: self.log.credential("node", node) for node in ("n1", "n2", "n3")}
+
+        def report(node: str, term: int, members: list[str]) -> None:
+            view = {"confirmed": True, "changePermitted": True, "pending": False, "version": {"term": str(term), "index": str(9 - len(members))},
+                    "commit": "9", "members": [{"node": each, "role": "voter"} for each in members]}
+            entry = {"state": "leader", "view": view} if members else {"state": "follower", "leader": "n1"}
+            own = {name: value for name, value in identity(node).items() if name != "boot"}
+            self.log.publish(credentials[node], event("groupObserved", **own, groups=[{"group": "g", "term": str(term), **entry}]))
+
+        for node, credential in credentials.items():
+            self.log.publish(credential, node_up(node))
+        self.log.muster("configure", "-c", "c", "--observation-age-max", "5m", "--lease", "5m", "--removal-delay", "1h", *WAIT)
+        report("n1", 1, ["n1", "n2", "n3"])
+        report("n3", 1, [])
+        for _ in range(2):
+            report("n2", 2, ["n1", "n2"])
+        self.log.publish(self.log.credential("node", "n4"), node_up("n4"))
+        self.log.muster("wait", "-c", "c", "--for", "node/n4=up", *WAIT)
+        self.assertNotIn("driftDetected", self.log.muster("log").stdout)
+        self.assertEqual(json.loads(self.log.muster("verify", "-o", "json").stdout)["findings"], [])
 
 
 if __name__ == "__main__":

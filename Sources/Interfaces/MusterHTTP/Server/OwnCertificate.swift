@@ -51,14 +51,20 @@ package enum OwnCertificate {
 
     /// The SHA-256 hash of the public key of a certificate.
     package static func keyHash(of text: [UInt8]) -> [UInt8]? {
+        reading(text) { read in
+            output { gnutls_x509_crt_get_key_id(read, GNUTLS_KEYID_USE_SHA256.rawValue, $0, $1) }
+        }
+    }
+
+    /// Gives the first certificate of a PEM text to `body`; nil if the text has none.
+    static func reading<Value>(_ text: [UInt8], _ body: (gnutls_x509_crt_t?) -> Value?) -> Value? {
         var read: gnutls_x509_crt_t?
         guard gnutls_x509_crt_init(&read) == 0 else { return nil }
         defer { gnutls_x509_crt_deinit(read) }
-        guard
-            Credentials.withText(text, { gnutls_x509_crt_import(read, $0, GNUTLS_X509_FMT_PEM) })
-                == 0
-        else { return nil }
-        return output { gnutls_x509_crt_get_key_id(read, GNUTLS_KEYID_USE_SHA256.rawValue, $0, $1) }
+        let code = Credentials.withText(text) {
+            gnutls_x509_crt_import(read, $0, GNUTLS_X509_FMT_PEM)
+        }
+        return code == 0 ? body(read) : nil
     }
 
     private static func alternativeName(_ name: String) -> (gnutls_x509_subject_alt_name_t, [UInt8])

@@ -58,14 +58,8 @@ package enum ServedCertificates {
 
     /// The end of the first certificate in a PEM text; nil if it has none.
     static func end(of text: [UInt8]) -> Int64? {
-        var read: gnutls_x509_crt_t?
-        guard gnutls_x509_crt_init(&read) == 0 else { return nil }
-        defer { gnutls_x509_crt_deinit(read) }
-        guard
-            Credentials.withText(text, { gnutls_x509_crt_import(read, $0, GNUTLS_X509_FMT_PEM) })
-                == 0
-        else { return nil }
-        let end = Int64(gnutls_x509_crt_get_expiration_time(read))
+        let end =
+            OwnCertificate.reading(text) { Int64(gnutls_x509_crt_get_expiration_time($0)) } ?? -1
         // RFC 5280 writes the year 9999 for a certificate without an end.
         return end < 0 || end >= 253_370_764_800 ? nil : end
     }
