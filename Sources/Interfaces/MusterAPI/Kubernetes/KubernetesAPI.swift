@@ -13,6 +13,12 @@ struct KubernetesAPI: Sendable {
     private let account: String
     private let security: TLSFiles
 
+    /// The service account lacks a right.
+    struct Forbidden: Error, CustomStringConvertible {
+        let path: String
+        var description: String { "the service account has no right to \(path); extend its Role" }
+    }
+
     /// - Parameter account: the folder of the service account.
     init(environment: [String: String], account: String) throws(LocalProblem) {
         guard let host = environment["KUBERNETES_SERVICE_HOST"],
@@ -96,6 +102,17 @@ struct KubernetesAPI: Sendable {
         try await change(path("apis/policy/v1", "poddisruptionbudgets", budget), by: ["spec": spec])
     }
 
+    /// Changes a condition of a StatefulSet that has no meaning for Kubernetes.
+    func touchStatus(of set: String, at moment: Timestamp) async throws {
+        let time = ResultValue.text(RFC3339.text(milliseconds: moment.milliseconds))
+        let condition: ResultValue = [
+            "type": "MusterGateReady", "status": "True", "lastTransitionTime": time,
+        ]
+        let status: ResultValue = ["conditions": .array([condition])]
+        try await change(
+            path("apis/apps/v1", "statefulsets", set) + "/status", by: ["status": status])
+    }
+
     /// Tells all webhooks of a ValidatingWebhookConfiguration the path and the authority of the gate.
     func connect(webhooks name: String, to gate: String, trusting authority: [UInt8]) async throws {
         let kind = "apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
@@ -145,6 +162,7 @@ struct KubernetesAPI: Sendable {
             throw LocalProblem("Kubernetes' API server cannot be asked: \(error)")
         }
         if answer.status == 404 { return nil }
+        if answer.status == 403 { throw Forbidden(path: path) }
         guard answer.status == 200 else {
             throw LocalProblem("Kubernetes answers \(answer.status) for \(path)")
         }

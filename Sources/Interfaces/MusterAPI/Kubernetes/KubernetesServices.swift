@@ -80,15 +80,9 @@ package enum KubernetesServices {
             if call.text("gate-set") != nil { throw CommandError.usage("--gate-set needs --gate") }
             return []
         }
-        guard settings.security != nil, let path = call.text("gate-secret") else {
-            throw missingOptions
-        }
+        guard settings.security != nil else { throw missingOptions }
         let (api, id) = try place(call)
-        let secret = try starting { try KubernetesAPI.line(of: path) }
-        guard secret.utf8.count >= 16 else {
-            throw CommandError.usage(
-                "\(path) needs at least 16 characters", advice: "use `openssl rand -hex 32`")
-        }
+        let secret = try secret(call)
         let cluster = ClusterCommands(id: id, program: call.program, log: log) {
             [context = call.context] in Timestamp(milliseconds: context.now())
         }
@@ -99,14 +93,15 @@ package enum KubernetesServices {
         }
         let limit = call.duration("gate-hold") ?? Interval.lengthDefault
         let permits = PodPermits(api: api, cluster: cluster, limit: limit, logger: call.logger)
+        let reminder = RolloutReminder(api, cluster, logger: call.logger)
         let gate = PodGate(
             api: api, cluster: id,
             stops: StopJudge(permits, size: size, container: call.text("gate-probe")),
-            secret: PodGate.hash(ofSecret: secret), logger: call.logger)
+            reminder: reminder, secret: PodGate.hash(ofSecret: secret), logger: call.logger)
         settings.bodyMax = PodGate.bodyMax
         let server = try HTTPServer.start(settings, option: "gate", gate.reply)
         var services = [
-            Service("gate") { await server.run() },
+            Service("gate") { await server.run() }, Service("rollouts") { await reminder.run() },
             warnings.service(
                 .pods, "the gate cannot watch the pods", every: .seconds(2), permits.look),
         ]
@@ -118,6 +113,16 @@ package enum KubernetesServices {
                 warnings.service(.secrets, failure, every: .seconds(15), secrets.provide))
         }
         return services
+    }
+
+    private static func secret(_ call: Invocation) throws -> String {
+        guard let path = call.text("gate-secret") else { throw missingOptions }
+        let secret = try starting { try KubernetesAPI.line(of: path) }
+        guard secret.utf8.count >= 16 else {
+            throw CommandError.usage(
+                "\(path) needs at least 16 characters", advice: "use `openssl rand -hex 32`")
+        }
+        return secret
     }
 
     private static func secrets(_ call: Invocation) throws -> ChartSecrets? {

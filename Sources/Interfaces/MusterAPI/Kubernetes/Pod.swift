@@ -12,6 +12,8 @@ package struct Pod: Sendable {
     let node: NodeID
     /// The annotation `muster/risk-protected`.
     let risksProtected: Bool
+    /// The name of its StatefulSet; nil if it has none.
+    let statefulSet: String?
     /// Whether it is being deleted. Its containers may run for any time after that.
     let isTerminating: Bool
     /// The condition `Ready`.
@@ -40,6 +42,11 @@ package struct Pod: Sendable {
         let pattern = try notes?.at("muster/node")?.string() ?? "{pod}"
         node = NodeID(unchecked: pattern.replacing("{pod}", with: name))
         risksProtected = try notes?.at("muster/risk-protected")?.string() == "true"
+        let owners = try root.at("metadata", "ownerReferences")?.array().read {
+            each throws(JSONReadError) in
+            (kind: try each.at("kind")?.string(), name: try each.at("name")?.string())
+        }
+        statefulSet = owners?.first { $0.kind == "StatefulSet" }?.name
         isTerminating = try root.at("metadata", "deletionTimestamp") != nil
         containers = try root.at("status", "containerStatuses")?.array().read(Container.init) ?? []
         let conditions = try root.at("status", "conditions")?.array().read {

@@ -10,6 +10,7 @@ struct PodGate: Sendable {
     let api: KubernetesAPI
     let cluster: ClusterID
     let stops: StopJudge
+    let reminder: RolloutReminder
     /// The hash of the path after `admit`. An API server usually has no other credential.
     let secret: Hash
     let logger: Logger
@@ -46,6 +47,7 @@ struct PodGate: Sendable {
             reason = ClusterCommands.doubt(error)
         }
         if let reason {
+            if stop == .deletion && !review.isDry { await reminder.noteRefusedDeletion() }
             logger.notice(
                 "the \(stop.rawValue) of a pod is refused",
                 ["pod": .text(review.name), "reason": .text(reason)])

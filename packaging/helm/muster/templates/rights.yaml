@@ -11,6 +11,7 @@ metadata:
   name: {{ $name }}
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [get, list]}
+  - {apiGroups: [apps], resources: [statefulsets/status], resourceNames: [{{ $set }}], verbs: [patch]}
   {{- if .Values.etcd.enabled }}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [{{ $set }}], verbs: [get]}
   - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ $set }}], verbs: [patch]}
