@@ -51,6 +51,7 @@ class Container:
         for mount in sorted(self.spec.get("volumeMounts", []), key=lambda each: each["mountPath"]):
             part = pod_files.expand(mount.get("subPathExpr", mount.get("subPath", "")), self.variables)
             yield self.pod.volumes[mount["name"]] / part, mount["mountPath"].replace("/var/run/", "/run/"), mount.get("readOnly", False)
+        yield self.pod.shared_memory, "/dev/shm", False
         for name in ("null", "zero", "random", "urandom"):
             yield pathlib.Path("/dev", name), f"/dev/{name}", False
 

@@ -31,6 +31,7 @@ class Pod(threading.Thread):
         self.api, self.object, self.spec, self.name = api, pod, pod["spec"], pod["metadata"]["name"]
         self.address, self.is_gone, self.reported = f"10.90.1.{number}", False, None
         self.volumes = {each["name"]: pod_files.volume(api, pod, each, api.folder / f"pod-{number}") for each in self.spec["volumes"]}
+        self.shared_memory = pod_files.volume(api, pod, {"name": ".shm", "emptyDir": {}}, api.folder / f"pod-{number}")
         self.containers = {each["name"]: Container(self, each, images.get(each["image"])) for each in self.spec["containers"]}
         self.pause = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
         wait_for("the network", lambda: os.readlink(f"/proc/{self.pause.pid}/ns/net") != os.readlink("/proc/self/ns/net"), every=0.01)

@@ -74,12 +74,19 @@ class EtcdTests(EtcdCase):
         self.settle("a pod with a full volume has room again")
         self.assertEqual(self.members(), before)
 
+    def allowed_evictions(self):
+        return self.api.get("/apis/policy/v1/namespaces/default/poddisruptionbudgets/kv-etcd")["status"]["disruptionsAllowed"]
+
     def resize(self):
         first = self.uid("kv-etcd-0")
         self.upgrade("etcd.size=5")
         self.settle("grown", 5)
         volume = self.kubelet.pods["kv-etcd-4"].volumes["data"]
+        self.until("the budget of five voters", lambda: self.allowed_evictions() == 2)
+        self.muster("pause", "--reason", "test")
         self.upgrade("etcd.size=3")
+        self.until("the budget does not count on the surplus pods", lambda: self.allowed_evictions() == 1)
+        self.muster("resume")
         self.settle("shrunk")
         for node in ("kv-etcd-3", "kv-etcd-4"):
             order = [event["event"] for event in self.events("nodeRemoved", "nodeStopAnnounced") if event["node"] == node]
@@ -119,13 +126,16 @@ class EtcdTests(EtcdCase):
 
     def test_the_defaults_work_and_the_values_are_checked(self):
         for wrong in ("etcd.size=2", "etcd.sise=3", "gate.hold=5", "image=", "etcd.enabled=false", "user=0", "etcd.env.ETCD_FORCE_NEW_CLUSTER=on",
-                      "etcd.policy.removal-dely=10m", "etcd.policy.lease=10", "etcd.policy.voters-min=5", "etcd.settings.etcd-usr=root"):
+                      "etcd.policy.removal-dely=10m", "etcd.policy.lease=10", "etcd.policy.voters-min=5", "etcd.settings.etcd-usr=root",
+                      "etcd.settings.log-level=loud", "clusterDomain="):
             self.assertNotEqual(self.api.attempt(f"{INSTALL} --set {wrong}").returncode, 0, wrong)
         rendered = yaml.safe_load_all(self.api.run(INSTALL.replace("install", "template") + " --set monitoring.enabled=true"))
         (rules,) = [each["spec"] for each in rendered if each and each["kind"] == "PrometheusRule"]
         self.assertEqual(rules, yaml.safe_load((ROOT / "packaging/prometheus/muster-alerts.yaml").read_text()))
         self.api.run(INSTALL)
         self.until("three voters", lambda: self.is_settled("kv-etcd", 3))
+        volumes = [volume for pod in self.api.get("pods")["items"] for volume in pod["spec"]["volumes"]]
+        self.assertFalse([volume for volume in volumes if "emptyDir" in volume], "a drain needs no option")
         self.tell("installed with the default values")
         token = base64.b64decode(self.api.get("secrets/kv-muster-access")["data"]["reader"]).decode()
         scrape = urllib.request.Request(f"https://{self.kubelet.pods['kv-muster-0'].address}:6878/metrics", headers={"Authorization": f"Bearer {token}"})
@@ -134,6 +144,10 @@ class EtcdTests(EtcdCase):
         machine = self.api.get("pods/kv-etcd-1")["spec"]["nodeName"]
         self.until("a drain", lambda: not self.api.attempt(f"kubectl drain {machine}").returncode)
         self.until("the pod is on another machine", lambda: self.is_settled("kv-etcd", 3))
+        self.upgrade("etcd.settings.hook-limit=soon")
+        self.until("status names a rollout that is stuck", lambda: "kv-etcd-2 has not returned from its stop" in self.status()[1])
+        self.api.run("helm rollback kv")
+        self.until("the rollback has mended it", lambda: self.is_settled("kv-etcd", 3) and self.status()[0] == 0)
         self.assertNotEqual(self.api.get("pods/kv-etcd-1")["spec"]["nodeName"], machine)
         self.api.run("kubectl scale statefulset kv-etcd --replicas=0")
         self.until("etcd is shut down", lambda: len(self.api.get("pods")["items"]) == 1)

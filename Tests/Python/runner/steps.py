@@ -25,6 +25,7 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
+LIAR_SEEDS = "880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819"
 COPY_SEEDS = "292,405,87001271,87001555,87001700"
 ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371"
@@ -130,7 +131,7 @@ def of_claims() -> list[Step]:
         claim("simulation", simulation(150)),
         claim("simulation-copies", f"{{muster}} simulate --copies --kept {COPY_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
-        claim("simulation-liars", "{muster} simulate --liars --seed {seed} --schedules 16 --jobs 2"),
+        claim("simulation-liars", f"{{muster}} simulate --liars --kept {LIAR_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),

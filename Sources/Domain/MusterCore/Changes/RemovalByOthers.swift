@@ -53,11 +53,12 @@ struct RemovalByOthers {
         }
     }
 
-    /// Why the group may not work without the node; nil if nothing speaks for that.
+    /// Why the group may not work without the node; nil if it is seen working.
     private func doubt(about group: GroupID) -> Refusal? {
         let context = GroupContext(decider, group, mover: nil)
         if let version = context.register.disputed { return .disputed(in: group, "\(version)") }
-        return context.condition == .lost ? context.quorumLost ?? context.noLeader : nil
+        if context.register.configuration == nil || context.condition == .works { return nil }
+        return context.quorumLost ?? context.noLeader
     }
 
     private func takesPart(in group: GroupID) -> Bool {

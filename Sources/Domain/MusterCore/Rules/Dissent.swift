@@ -94,8 +94,10 @@ struct Dissent {
             else { return [] }
             return [.group(.majorityPrevailed(entry.group, leader: leader, overruled: node))]
         }
+        // The known leader needs no majority to take back a term that only it has reported.
+        let takesBack = view.outrankedBy == node && isOfKnownLeader(view)
         guard entry.incarnation ?? known.incarnation == known.incarnation,
-            poll.hasMajority(for: node, in: entry.term)
+            takesBack || poll.hasMajority(for: node, in: entry.term)
         else { return [] }
         let corrections = corrections(by: view, known)
         let outranking = view.outrankedBy.flatMap { isNews(view, about: $0) ? $0 : nil }

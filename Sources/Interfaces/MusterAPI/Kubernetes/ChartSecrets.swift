@@ -50,6 +50,7 @@ struct ChartSecrets: Sendable {
         try await api.fill(
             secret: name + "-access", with: own.filter { stored[$0.key] != $0.value })
         own["credentials.jsonl"] = try grants(seed).flatMap { $0.json() + [10] }
+        try LocalFile.makeFolder(folder)
         for (file, bytes) in own where try read("\(folder)/\(file)") != bytes {
             _ = try LocalFile.replace("\(folder)/\(file)", with: bytes)
         }

@@ -15,6 +15,7 @@ actor DeclaredSize {
 
     /// Nil if the pods have none of Muster's.
     private var budget: DisruptionBudget?
+    private var isBudgetBehind = false
     private var isConfigured = false
     /// Why the policy was refused, and when it is tried again; nil if it was not.
     private var refusedPolicy: (reason: String, next: ContinuousClock.Instant)?
@@ -70,9 +71,10 @@ actor DeclaredSize {
             try? await Task.sleep(for: .seconds(2))
             do {
                 let (state, size) = (try await cluster.state(), try await declared())
-                if let state, let size { await keepBudget(state, size) }
+                let pods = try await api.pods(of: cluster.id)
+                if let state, let size { await keepBudget(state, pods, size) }
                 obstacle = try await advance(state, to: size)
-                warnings.set(.size, to: shortfall(of: state, from: size))
+                warnings.set(.size, to: shortfall(of: state, pods, from: size))
             } catch {
                 obstacle = ClusterCommands.sentence(error)
                 warnings.set(.size, to: obstacle.map { "the size of \(set) cannot be kept: \($0)" })
@@ -80,26 +82,35 @@ actor DeclaredSize {
         }
     }
 
-    private func keepBudget(_ state: ClusterState, _ size: Int) async {
+    private func keepBudget(_ state: ClusterState, _ pods: [Pod], _ size: Int) async {
         guard var next = budget else { return }
         let coming = state.nodes.keys.filter {
             ordinal(of: $0.text) ?? size < size && state.nodes[$0]?.liveness == .up
         }
+        let surplus = state.nodes.keys.filter { ordinal(of: $0.text) ?? 0 >= size }
+        isBudgetBehind = true
         await warnings.watch(.budget, "the PodDisruptionBudget \(set) cannot be set") {
-            try await next.follow(state, coming: coming)
+            try await next.follow(state, pods, coming: coming, surplus: surplus)
+            isBudgetBehind = false
         }
         budget = next
     }
 
     /// The problem for `muster status`; nil if there is none, or if it may be over in a moment.
-    private func shortfall(of state: ClusterState?, from size: Int?) -> String? {
+    private func shortfall(of state: ClusterState?, _ pods: [Pod], from size: Int?) -> String? {
         if let refusedPolicy {
             return "the policy of \(set) is not accepted: \(refusedPolicy.reason)"
         }
         let voters = state?.groups.values.map(\.voters.count).min() ?? 0
-        if size == 0 || size == voters { lastReached = .now }
-        guard .now - lastReached > .seconds(30) else { return nil }
+        // Nothing else tells of a server that does not return from a permitted stop, until its permit ends.
+        let stopped = pods.first { !$0.isReady && state?.nodes[$0.node]?.hasPermit == true }?.name
+        if size == 0 || size == voters && stopped == nil { lastReached = .now }
+        guard .now - lastReached > .seconds(60) else { return nil }
         guard let size else { return obstacle }
+        if size == voters, let stopped {
+            return
+                "\(set) declares \(size) voters, and \(stopped) has not returned from its stop; see `kubectl describe pod \(stopped)`"
+        }
         let absent = (0..<size).map { "\(set)-\($0)" }.first {
             state?.nodes[NodeID(unchecked: $0)]?.liveness != .up
         }
@@ -123,6 +134,9 @@ actor DeclaredSize {
         let steps = steps(to: size, state)
         attempts = attempts.filter { steps.contains($0.key) || state.changes[$0.key.node] != nil }
         if state.pause != nil { return steps.isEmpty ? nil : "automation is paused" }
+        if isBudgetBehind, steps.contains(where: { $0.command == "remove" }) {
+            return "the PodDisruptionBudget has to be set first"
+        }
         var first: String?
         for step in steps where attempts[step].map({ .now >= $0.next }) ?? true {
             guard let refusal = try await take(step, size, state) else { return nil }

@@ -11,7 +11,8 @@ import MusterRuntime
 /// |---|---|
 /// | is not deleted, for example because a budget has refused | is released |
 /// | is terminating, and its agent is still heard | is extended, or asked for if the pod has none |
-/// | has a successor that is ready | is finished, if no stop has used it up |
+/// | has a successor that runs | is finished, if no stop has used it up |
+/// | is gone, and its node is no member | is released, because no server returns from that stop |
 struct PodPermits: Sendable {
     let api: KubernetesAPI
     let cluster: ClusterCommands
@@ -50,33 +51,41 @@ struct PodPermits: Sendable {
         // The pods are read second, so that none is older than a permit.
         guard let state = try await cluster.state() else { return }
         let now = cluster.now()
-        for pod in try await api.pods(of: cluster.id) {
-            if Self.lacksPermit(pod, in: state, at: now) {
-                // After a refusal, the gate itself leaves the pod out of account.
-                _ = try await ask(for: pod, because: "the pod \(pod.name) is being deleted")
-            }
-            for permit in state.nodes[pod.node]?.permits?.all ?? [] {
-                guard let (words, reason) = request(about: permit, pod, state, now) else {
+        let pods = try await api.pods(of: cluster.id)
+        for pod in pods where Self.lacksPermit(pod, in: state, at: now) {
+            // After a refusal, the gate itself leaves the pod out of account.
+            _ = try await ask(for: pod, because: "the pod \(pod.name) is being deleted")
+        }
+        for node in state.nodes.keys {
+            let pod = pods.first { $0.node == node }
+            for permit in state.nodes[node]?.permits?.all ?? [] {
+                guard let (words, reason) = request(about: permit, of: node, pod, state, now) else {
                     continue
                 }
                 _ = try await cluster.run(
-                    words + ["--permit=\(permit.id.text)"], pod.node.text, because: reason)
+                    words + ["--permit=\(permit.id.text)"], node.text, because: reason)
             }
         }
     }
 
-    /// What has to be done with a permit of the pod's node; nil if nothing.
-    private func request(about permit: Permit, _ pod: Pod, _ state: ClusterState, _ now: Timestamp)
+    /// What has to be done with a permit of the node; nil if nothing.
+    ///
+    /// - Parameter pod: the present pod of the node.
+    private func request(
+        about permit: Permit, of node: NodeID, _ pod: Pod?, _ state: ClusterState, _ now: Timestamp
+    )
         -> (words: [String], reason: String)?
     {
         let interval = permit.interval
         guard interval.principal.text == ClusterCommands.principal,
             interval.reason.contains(Self.mark)
         else { return nil }
-        if !interval.reason.hasSuffix(Self.mark + pod.uid) {
-            let isOver = permit.awaitsStop && pod.isReady && !pod.isTerminating
-            return isOver
-                ? (["finish", "--settle=5s", "--no-wait"], "the pod \(pod.name) is replaced") : nil
+        guard let pod, interval.reason.hasSuffix(Self.mark + pod.uid) else {
+            if !state.groups.isEmpty, [.removed, .known].contains(state.membership(of: node)) {
+                return (["release"], "\(node) is no member, and its pod is gone")
+            }
+            guard let pod, pod.runs, !pod.isTerminating, permit.awaitsStop else { return nil }
+            return (["finish", "--settle=5s", "--no-wait"], "the pod \(pod.name) is replaced")
         }
         if pod.isTerminating {
             let isDue = state.isHeard(pod) && interval.until - now < Self.margin

@@ -63,6 +63,8 @@ package struct ProbeProof {
     private func counts(_ pod: Pod) -> Bool {
         guard pod.serves(in: container) else { return false }
         guard let known = state?.nodes[pod.node] else { return true }
+        // The probe notices a removal only after some seconds.
+        if state?.membership(of: pod.node) == .removed { return false }
         return !known.isHeld(at: now) && !hasJustFallenSilent(pod) && known.strays.isEmpty
             && (known.liveness != .up || !known.problems.contains(where: \.code.isAgainstServer))
     }

@@ -1,6 +1,6 @@
 {{- /* What protects etcd while Muster is away. */ -}}
 {{- if include "muster.hasBudget" . }}
-# The manager keeps minAvailable at the quorum of the present voters. Until it has set that, no eviction is allowed.
+# The manager keeps minAvailable so high that a majority of the voters stays. Until it has set that, no eviction is allowed.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -20,11 +20,14 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: {{ $name }}
 spec:
+  # The defaults are written out, because a server-side apply compares this field as a whole.
   matchConstraints:
+    matchPolicy: Equivalent
+    objectSelector: {}
     namespaceSelector:
       matchLabels: {kubernetes.io/metadata.name: {{ quote .Release.Namespace }}}
     resourceRules:
-      - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [statefulsets], resourceNames: [{{ include "muster.set" . }}]}
+      - {apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [statefulsets], scope: "*", resourceNames: [{{ include "muster.set" . }}]}
   validations:
     - message: {{ include "muster.fixedValues" . | quote }}
       expression: >-

@@ -2,14 +2,16 @@
 log: {{ .Values.manager.kafka | default "sqlite:/var/lib/muster/muster.db" | quote }}
 {{- $all := ternary "[::]" "0.0.0.0" .Values.ipv6 }}
 serve-log: "{{ $all }}:6878"
-access: /etc/muster/access
+{{- /* Every pod has /dev/shm in memory. An emptyDir would make `kubectl drain` ask for an option. */}}
+{{- $access := include "muster.managerMakesSecrets" . | empty | ternary "/etc/muster/access" "/dev/shm/access" }}
+access: {{ $access }}
 {{- if .Values.access.tlsSecret }}
 listen-certificate: /etc/muster/tls/tls.crt
 listen-key: /etc/muster/tls/tls.key
 gate-authority: /etc/muster/tls/ca.crt
 {{- else }}
-listen-certificate: /etc/muster/access/certificate
-listen-key: /etc/muster/access/key
+listen-certificate: {{ $access }}/certificate
+listen-key: {{ $access }}/key
 {{- end }}
 {{- if include "muster.managerMakesSecrets" . }}
 gate-secrets: {{ include "muster.manager" . }}
@@ -26,7 +28,7 @@ gate-webhooks: {{ include "muster.manager" . }}.{{ .Release.Namespace }}
 {{- end }}
 gate: "{{ $all }}:{{ .Values.gate.port }}"
 gate-cluster: {{ quote .Release.Name }}
-gate-secret: /etc/muster/access/gate
+gate-secret: {{ $access }}/gate
 gate-hold: {{ .Values.gate.hold }}
 {{- if .Values.etcd.enabled }}
 gate-set: {{ include "muster.set" . }}
@@ -114,7 +116,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/muster}
             - {name: settings, mountPath: /etc/muster/settings, readOnly: true}
-            - {name: access, mountPath: /etc/muster/access, readOnly: {{ empty $makesSecrets }}}
+            {{- if not $makesSecrets }}
+            - {name: access, mountPath: /etc/muster/access, readOnly: true}
+            {{- end }}
             {{- if .Values.access.existingSecret }}
             - {name: seed, mountPath: /etc/muster/seed, readOnly: true}
             {{- end }}
@@ -126,9 +130,7 @@ spec:
             {{- end }}
       volumes:
         - {name: settings, secret: {secretName: {{ $name }}, defaultMode: 0440}}
-        {{- if $makesSecrets }}
-        - {name: access, emptyDir: {medium: Memory}}
-        {{- else }}
+        {{- if not $makesSecrets }}
         - {name: access, secret: {secretName: {{ $name }}-access, defaultMode: 0440}}
         {{- end }}
         {{- with .Values.access.existingSecret }}
