@@ -13,4 +13,14 @@ import Testing
         let found = Problem.all(of: world.state, world.evidence, now: world.now, withReports: true)
         #expect(found.contains { $0.sentence.hasPrefix("n4: ") } == isShown)
     }
+
+    @Test func `a node that waits for its first replica needs no running server`() throws {
+        var scene = try PlacedScene(nodes: 3, groups: 1)
+        try scene.run("up n4", "wait 10s", "trouble n4", "trouble n3")
+        let world = scene.world
+        let found = Problem.all(of: world.state, world.evidence, now: world.now, withReports: true)
+        #expect(scene.count(on: "n4") == 0)
+        #expect(found.contains { $0.sentence.hasPrefix("n3: it does not run") })
+        #expect(!found.contains { $0.sentence.contains("n4") })
+    }
 }

@@ -15,8 +15,12 @@ extension Decider {
         if !relief.moves.isEmpty || limit <= 0 || balanceObstacle != nil { return relief }
         let isEven = placement(for: starter).isEven && !placement.hasZones
         let replicas = plan(atMost: isEven ? 0 : limit, starter) { _, state, placement in
-            placement.balance(state.voters, of: cluster.replicas(of: state), demand(of: state))
-                .map(Need.choice) ?? .nothing
+            // The zone and the load of a member that was never heard are not known.
+            guard state.voters.allSatisfy({ placement.hosts[$0] != nil }) else { return .nothing }
+            return placement.balance(
+                state.voters, of: cluster.replicas(of: state), demand(of: state)
+            )
+            .map(Need.choice) ?? .nothing
         }
         let isCopying = moving.contains { groups[$0]?.move?.why != .leaders }
         if !replicas.moves.isEmpty || isCopying { return replicas }

@@ -94,10 +94,8 @@ struct Dissent {
             else { return [] }
             return [.group(.majorityPrevailed(entry.group, leader: leader, overruled: node))]
         }
-        // The known leader needs no majority to take back a term that only it has reported.
-        let takesBack = view.outrankedBy == node && isOfKnownLeader(view)
         guard entry.incarnation ?? known.incarnation == known.incarnation,
-            takesBack || poll.hasMajority(for: node, in: entry.term)
+            takesBackOwnTerm(view, known) || poll.hasMajority(for: node, in: entry.term)
         else { return [] }
         let corrections = corrections(by: view, known)
         let outranking = view.outrankedBy.flatMap { isNews(view, about: $0) ? $0 : nil }
@@ -107,6 +105,15 @@ struct Dissent {
         if entry.term > known.term || corrections.isEmpty && overruled == nil { return [] }
         return [.group(.majorityPrevailed(entry.group, leader: node, overruled: overruled))]
             + corrections
+    }
+
+    /// The known leader needs no majority to take back a later term that it has reported itself. A server that was
+    /// forced to go on alone also has an earlier term, so the view must still have all known voters.
+    private func takesBackOwnTerm(_ view: UnheededView, _ known: GroupState) -> Bool {
+        guard known.leader == view.observer.node else { return false }
+        if view.report.term == known.term { return view.outrankedBy == known.leader }
+        let listed = view.report.view?.members.map(\.member.node) ?? []
+        return view.report.term < known.term && known.voters.allSatisfy(listed.contains)
     }
 
     private func mayOverrule(_ node: NodeID, in group: GroupID) -> Bool {

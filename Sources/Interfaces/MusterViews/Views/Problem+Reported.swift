@@ -44,11 +44,18 @@ extension Problem {
     private static func matters(_ problem: NodeProblem, _ node: NodeID, _ state: ClusterState)
         -> Bool
     {
+        if problem.code == .serverDown, waitsForFirstReplica(node, state) { return false }
         let isRemoved = state.membership(of: node) == .removed
         if problem.followsRemoval, !isRemoved {
             return state.nodes[node]?.removal != nil || state.changes[node]?.kind.isRemoval == true
         }
         return !isRemoved || problem.code == .other && state.nodes[node]?.liveness == .up
+    }
+
+    /// The server of such a node is started when a replica comes. Nobody should start it before.
+    private static func waitsForFirstReplica(_ node: NodeID, _ state: ClusterState) -> Bool {
+        state.isPlaced && state.nodes[node]?.blank == true && state.groups(of: node).isEmpty
+            && !state.movesByGroup.contains { $0.move.newNode == node }
     }
 
     private static func sentence(

@@ -62,11 +62,9 @@ extension World {
         // An earlier request of an operator may arrive late and take effect.
         if !isPolicyWanted { configure() }
         try actAsPerson()
-        if waitsForDamping || isGivenUp {
-            let act =
-                waitsForDamping
-                ? "waits until a node is no longer damped" : "restores what a group has lost"
-            coverage.persons[act, default: 0] += 1
+        if waitsForDamping { return skipDamping() }
+        if isGivenUp {
+            coverage.persons["restores what a group has lost", default: 0] += 1
             isOver = true
             return
         }
@@ -77,6 +75,14 @@ extension World {
             if options.missing[.progress] { return isOver = true }
             throw violation(.everythingConverges, "\(text); status says: \(said)")
         }
+        add(.look, in: .milliseconds(500))
+    }
+
+    /// Damping ends after half an hour of the log's time at most. The clock leaps over it, and the world has to converge then.
+    private mutating func skipDamping() {
+        coverage.persons["waits until a node is no longer damped", default: 0] += 1
+        setClock(leapMost + FlapScore.halfLife * 3 + .seconds(1))
+        options.calmAfter = sinceDawn
         add(.look, in: .milliseconds(500))
     }
 
@@ -238,6 +244,7 @@ extension World {
             guard let known = state.nodes[node], known.identity.store == seat.store else {
                 continue
             }
+            if seat.role == .voter, hasNoSuccessor(node), !problems.isEmpty { continue }
             let wanted: MemberRole = known.role == .voter ? .voter : .learner
             if seat.role != wanted { return "\(node) is a \(seat.role) in \(group), not \(wanted)" }
         }

@@ -68,8 +68,7 @@ extension World {
         return nil
     }
 
-    /// Whether all remaining work waits for a node that failed too often. This takes half an hour
-    /// without any event.
+    /// Whether the remaining work may wait for a node that failed too often.
     var waitsForDamping: Bool {
         sinceLastDecision >= .seconds(6) && isOneDamped
     }
