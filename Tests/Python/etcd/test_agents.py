@@ -15,6 +15,7 @@ import sys
 import time
 import unittest
 import urllib.error
+import urllib.request
 
 import stoppable
 import test_etcd
@@ -170,18 +171,24 @@ class AgentTests(unittest.TestCase):
                 seen = newest().get(server.name, {})
                 return seen.get("match") == index(server) and int(seen.get("contactAge", "60000")) < 3000
 
-            def is_only_looked_at():
-                """Whether five observations in a row changed nothing.
+            def position(server):
+                status = post(server.client, "maintenance/status", {})
+                return int(status["raftIndex"]), int(status["raftTerm"])
 
-                etcd itself also writes: its version, the entry of a new leader, bindings.
-                """
-                leader = etcd.leader()
-                before, looks = index(leader), len(muster.views(leader.name))
-                wait_for("it was looked at again and again", lambda: len(muster.views(leader.name)) > looks + 4
-                         or etcd.leader() is not leader)
-                return index(leader) == before
+            def has_finished_its_start():
+                """etcd writes its version once, and each agent the record of its disk."""
+                keys = {"key": base64.b64encode(b"muster/members/").decode(), "range_end": base64.b64encode(b"muster/members0").decode()}
+                with urllib.request.urlopen(f"{etcd.leader().client}/version", timeout=PATIENCE) as answer:
+                    major_minor = {tuple(each.split(".")[:2]) for each in json.load(answer).values() if each[0].isdigit()}
+                return len(major_minor) == 1 and post(etcd.leader().client, "kv/range", keys).get("count") == "3"
 
-            self.assertTrue(any(is_only_looked_at() for _ in range(10)), "whoever looks writes")
+            wait_for("etcd and the agents have written what they write at the start", has_finished_its_start)
+            leader = etcd.leader()
+            (first_index, first_term), looks = position(leader), len(muster.views(leader.name))
+            wait_for("it was looked at again and again", lambda: len(muster.views(leader.name)) > looks + 4 or etcd.leader() is not leader)
+            last_index, last_term = position(leader)
+            # Each new leader writes one entry.
+            self.assertLessEqual(last_index - first_index, last_term - first_term, "whoever looks writes")
             leader = etcd.leader()
             hung, well = [server for server in etcd.servers if server is not leader]
             for server in etcd.servers:

@@ -505,9 +505,6 @@ class BrokerTests(SharingCase):
 
     def test_a_manager_that_is_told_to_stop_hands_its_work_over(self):
         with BrokerWorld(0) as world:
-            # The partitions of a manager that does not leave its group belong to it until its session ends. This session is
-            # longer than the test waits.
-            world.environment["MUSTER_KAFKA_SESSION_TIMEOUT_MS"] = str(2000 * LIMIT)
             self.hand_over(world)
 
     def test_two_logs_whose_managers_share_a_group_s_name_do_not_mix(self):

@@ -2,8 +2,6 @@
 """Tests managers that share the partitions of a real Kafka. They join, leave, die and pause, with an input every 20 ms.
 
   test_sharing.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port)
-
-The waiting time of an input is the time between its append and the append of its decision.
 """
 import json
 import pathlib
@@ -19,7 +17,7 @@ from confluent_kafka.admin import AdminClient
 import stoppable
 import test_managers
 from brokers import LIMIT, Sender, Ticker
-from test_managers import SESSION, Cluster, Kafka, JournalCase, World
+from test_managers import Cluster, Kafka, JournalCase, World
 
 
 class Flow(Ticker):
@@ -91,30 +89,6 @@ class Flow(Ticker):
         if time.monotonic() > limit:
             raise AssertionError(problem)
 
-    def newest(self):
-        """The name of the last sent input."""
-        cluster = self.clusters[0]
-        return f"{cluster.name}-{cluster.count}"
-
-    def gaps(self, audit, *inputs):
-        """The longest waiting times in milliseconds, for the time between these inputs and after the last one.
-
-        A time without new inputs counts as waiting, too.
-        """
-        appended, decided = self.world.log.times("events"), self.world.log.times("journal")
-        waits = []
-        for partition, offset, decision in audit.decisions:
-            topic, *place = audit.cause(decision) or [None]
-            if topic == "events":
-                since = appended[*place]
-                waits.append((since, decided[partition, offset] - since))
-        times = sorted(appended.values())
-        waits += [(since, until - since) for since, until in zip(times, times[1:])]
-        places = {name: place[1:] for place, (name, _) in audit.inputs.items()}
-        moments = [appended[places[name]] for name in inputs]
-        return [max(wait for since, wait in waits if begin <= since < end)
-                for begin, end in zip(moments, [*moments[1:], float("inf")])]
-
 
 def manager_of(decision):
     return decision["manager"]["id"]
@@ -126,68 +100,37 @@ class SharingCase(JournalCase):
     def hand_over(self, world):
         """A second manager joins, and then the first one is stopped.
 
-        Returns the longest waiting times in milliseconds: before that, while the second one joins, and while the first
-        one leaves.
+        The session is longer than the test waits, so the work goes on only if the managers hand it over.
         """
+        world.environment["MUSTER_KAFKA_SESSION_TIMEOUT_MS"] = str(2000 * LIMIT)
         first = world.start()
         world.wait_for_journal()
         with Flow(world) as flow:
             before = flow.wait_for(4)
-            alone = flow.newest()
-            # Measure the usual waiting time without changes.
-            for _ in range(10):
-                flow.wait_for(4)
-            joins = flow.newest()
             second = world.start()
             flow.wait_for(2, 2)
-            leaves = flow.newest()
             self.assertEqual(world.stop(first), 0)
             after = flow.wait_for(4)
         self.assertNotEqual(before, after, "nothing was handed over")
-        audit = self.check(world, 0)
-        gaps = flow.gaps(audit, alone, joins, leaves)
+        self.check(world, 0)
         self.assertEqual(world.stop(second), 0)
-        print("the longest gap before: {} ms, while a manager joined: {} ms, while one left: {} ms;".format(*gaps),
-              f"{audit.void} void records")
-        return gaps
 
 
 class SharingTests(SharingCase):
-    def test_managers_that_join_and_leave_hand_work_over_without_a_gap(self):
-        """A busy machine also causes waiting times. So the gap is compared with that of an undisturbed manager, and one of
-        five attempts is sufficient.
-        """
-        attempts = []
-        while not any(gap < max(200, 3 * before) for before, gap in attempts):
-            self.assertLess(len(attempts), 5, f"the longest gaps before and during the changes in ms: {attempts}")
-            with World(0, Kafka) as world:
-                before, *handed_over = self.hand_over(world)
-                attempts.append((before, max(handed_over)))
+    def test_managers_that_join_and_leave_hand_their_work_over(self):
+        with World(0, Kafka) as world:
+            self.hand_over(world)
 
-    def test_the_work_of_a_killed_manager_goes_on_soon_after_its_session(self):
-        """A busy machine also causes waiting times. So one of five attempts is sufficient."""
-        attempts = []
-        # After a shorter gap, the killed manager had no work, and the attempt proved nothing.
-        while not any(SESSION / 2 < gap < SESSION + 3000 + 10 * before for before, gap in attempts):
-            self.assertLess(len(attempts), 5, f"the longest gaps before and after a kill in ms: {attempts}")
-            attempts.append(self.gap_after_a_kill())
-
-    def gap_after_a_kill(self):
-        """The longest waiting times in milliseconds, before a manager is killed and afterwards."""
+    def test_the_work_of_a_killed_manager_goes_on(self):
+        """How soon it does is a benchmark."""
         with World(0, Kafka) as world:
             managers = [world.start(), world.start()]
             world.wait_for_journal()
             with Flow(world) as flow:
-                flow.wait_for(2, 2)
-                both = flow.newest()
-                for _ in range(10):
-                    flow.wait_for(2, 2)
-                killed = flow.newest()
+                both = flow.wait_for(2, 2)
                 world.kill(managers[0])
-                flow.wait_for(4)
-            before, gap = flow.gaps(self.check(world, 0), both, killed)
-            print(f"the longest gap after a kill: {gap} ms, with a session of {SESSION} ms")
-            return before, gap
+                self.assertLess(flow.wait_for(4), both)
+            self.check(world, 0)
 
     def test_what_a_paused_manager_appends_after_another_took_over_is_void(self):
         """The paused manager resumes as if nothing had happened.

@@ -194,10 +194,6 @@ class ServeTests(unittest.TestCase):
         self.assertEqual(server.get("/livez")[0], 200)
 
     def test_slow_and_many_clients_hold_up_nobody(self) -> None:
-        # The servers dismiss slow clients after some seconds. A busy machine may need more than one attempt to be faster.
-        wait_for("answers while slow clients are connected", self.is_served_beside_slow_clients)
-
-    def is_served_beside_slow_clients(self) -> bool:
         server, manager = self.world.server, self.world.manager
         with contextlib.ExitStack() as open_connections:
             def connect(port: int, data: bytes) -> socket.socket:
@@ -209,26 +205,26 @@ class ServeTests(unittest.TestCase):
             for _ in range(100):
                 connect(server.port, b"GET /api/v1/openapi.json HTTP/1.1\r\nHost: localhost\r\n\r\n" * 20)
             self.assertEqual(server.get("/livez")[0], 200)
-            # Incomplete headers and an incomplete body.
+            # Incomplete headers and an incomplete body. The servers dismiss them after 15 s, however slow the machine is.
             slow = [connect(port, b"GET / HTTP/1.1\r\nHost: local") for port in (server.port, manager.port) for _ in range(1000)]
             half = connect(server.port, b"POST /api/v1/hold/n1 HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
                            + f"Authorization: Bearer {TOKEN}\r\nContent-Length: 100\r\n\r\n{{".encode())
             for each in (server, manager):
+                # A server that waited for slow clients would dismiss this one before it answers the next.
+                last = connect(each.port, b"GET / HTTP/1.1\r\nHost: local")
                 self.assertEqual(each.get("/livez")[0], 200)
+                dismissed = select.poll()
+                dismissed.register(last, select.POLLIN)
+                self.assertFalse(dismissed.poll(0))
                 self.assertEqual(each.get("/metrics")[0], 200)
             self.assertEqual(server.get("/api/v1/nodes?cluster=c")[0], 200)
             # The manager still makes decisions.
             self.world.muster("hold", "n3", "--for", "1h", "--reason", "test")
             self.world.muster("release", "n3", "--reason", "test")
-            dismissed = select.poll()
-            for last in (slow[999], slow[-1]):
-                dismissed.register(last, select.POLLIN)
-            were_connected = not dismissed.poll(0)
             for connection in (slow[0], slow[-1], half):
                 connection.settimeout(PATIENCE)
                 self.assertIn(b"408", connection.recv(1000))
                 self.assertEqual(connection.recv(1000), b"")
-            return were_connected
 
     def test_a_thousand_pages_need_one_reader_of_the_log(self) -> None:
         server = self.world.server
