@@ -122,10 +122,21 @@ extension Decider {
             if !isSameDisk && !isOverlap { return [] }
             return conflict(known, with: isSameDisk ? rival.boot : rival.store)
         }
-        guard let start = known.conflictStart, known.identity.start > start,
+        let hasNewerStart = known.conflictStart.map { known.identity.start > $0 } ?? false
+        guard hasNewerStart || rival.map({ wasOnlyLate($0, known, policy) }) == true,
             isOver(known.started + policy.lease), now - heard.heard.appended <= policy.lease,
             rival.map({ now - $0.heard.appended > policy.lease }) ?? true
         else { return [] }
         return [.node(.conflictEnded(node))]
+    }
+
+    /// After a partition, the network still delivers what an ended process has sent. Linux tries that for less
+    /// than two minutes. An earlier start that falls silent so soon was no second process.
+    private func wasOnlyLate(_ rival: NodeEvidence.Rival, _ known: NodeState, _ policy: Policy)
+        -> Bool
+    {
+        rival.store == known.identity.store && rival.start < known.identity.start
+            && rival.heard.appended - known.started <= .seconds(120)
+            && isOver(rival.heard.appended + policy.lease * 2)
     }
 }
