@@ -25,10 +25,12 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
-LIAR_SEEDS = "880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819"
+LIAR_SEEDS = "880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819,901000023"
 COPY_SEEDS = "292,405,87001271,87001555,87001700"
 ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371"
+# The engines of the random trial, and what each needs.
+TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"
 
 
@@ -79,6 +81,10 @@ def simulation(count: int, rough: bool = False) -> str:
     return f"{{muster}} simulate {'--rough ' if rough else ''}--kept {','.join(kept)} --seed {{seed}} --schedules {count} --jobs 2"
 
 
+def trial(engine: str, seed: str, minutes: int) -> str:
+    return f"{PYTHON}trial/trial.py {{muster}} {engine} --seed {seed} --minutes {minutes}"
+
+
 def of_every_run() -> list[Step]:
     suites = sorted(path.name for path in (ROOT / "Tests").glob("*Tests") if path.is_dir())
     return [
@@ -120,6 +126,7 @@ def of_every_run() -> list[Step]:
 def of_claims() -> list[Step]:
     return [
         claim("rabbitmq", PYTHON + "rabbitmq/test_rabbitmq.py {muster}"),
+        claim("trial-etcd", trial("etcd", "1", minutes=1)),
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
         claim("nats-start", ORDINARY_STORES + " NatsTests -k adds_a_voter"),
@@ -132,6 +139,8 @@ def of_claims() -> list[Step]:
         claim("simulation-copies", f"{{muster}} simulate --copies --kept {COPY_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         claim("simulation-stops", f"{{muster}} simulate --stops --kept {STOP_SEEDS} --seed {{seed}} --schedules 40 --jobs 2"),
         claim("simulation-liars", f"{{muster}} simulate --liars --kept {LIAR_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
+        claim("simulation-placed-seeds", "sh -c '{muster} simulate --bad-nodes --seed 907886067 && "
+              "exec {muster} simulate --placed --rough --kept 900405608,900405615 --seed 900405750 --jobs 2'"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
@@ -263,8 +272,13 @@ def of_muster() -> list[Step]:
     ]
 
 
+def of_trials() -> list[Step]:
+    return [Step(f"trial-{engine}", trial(engine, "1", minutes=3), needs=needs, lanes=2) for engine, needs in TRIED.items() if engine != "etcd"]
+
+
 def of_searches() -> list[Step]:
     return [
+        *(search(f"trial-long-{engine}", trial(engine, "{seed}", minutes=12), 1800, needs=needs) for engine, needs in TRIED.items()),
         search("simulation-long", simulation(100_000), 7200, judge=reach.ordinary),
         search("simulation-placed", f"{simulation(10_000)} --placed", 3600),
         search("simulation-bad-nodes", f"{simulation(10_000)} --bad-nodes", 3600),
@@ -286,5 +300,5 @@ def of_searches() -> list[Step]:
 
 def steps() -> list[Step]:
     # The steps of etcd and of Muster itself mostly wait, so they run beside the long builds. Kafka has the shortest steps, which fill the end.
-    long = [*of_stories(), *of_installations(), *of_etcd(), *of_muster(), *of_installed_hooks(), *of_rabbitmq(), *of_kafka()]
+    long = [*of_stories(), *of_installations(), *of_etcd(), *of_muster(), *of_installed_hooks(), *of_rabbitmq(), *of_trials(), *of_kafka()]
     return [versions.checked(step) for step in (*of_every_run(), *of_claims(), *long, *of_searches())]

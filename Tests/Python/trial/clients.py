@@ -1,0 +1,94 @@
+"""The clients of the engine. They write all the time, and remember what was acknowledged."""
+import contextlib
+import dataclasses
+import http.client
+import itertools
+import random
+import threading
+import time
+
+from installation import Installation
+from machines import Disk, Machine
+
+# What an adapter raises if a server does not serve.
+NO_ANSWER = (OSError, http.client.HTTPException, KeyError, ValueError)
+
+
+@dataclasses.dataclass
+class Store:
+    name: str
+    # For a single copy: the machine and its disk.
+    home: tuple[Machine, Disk] | None = None
+    # When each key was acknowledged.
+    keys: dict[str, float] = dataclasses.field(default_factory=dict)
+    is_given_up: bool = False
+
+    @property
+    def is_excused(self) -> bool:
+        """Whether a fault has taken its only disk, or a person has given it up."""
+        return self.is_given_up or (self.home is not None and self.home[0].disk is not self.home[1])
+
+
+class Clients:
+    def __init__(self, installation: Installation, chance: random.Random):
+        self.installation, self.engine, self.chance = installation, installation.engine, chance
+        self.stores: list[Store] = []
+        # The stores whose deletion is not confirmed yet.
+        self.deletions: list[str] = []
+        self.numbers = itertools.count(1)
+
+    def server(self) -> Machine:
+        machines = self.installation.machines
+        return self.chance.choice([each for each in machines if each.processes(self.engine.program)] or machines)
+
+    def create(self, kind: str) -> Store:
+        name, disks = f"{kind}{next(self.numbers)}", {each: each.disk for each in self.installation.machines}
+        home = self.installation.machine(self.engine.create(self.server(), name, kind) or "")
+        self.stores.append(Store(name, home and (home, disks[home])))
+        if len(self.engine.kinds) > 1:
+            self.installation.timeline.note("client", f"creates {name}" + (f" on {home}" if home else ""))
+        return self.stores[-1]
+
+    def write(self, store: Store, size: int = 0) -> None:
+        key = f"k{next(self.numbers)}"
+        self.engine.write(self.server(), store.name, key, "x" * size)
+        store.keys[key] = time.monotonic()
+
+    def fill(self) -> bool:
+        """Works towards so much data that a copy over a slow link takes a minute. Returns whether it is there."""
+        with contextlib.suppress(*NO_ANSWER):
+            store = self.stores[0] if self.stores else self.create("replicated")
+            while len(store.keys) < 40:
+                self.write(store, 250_000)
+            return True
+        return False
+
+    def keep_writing(self, is_over: threading.Event) -> None:
+        failures = 0
+        while not is_over.wait(0.2):
+            try:
+                self.write(self.stores[0] if self.chance.random() < 0.6 else self.chance.choice(self.stores))
+            except NO_ANSWER as error:
+                failures += 1
+                if failures == 8:
+                    self.installation.timeline.note("client", f"eight writes in a row have failed: {error}")
+            else:
+                failures = 0
+
+    def come_and_go(self, is_over: threading.Event) -> None:
+        while len(self.engine.kinds) > 1 and not is_over.wait(self.chance.uniform(5, 25)):
+            self.repeat_deletions()
+            with contextlib.suppress(*NO_ANSWER):
+                if len(self.stores) < 3 or self.chance.random() < 0.5:
+                    self.write(self.create(self.chance.choice(self.engine.kinds)))
+                    continue
+                store = self.stores.pop(self.chance.randrange(1, len(self.stores)))
+                self.installation.timeline.note("client", f"deletes {store.name}")
+                self.deletions.append(store.name)
+                self.repeat_deletions()
+
+    def repeat_deletions(self) -> None:
+        for name in list(self.deletions):
+            with contextlib.suppress(*NO_ANSWER):
+                self.engine.delete(self.server(), name)
+                self.deletions.remove(name)

@@ -1,0 +1,107 @@
+"""What a trial needs to know about an engine. An adapter asks only the engine, and never Muster."""
+import abc
+import dataclasses
+import random
+import re
+
+from machines import DATA, Machine, Room
+from ordinary_stores import FILES
+from step import ROOT
+
+PASSWORD = "trial-password"
+# The trial goes on with another server after this many seconds, as a client does.
+HURRY = 3
+# Only the disks of the founders have this file.
+FOUNDED = "founded"
+
+
+class Unavailable(OSError):
+    """The engine has given no answer, or not the wanted one."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Group:
+    """A replicated group as its leader sees it. It has the names of machines."""
+
+    voters: tuple[str, ...]
+    # Whether all its members follow the leader, and have caught up.
+    is_whole: bool
+
+
+def block_of_guide(guide: str, language: str) -> str:
+    """The first block of that language, without the lines for TLS."""
+    text = re.search(rf"```{language}\n(.*?)```", (ROOT / f"docs/guides/{guide}.md").read_text(), re.DOTALL)[1]
+    return "".join(line for line in text.replace("PASSWORD", PASSWORD).splitlines(keepends=True) if not re.match(r"\s*(tls|ssl|serverCnxn)", line))
+
+
+class Engine(abc.ABC):
+    # The name of the server's process, and the units that can run it.
+    program: str
+    units: str
+    # The kinds of stores that clients make. The first is replicated, and the kind "single" has one copy.
+    kinds: tuple[str, ...] = ("replicated",)
+    # Options of `muster configure`.
+    policy = ""
+    # Whether `muster transfer` and `muster drain` apply.
+    requests: tuple[str, ...] = ()
+
+    def __init__(self, room: Room, machines: list[Machine], founders: list[Machine], chance: random.Random):
+        self.room, self.machines, self.founders, self.chance = room, machines, founders, chance
+        # The options that the seed has chosen.
+        self.options: list[str] = []
+
+    def chooses(self, option: str) -> bool:
+        if self.chance.random() < 0.5:
+            self.options.append(option)
+        return option in self.options
+
+    def node(self, machine: Machine) -> str:
+        """Its name in Muster."""
+        return machine.name
+
+    @abc.abstractmethod
+    def install(self, machine: Machine) -> str:
+        """Sets the machine up as the guide says. Returns the options of its agent."""
+
+    def install_founder(self, machine: Machine, command: str) -> None:
+        """The unit of a server that ran before Muster. As the guides demand, it ends when its disk or its membership does."""
+        (machine.disk.folder / FOUNDED).touch()
+        machine.install_unit("founder", f"[ -e {DATA}/{FOUNDED} ] && [ ! -e {DATA}/muster-state/run ] || exit 0\nexec {command}")
+
+    def install_hooks(self, machine: Machine, engine: str, common: str, port: int, more: str = "") -> str:
+        """The set-up of an engine with installed hooks."""
+        if FILES != FILES.parent and FILES not in self.room.shared:
+            self.room.shared.append(FILES)
+        machine.write(f"/etc/{engine}/common.conf", common)
+        machine.write(f"/etc/{engine}/password", PASSWORD + "\n")
+        services = "start = systemctl start muster-server\nstop = systemctl stop muster-server founder\n"
+        machine.write(f"/etc/muster/{engine}.conf", block_of_guide(engine, "ini") + services + more)
+        machine.install_unit("muster-server", f"[ -e {DATA}/muster-state/run ] || exit 0\nexec sh {DATA}/muster-state/run")
+        return f"--address {machine.address}:{port} --hooks /usr/share/muster/hooks/{engine}"
+
+    def has_formed(self) -> bool:
+        """Whether clients may begin. Most engines refuse them until then."""
+        return True
+
+    def create(self, machine: Machine, store: str, kind: str) -> str | None:
+        """Makes a queue, a stream or a folder of keys. For a single copy, returns the name of its machine."""
+        return None
+
+    def delete(self, machine: Machine, store: str) -> None:
+        """Deletes a store, where the engine has them."""
+
+    @abc.abstractmethod
+    def write(self, machine: Machine, store: str, key: str, padding: str) -> None:
+        """Returns only if the write is acknowledged."""
+
+    @abc.abstractmethod
+    def read(self, machine: Machine, store: str) -> set[str]:
+        """All keys of the store."""
+
+    @abc.abstractmethod
+    def groups(self) -> dict[str, Group]:
+        """The groups that have a leader. Each other one that is known to exist has no voters, and is not whole."""
+
+    def remove_by_hand(self, machine: Machine) -> None:
+        """Takes a member out with the engine's own means."""
+        raise Unavailable("this engine has no such tool in the trial")

@@ -1,0 +1,120 @@
+"""RabbitMQ with the example hooks. MUSTER_TEST_RABBITMQ names the programs of another release than the installed one."""
+import base64
+import contextlib
+import json
+import secrets
+import subprocess
+import urllib.error
+import urllib.request
+
+from machines import DATA, Machine
+from rabbit_cluster import CALM, PROGRAMS, program
+from step import ROOT
+
+from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable
+
+LOGIN = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode(), "Content-Type": "application/json"}
+ARGUMENTS = {"replicated": {"x-queue-type": "quorum", "x-quorum-initial-group-size": 3}, "single": {"x-queue-type": "classic"}}
+# For each quorum queue: its name, the members as its leader knows them, and of each whether it votes and where its log ends.
+MEMBERS = """
+Position = fun(Server) -> try {ok, Index, _} = ra:local_query(Server, fun(_) -> ok end, 500), element(1, element(1, Index)) catch _:_ -> -1 end end,
+Votes = fun(Leader, Server) ->
+    try {ok, #{Server := Info}, _} = ra:members_info(Leader, 1000), maps:get(membership, maps:get(voter_status, Info, #{}), voter) == voter
+    catch error:undef -> true end end,
+Queues = [{element(4, amqqueue:get_name(Q)),
+           try {ok, _, Leader} = ra:consistent_query(amqqueue:get_pid(Q), fun(_) -> ok end, 1000),
+               {ok, Servers, _} = ra:members(Leader, 1000),
+               [[element(2, S), Votes(Leader, S), Position(S)] || S <- Servers]
+           catch _:_ -> [] end}
+          || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue],
+Brokers = try rabbit_nodes:list_members() catch error:undef -> rabbit_nodes:all() end,
+Running = try rabbit_nodes:list_running() catch error:undef -> rabbit_nodes:all_running() end,
+io:format("@@~ts@@", [rabbit_json:encode(#{queues => maps:from_list(Queues), brokers => Brokers, running => Running})]).
+"""
+
+
+class RabbitMQ(Engine):
+    program, units, kinds, requests = "beam.smp", "rabbitmq-server", ("replicated", "single"), ("drain",)
+    policy = "--replicas 3 --placement act"
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.room.shared.append(PROGRAMS.resolve().parent)
+        self.handling = "pause_minority" if self.chooses("pause_minority") else "autoheal"
+
+    def node(self, machine: Machine) -> str:
+        return f"rabbit@{machine.name}"
+
+    def install(self, machine: Machine) -> str:
+        peers = self.founders if machine in self.founders else []
+        machine.write("/etc/muster/.erlang.cookie", PASSWORD, 0o400)
+        machine.write("/etc/rabbitmq/enabled_plugins", "[rabbitmq_management].\n")
+        machine.write("/etc/rabbitmq/rabbitmq.conf", f"loopback_users = none\ncluster_partition_handling = {self.handling}\n"
+                      "cluster_formation.internal_lock_retries = 1000\nmanagement.rates_mode = none\n"
+                      + "".join(f"cluster_formation.classic_config.nodes.{each.number} = {self.node(each)}\n" for each in peers))
+        for name in ("startMember", "stopMember", "prepareNode", "mayStart"):
+            machine.write(f"/etc/muster/hooks/{name}", (ROOT / "examples/rabbitmq-hooks" / name).read_text(), 0o755)
+        if peers:
+            (machine.disk.folder / FOUNDED).touch()
+        machine.install_unit("rabbitmq-server", f"""
+            export RABBITMQ_MNESIA_BASE={DATA} RABBITMQ_LOG_BASE=/var/log RABBITMQ_CONFIG_FILE=/etc/rabbitmq/rabbitmq.conf RUNNING_UNDER_SYSTEMD=true
+            export RABBITMQ_ENABLED_PLUGINS_FILE=/etc/rabbitmq/enabled_plugins RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='{CALM}'
+            rm {DATA}/{FOUNDED} 2>/dev/null || /etc/muster/hooks/mayStart || exit 0
+            exec {program('rabbitmq-server')}""")
+        return f"--rabbitmq {self.node(machine)} --hooks /etc/muster/hooks"
+
+    def ask(self, machine: Machine, method: str, path: str, body: object = None, seconds: float = HURRY):
+        request = urllib.request.Request(f"http://{machine.address}:15672/api/{path}", json.dumps(body).encode() if body else None, LOGIN, method=method)
+        with urllib.request.urlopen(request, timeout=seconds) as answer:
+            return json.loads(answer.read() or "null")
+
+    def has_formed(self) -> bool:
+        with contextlib.suppress(Unavailable):
+            return all(len(self.evaluate(each)["running"]) == len(self.founders) for each in self.founders)
+        return False
+
+    def create(self, machine: Machine, store: str, kind: str) -> str | None:
+        self.ask(machine, "PUT", f"queues/%2F/{store}", {"durable": True, "arguments": ARGUMENTS[kind]})
+        return machine.name if kind == "single" else None
+
+    def delete(self, machine: Machine, store: str) -> None:
+        try:
+            self.ask(machine, "DELETE", f"queues/%2F/{store}")
+        except urllib.error.HTTPError as error:
+            if error.code != 404:
+                raise
+
+    def write(self, machine: Machine, store: str, key: str, padding: str) -> None:
+        message = {"properties": {"delivery_mode": 2}, "routing_key": store, "payload": f"{key} {padding}", "payload_encoding": "string"}
+        if not self.ask(machine, "POST", "exchanges/%2F/amq.default/publish", message)["routed"]:
+            raise Unavailable("the message is not routed")
+
+    def read(self, machine: Machine, store: str) -> set[str]:
+        wish = {"count": 1_000_000, "ackmode": "ack_requeue_true", "encoding": "auto", "truncate": 30}
+        return {each["payload"].split()[0] for each in self.ask(machine, "POST", f"queues/%2F/{store}/get", wish, 120)}
+
+    def evaluate(self, machine: Machine) -> dict:
+        words = [program("erl_call"), "-address", f"{machine.address}:25672", "-h", f"trial{secrets.token_hex(8)}", "-c", PASSWORD,
+                 "-fetch_stdout", "-no_result_term", "-timeout", "8", "-e"]
+        parts = subprocess.run(words, input=MEMBERS, capture_output=True, text=True, check=False).stdout.split("@@")
+        if len(parts) != 3:
+            raise Unavailable(f"{machine} does not answer")
+        return json.loads(parts[1])
+
+    def groups(self) -> dict[str, Group]:
+        for machine in self.chance.sample(self.machines, len(self.machines)):
+            with contextlib.suppress(Unavailable):
+                if not machine.runs(self.program) or machine.cut_off_since:
+                    continue
+                found = self.evaluate(machine)
+                if any(found["queues"].values()):
+                    return self.groups_in(found)
+        raise Unavailable("no queue has a leader")
+
+    def groups_in(self, found: dict) -> dict[str, Group]:
+        groups = {"brokers": Group((), {*found["brokers"]} == {*found["running"]})}
+        for name, members in found["queues"].items():
+            positions = [position for _, _, position in members]
+            voters = tuple(broker.partition("@")[2] for broker, votes, _ in members if votes)
+            groups[name] = Group(voters, bool(members) and min(positions) >= max(0, max(positions) - 50))
+        return groups

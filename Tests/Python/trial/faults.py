@@ -1,0 +1,126 @@
+"""What goes wrong on the machines. Each fault ends by itself, at the latest when the trial calms down."""
+import random
+import signal
+import threading
+import time
+
+from installation import Installation
+from judge import Judge
+from machines import Disk, Machine
+
+
+class Faults:
+    # Two lost disks can take all copies of a write, whatever Muster does. So the next one waits until the engine is whole again.
+    disk_at_risk = threading.Lock()
+    last_disk_fault = 0.0
+
+    def __init__(self, installation: Installation, judge: Judge, chance: random.Random, is_over: threading.Event):
+        self.installation, self.judge, self.chance, self.is_over = installation, judge, chance, is_over
+        self.program = installation.engine.program
+
+    def run(self) -> None:
+        of_nodes = [self.kill_server, self.freeze_server, self.kill_agent, self.freeze_agent, self.power_off, self.power_off, self.cut_off,
+                    self.cut_one_link, self.slow_link, self.slow_link, self.fill_disk]
+        of_disks = [self.empty_disk, self.empty_disk, self.unmount_disk, self.set_back_disk]
+        while not self.is_over.wait(self.chance.uniform(5, 25)):
+            fault = self.chance.choice([*of_nodes, *of_disks, self.kill_manager, self.take_log_away])
+            seconds = self.chance.choice((3, 10, 20, 45, 70))
+            machines = self.chance.sample(self.installation.machines, len(self.installation.machines))
+            with self.installation.take(machines if fault in of_nodes + of_disks else [self.installation.manager]) as machine:
+                if machine and fault in of_disks:
+                    self.risk_disk(fault, machine, seconds)
+                elif machine:
+                    fault(machine, seconds)
+
+    def tell(self, text: str) -> None:
+        self.installation.timeline.note("fault", text)
+
+    def last(self, seconds: float, text: str) -> None:
+        self.tell(f"{text} for {seconds} s")
+        self.is_over.wait(seconds)
+
+    def kill_server(self, machine: Machine, _: float) -> None:
+        self.tell(f"the server of {machine} is killed")
+        machine.signal(self.program, signal.SIGKILL)
+
+    def kill_agent(self, machine: Machine, _: float) -> None:
+        self.tell(f"the agent of {machine} is killed")
+        machine.signal("muster", signal.SIGKILL)
+
+    def kill_manager(self, machine: Machine, _: float) -> None:
+        self.tell("the manager is killed")
+        machine.shell("kill -KILL $(cat /run/manager.pid)")
+
+    def freeze(self, machine: Machine, program: str, seconds: float, text: str) -> None:
+        machine.signal(program, signal.SIGSTOP)
+        self.last(seconds, text)
+        machine.signal(program, signal.SIGCONT)
+
+    def freeze_server(self, machine: Machine, seconds: float) -> None:
+        self.freeze(machine, self.program, seconds, f"the server of {machine} is frozen")
+
+    def freeze_agent(self, machine: Machine, seconds: float) -> None:
+        self.freeze(machine, "muster", seconds, f"the agent of {machine} is frozen")
+
+    def power_off(self, machine: Machine, seconds: float) -> None:
+        machine.power_off()
+        self.last(seconds, f"{machine} is off")
+        machine.boot()
+
+    def take_log_away(self, manager: Machine, seconds: float) -> None:
+        with self.installation.room.partition(manager, self.installation.machines, is_complete=True):
+            self.last(seconds, "no agent reaches the log")
+
+    def cut_off(self, machine: Machine, seconds: float) -> None:
+        reaches_log = self.chance.random() < 0.5
+        others = [each for each in self.installation.room.machines if each is not machine and not (reaches_log and each is self.installation.manager)]
+        with self.installation.room.partition(machine, others, is_complete=True):
+            self.last(seconds, f"{machine} reaches {'only the log' if reaches_log else 'nobody'}")
+
+    def cut_one_link(self, machine: Machine, seconds: float) -> None:
+        other = self.chance.choice([each for each in self.installation.machines if each is not machine])
+        with self.installation.room.partition(machine, [other], is_complete=False):
+            self.last(seconds, f"{machine} and {other} do not reach each other")
+
+    def slow_link(self, machine: Machine, seconds: float) -> None:
+        machine.throttle("1500kbit")
+        self.last(2 * seconds, f"the link to {machine} is slow")
+        machine.throttle(None)
+
+    def fill_disk(self, machine: Machine, seconds: float) -> None:
+        machine.disk.leave_free(0)
+        self.last(seconds, f"the disk of {machine} is full")
+        machine.disk.leave_free(1000)
+
+    def risk_disk(self, fault, machine: Machine, seconds: float) -> None:
+        whole_since = self.judge.whole_since
+        if whole_since and self.judge.last_whole > Faults.last_disk_fault + 10 and self.disk_at_risk.acquire(blocking=False):
+            fault(machine, seconds)
+            Faults.last_disk_fault = time.monotonic()
+            self.disk_at_risk.release()
+
+    def boot_with(self, machine: Machine, disk: Disk) -> None:
+        machine.power_off()
+        machine.disk = disk
+        machine.boot()
+
+    def empty_disk(self, machine: Machine, seconds: float) -> None:
+        machine.power_off()
+        self.last(min(seconds, 45), f"{machine} has lost its disk, and is off")
+        self.boot_with(machine, Disk(self.installation.room))
+
+    def unmount_disk(self, machine: Machine, seconds: float) -> None:
+        volume = machine.disk
+        self.boot_with(machine, Disk(self.installation.room))
+        self.last(seconds, f"{machine} runs without its volume")
+        self.boot_with(machine, volume)
+
+    def set_back_disk(self, machine: Machine, seconds: float) -> None:
+        machine.signal(None, signal.SIGSTOP)
+        snapshot = Disk(self.installation.room, copy_of=machine.disk)
+        machine.signal(None, signal.SIGCONT)
+        self.is_over.wait(seconds)
+        # A server that has forgotten its votes and entries can make any engine lose writes while another one is behind.
+        if self.judge.whole_since and self.installation.taken == {machine}:
+            self.tell(f"{machine} is set back by {seconds} s")
+            self.boot_with(machine, snapshot)

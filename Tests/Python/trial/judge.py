@@ -1,0 +1,141 @@
+"""Judges a trial by what the engine, its processes and its clients show. It knows none of Muster's rules."""
+import contextlib
+import threading
+import time
+
+from clients import NO_ANSWER, Clients
+from engines.base import Group
+from installation import Installation
+
+# Muster need not know of a fault that is younger than this many seconds.
+GRACE = 15
+
+
+def has_majority(voters: tuple[str, ...], away: set[str]) -> bool:
+    return 2 * sum(each not in away for each in voters) > len(voters)
+
+
+class Judge:
+    def __init__(self, installation: Installation):
+        self.installation, self.engine = installation, installation.engine
+        self.findings: list[tuple[float, str]] = []
+        # The latest voters of each group, and since when all groups have been whole.
+        self.groups: dict[str, Group] = {}
+        self.whole_since: float | None = None
+        self.last_whole = 0.0
+        # Since when each server has been ended, frozen or cut off.
+        self.away_since: dict[str, float] = {}
+        # The machines that somebody may stop at any moment, with the time of the permit.
+        self.permitted: dict[str, float] = {}
+        # When a person has last changed members by hand.
+        self.changed_by_hand = -1e9
+        self.is_only_observing = True
+        # When voters have last changed, or a stop was permitted. Muster cannot have lost a later write.
+        self.last_intervention = -1e9
+
+    def find(self, text: str) -> None:
+        self.installation.timeline.note("JUDGE", text)
+        self.findings.append((time.time(), text))
+
+    def watch(self, is_over: threading.Event) -> None:
+        while not is_over.wait(1):
+            self.look_at_processes()
+            if self.permitted:
+                self.last_intervention = time.monotonic()
+            try:
+                groups = self.engine.groups()
+            except NO_ANSWER:
+                groups = {}
+            for name, group in groups.items():
+                if group.voters:
+                    self.compare(name, group)
+            if groups:
+                self.groups = {name: group for name, group in self.groups.items() if name in groups}
+            now = time.monotonic()
+            is_whole = groups and all(group.is_whole and not self.away_since.keys() & group.voters for group in groups.values())
+            self.whole_since, self.last_whole = (self.whole_since or now, now) if is_whole else (None, self.last_whole)
+
+    def known_away(self, at: float) -> set[str]:
+        """The servers that Muster could not count on at that time."""
+        failed = {name for name, since in list(self.away_since.items()) if since < at - GRACE}
+        return failed | {name for name, since in list(self.permitted.items()) if since < at}
+
+    def look_at_processes(self) -> None:
+        now = time.monotonic()
+        for machine in self.installation.machines:
+            if machine.runs(self.engine.program) and not machine.cut_off_since:
+                self.away_since.pop(machine.name, None)
+            else:
+                self.away_since.setdefault(machine.name, now)
+
+    def compare(self, name: str, group: Group) -> None:
+        before, now = self.groups.get(name), time.monotonic()
+        self.groups[name] = group
+        if not before or sorted(before.voters) == sorted(group.voters):
+            return
+        change = f"the voters of {name} have changed from {' '.join(sorted(before.voters))} to {' '.join(sorted(group.voters))}"
+        self.installation.timeline.note("engine", change)
+        self.last_intervention = now
+        away = self.known_away(now - GRACE)
+        if now - self.changed_by_hand < GRACE:
+            return
+        if self.is_only_observing:
+            self.find(f"Muster only observes, but {change}")
+        elif has_majority(before.voters, away) and not has_majority(group.voters, away):
+            self.find(f"{change}, which takes its majority: {' '.join(sorted(away))} are away or may stop")
+
+    def note_permit(self, machine: str, asked: float) -> None:
+        """Muster has just permitted the stop of this machine's server."""
+        away = self.known_away(asked) | self.permitted.keys()
+        self.permitted[machine] = time.monotonic()
+        # The voters may have changed just before the answer.
+        time.sleep(3)
+        for name, group in list(self.groups.items()):
+            # A group of one or two pauses during a stop, and the answer says so.
+            if len(group.voters) > 2 and has_majority(group.voters, away - {machine}) and not has_majority(group.voters, away | {machine}):
+                self.find(f"{machine} may stop, which takes the majority of {name}: its voters are {' '.join(sorted(group.voters))}, "
+                          f"and {' '.join(sorted(away))} are away or may stop")
+
+    def check_writes(self, clients: Clients) -> None:
+        for store in clients.stores:
+            if not store.keys or store.is_excused:
+                continue
+            try:
+                missing = store.keys.keys() - self.read(clients, store.name)
+            except NO_ANSWER as error:
+                self.find(f"{store.name} cannot be read: {error}")
+                continue
+            if not missing:
+                continue
+            first = min(missing, key=store.keys.get)
+            loss = f"{store.name} has lost {len(missing)} of {len(store.keys)} acknowledged writes, the first {time.monotonic() - store.keys[first]:.0f} s ago"
+            if store.keys[first] > self.last_intervention + GRACE:
+                self.installation.timeline.note("JUDGE", f"{loss}, by faults alone: no member has changed or was allowed to stop since")
+            else:
+                self.find(loss)
+
+    def read(self, clients: Clients, store: str) -> set[str]:
+        """Some servers are no members, and a leader may just be elected."""
+        for _ in range(10):
+            with contextlib.suppress(*NO_ANSWER):
+                return self.engine.read(clients.server(), store)
+            time.sleep(2)
+        return self.engine.read(clients.server(), store)
+
+    def check_foreign_files(self) -> None:
+        for machine in self.installation.machines:
+            try:
+                machine.disk.neighbours.check()
+            except AssertionError as error:
+                self.find(f"{machine}: {error}")
+
+    def check_journal(self) -> None:
+        verdict = self.installation.muster("verify", 600)
+        if verdict.returncode:
+            self.find(f"the journal does not verify: {verdict.stdout} {verdict.stderr}")
+        for _ in range(8):
+            before = self.installation.query("status").get("lastDecision")
+            time.sleep(12)
+            if before == self.installation.query("status").get("lastDecision"):
+                return
+        self.find("the journal does not come to rest")

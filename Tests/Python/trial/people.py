@@ -1,0 +1,152 @@
+"""What operators do. They follow the manual, and they believe what Muster answers."""
+import contextlib
+import random
+import re
+import threading
+import time
+
+from clients import NO_ANSWER, Clients
+from installation import Installation
+from judge import Judge
+from machines import Machine
+
+DONE, REFUSED = 0, 6
+
+
+class Person:
+    def __init__(self, name: str, installation: Installation, judge: Judge, clients: Clients, chance: random.Random, is_over: threading.Event):
+        self.name, self.installation, self.judge, self.clients, self.chance, self.is_over = name, installation, judge, clients, chance, is_over
+        self.engine = installation.engine
+
+    def run(self) -> None:
+        while not self.is_over.wait(self.chance.uniform(3, 15)):
+            actions = [self.restart, self.restart, self.long_work]
+            if not self.judge.is_only_observing:
+                actions += [self.add, self.add, self.remove, self.replace, self.replace, self.follow_advice, self.follow_advice, self.remove_by_hand]
+                actions += [getattr(self, each) for each in self.engine.requests]
+            self.chance.choice(actions)()
+
+    def tell(self, text: str) -> None:
+        self.installation.timeline.note("person", f"{self.name} {text}")
+
+    def muster(self, line: str) -> int:
+        done = self.installation.muster(f"{line} --as {self.name}")
+        self.tell(f"runs `{line}`: exit {done.returncode}: {(done.stdout or done.stderr).strip().partition(chr(10))[0]}")
+        return done.returncode
+
+    def shuffled(self, are_members: bool) -> list[Machine]:
+        voters = {name for group in list(self.judge.groups.values()) for name in group.voters}
+        machines = [each for each in self.installation.machines if (each.name in voters) == are_members]
+        return self.chance.sample(machines, len(machines))
+
+    def nodes(self, are_members: bool) -> list[str]:
+        return [self.engine.node(each) for each in self.shuffled(are_members)]
+
+    def add(self) -> None:
+        for node in self.nodes(are_members=False)[:1]:
+            self.muster(f"add {node} --timeout 10s")
+
+    def remove(self) -> None:
+        for node in self.nodes(are_members=True)[:1]:
+            self.muster(f"remove {node} --timeout 10s")
+
+    def replace(self) -> None:
+        for old, new in list(zip(self.nodes(are_members=True), self.nodes(are_members=False), strict=False))[:1]:
+            self.muster(f"replace {old} --with {new} --timeout 10s")
+
+    def transfer(self) -> None:
+        for node in self.nodes(are_members=True)[:1]:
+            self.muster(f"transfer {next(iter(self.judge.groups), '')} {node} --timeout 10s")
+
+    def drain(self) -> None:
+        with self.installation.take(self.shuffled(are_members=True)) as machine:
+            if machine:
+                self.muster(f"drain {self.engine.node(machine)} --timeout 10s")
+                self.is_over.wait(self.chance.uniform(10, 50))
+                self.insist(f"release {self.engine.node(machine)}")
+
+    def remove_by_hand(self) -> None:
+        """A careful person does this only to a whole group of five, while nothing else happens."""
+        members = self.shuffled(are_members=True)
+        if len(members) == 5 and self.judge.whole_since and not self.installation.taken:
+            self.judge.changed_by_hand = time.monotonic()
+            with contextlib.suppress(*NO_ANSWER):
+                self.engine.remove_by_hand(members[0])
+                self.tell(f"removes {members[0]} with the engine's own tool")
+
+    def restart(self) -> None:
+        """One restart, as soon as it is permitted."""
+        with self.permit("--until-back") as machine:
+            if machine:
+                self.stop_and_start(machine)
+
+    def long_work(self) -> None:
+        """A stop that comes late, and a second one."""
+        with self.permit("--until-finished") as machine:
+            if not machine:
+                return
+            self.is_over.wait(self.chance.uniform(5, 30))
+            if self.chance.random() < 0.5:
+                self.stop_and_start(machine, is_last=False)
+            self.stop_and_start(machine)
+        self.insist(f"finish {self.engine.node(machine)} --settle 3s --no-wait")
+
+    def insist(self, line: str) -> None:
+        """Repeats a request while the manager does not answer."""
+        for _ in range(20):
+            if self.muster(f"{line} --timeout 20s") in (DONE, REFUSED):
+                return
+
+    @contextlib.contextmanager
+    def permit(self, kind: str):
+        """Gives a machine whose server Muster has permitted to stop; None after a refusal."""
+        with self.installation.take(self.shuffled(are_members=True)) as machine:
+            asked = time.monotonic()
+            if not machine or self.muster(f"hold {self.engine.node(machine)} {kind} --for 4m --timeout 30s"):
+                yield None
+                return
+            self.judge.note_permit(machine.name, asked)
+            yield machine
+
+    def stop_and_start(self, machine: Machine, is_last: bool = True) -> None:
+        seconds, reboots = self.chance.choice((0, 5, 20)), self.chance.random() < 0.5
+        self.tell(f"{'shuts down' if reboots else 'stops the server of'} {machine} for {seconds} s")
+        machine.shell(f"systemctl stop {self.engine.units}" + " agent" * reboots)
+        if reboots:
+            machine.power_off()
+        self.is_over.wait(seconds)
+        if is_last:
+            self.judge.permitted.pop(machine.name, None)
+        if reboots:
+            machine.boot()
+        else:
+            machine.shell(f"systemctl start {self.engine.units}")
+
+    def follow_advice(self) -> None:
+        for problem in self.installation.query("status").get("problems", [])[:3]:
+            self.follow(problem["sentence"])
+
+    def follow(self, sentence: str) -> None:
+        """Runs the first request of an advice as it is written, or else the restart that it names."""
+        for line in re.findall(r"`muster ([^`]+)`", sentence):
+            line = line.replace("NODE", next(iter(self.nodes(are_members=False)), "NODE"))
+            if line.split()[0] in ("node", "nodes", "why", "changes", "groups", "removals", "doctor", "log", "placement", "managers", "manager"):
+                continue
+            self.tell(f"reads: {sentence}")
+            if "--risk-" in line:
+                for store in self.clients.stores:
+                    is_named = re.search(rf"\b{store.name}\b", sentence)
+                    store.is_given_up |= bool(is_named)
+                line = line.replace("NAME", next(iter(re.findall(r"\b(?:single|replicated)\d+", sentence)), "NAME"))
+            self.muster(f"{line} --timeout 10s")
+            return
+        # Faults that still last would undo work on a machine.
+        if self.is_over.is_set() and re.search(r"\b(re)?start (it|its|the)\b", sentence):
+            self.work_on_machine(sentence)
+
+    def work_on_machine(self, sentence: str) -> None:
+        named = (self.installation.machine(word) for word in re.findall(r"[\w@-]+", sentence))
+        if machine := next(filter(None, named), None):
+            units = "agent" if re.search("agent|process", sentence.rpartition(";")[2]) else self.engine.units
+            self.tell(f"reads: {sentence}; and restarts {units} on {machine}")
+            machine.shell(f"systemctl restart {units}")
