@@ -95,6 +95,9 @@ extension BrokerModule {
           Other = binary_to_atom(Text, utf8),
           case {nodes_known(), queues()} of
             {[Own], []} when Own =:= node() ->
+              %% A stop in the last moment of the boot would end the whole broker.
+              Boot = monitor(process, rabbit_boot),
+              receive {'DOWN', Boot, _, _, _} -> ok end,
               rabbit:stop(),
               Result = (catch join_stopped(Other)),
               rabbit:start(),
