@@ -36,8 +36,13 @@ extension ClusterState {
             guard isOutranked || differs(entries[index], by: report.observer, isDeferred, &next),
                 news.count < Self.unheededMax, !isFromBeforeBreak(of: group, said)
             else { continue }
-            var view = UnheededView(
-                observer: report.observer, report: entries[index], since: before?.since ?? moment)
+            // Each change is unheeded until it is recorded. A series of them is no view that lasts.
+            let isSame =
+                before?.report.term == entries[index].term
+                && before?.report.view?.version == entries[index].view?.version
+            // A new manager hears reports that are older than its state. They contradicted nothing in their time.
+            let since = (isSame ? before?.since : nil) ?? max(moment, at)
+            var view = UnheededView(observer: report.observer, report: entries[index], since: since)
             view.heard = moment
             view.isDeferred = isDeferred || isUnvouched(entries[index], by: report.observer)
             view.outrankedBy = isOutranked ? evidence.groups[group]?.sourceOfLatestTerm : nil

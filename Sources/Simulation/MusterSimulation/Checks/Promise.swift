@@ -66,6 +66,8 @@ package enum Promise: String, CaseIterable, Sendable {
     case onlyMembersSpeak = "OnlyMembersSpeak"
     /// No report about another node gets a working voter stopped or cleared.
     case noSingleWordHarms = "NoSingleWordHarms"
+    /// The projection goes back to an earlier term or version of a group only after a false report.
+    case onlyLiesAreTakenBack = "OnlyLiesAreTakenBack"
     /// A change with an unknown result is observed, not repeated.
     case doubtIsResolved = "DoubtIsResolved"
     /// The reason that blocks a step is written when it changes, and only then.

@@ -157,7 +157,14 @@ extension World {
 
     /// Checks what the newest decision has made of the lies.
     mutating func judgeLies() {
-        guard options.liars != nil else { return }
+        guard options.liars != nil else {
+            for case .group(.majorityPrevailed(let group, _, _)) in reference.newest
+            where reference.newest.count > 1 {
+                reference.failNewest(
+                    .onlyLiesAreTakenBack, "what was true of \(group) is corrected")
+            }
+            return
+        }
         let outsider = Liars.outsider.node
         let hasMembers = groups.keys.contains { state.groups[$0]?.configuration != nil }
         if hasMembers,

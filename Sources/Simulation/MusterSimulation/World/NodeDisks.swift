@@ -154,6 +154,8 @@ extension World {
             if state.nodes[node]?.identity != seat.identity || state.nodes[node]?.conflict != nil {
                 return "the cluster does not listen to the present start of \(node)"
             }
+            // The advice for an unstable node that is down may have been to remove it.
+            if state.tombstones[store]?.reason == .request { continue }
             if !state.isMember(node) { return "\(node) is no member" }
             for (group, model) in groups
             where !state.isPlaced
