@@ -39,7 +39,8 @@ extension ClusterState {
             // Each change is unheeded until it is recorded. A series of them is no view that lasts.
             let isSame =
                 before?.report.term == entries[index].term
-                && before?.report.view?.version == entries[index].view?.version
+                && before?.report.view?.members.map(\.member)
+                    == entries[index].view?.members.map(\.member)
             // A new manager hears reports that are older than its state. They contradicted nothing in their time.
             let since = (isSame ? before?.since : nil) ?? max(moment, at)
             var view = UnheededView(observer: report.observer, report: entries[index], since: since)

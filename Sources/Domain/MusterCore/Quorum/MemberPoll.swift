@@ -59,6 +59,11 @@ struct MemberPoll {
             && decider.now - (moment ?? decider.now) < decider.limits.lease
     }
 
+    /// Whether the agent of that voter has just said that its server leads.
+    func stillLeads(_ node: NodeID) -> Bool {
+        voters.contains { $0.node == node && ownReport(of: $0)?.state == .leader }
+    }
+
     /// Whether a majority follows that leader in that term.
     func hasMajority(for leader: NodeID, in term: Term) -> Bool {
         let voters = voters

@@ -15,7 +15,7 @@ internal import MusterModel
 ///
 /// For example, n1 leads in term 5, and the agent of n2 reports term 1000. The views of n1 stop counting at
 /// once, because a later term may be true. n1 and n3 go on reporting term 5, so n2 is overruled a lease later.
-/// That ends when n2 follows the known leader, or when another member follows n2.
+/// That ends when n2 follows the known leader, when another member follows n2, or when n1 does not lead any more.
 struct Dissent {
     private let decider: Decider
     private var cluster: ClusterState { decider.cluster }
@@ -39,6 +39,8 @@ struct Dissent {
             known.leader == node
             ? poll.hasFollower(of: node, after: known.term) : poll.hasFollower(of: node)
         if isElected { return true }
+        // The next leader may need this node as its witness.
+        if let leader = known.leader, leader != node, !poll.stillLeads(leader) { return true }
         // Its later term has to leave the evidence first.
         let seen = decider.evidence.group(group)
         return seen.termMax <= known.term

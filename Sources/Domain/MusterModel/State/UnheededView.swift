@@ -6,7 +6,7 @@ package struct UnheededView: Hashable, Sendable {
     package var observer: NodeIdentity
     /// The newest report of the observer about the group.
     package var report: GroupReport
-    /// The append time of the first report with this term and version, without a pause of more than a lease,
+    /// The append time of the first report with this term and these members, without a pause of more than a lease,
     /// but not before the decision that it was compared with.
     package var since: Timestamp
     /// The append time of the newest one.
