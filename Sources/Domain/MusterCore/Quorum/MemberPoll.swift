@@ -75,7 +75,7 @@ struct MemberPoll {
     func hasFollower(of node: NodeID) -> Bool {
         let members =
             decider.groups[group]?.configuration?.members
-            ?? decider.nodes.keys.filter(decider.cluster.isMember).map {
+            ?? decider.nodes.keys.filter(decider.cluster.belongsToCluster).map {
                 Member(node: $0, store: nil, role: .voter)
             }
         return members.contains { $0.node != node && allegiance(of: $0)?.leader == node }

@@ -222,6 +222,10 @@ extension World {
         if options.liars != nil, case .group(.driftDetected(_, _, let vanished, _)) = event {
             madeByHand.formUnion(vanished)
         }
+        // A group that was falsely reported as deleted is adopted again with its roles, also that of a joining learner.
+        if options.liars != nil, case .group(.deleted) = event {
+            madeByHand.formUnion(before.changes.keys.filter { before.changes[$0]?.kind == .join })
+        }
         // A voter that a request adds to further groups as a learner keeps its votes.
         if case .change(.started(let join, _)) = event, join.kind == .join, join.role != .voter,
             before.groups.keys.contains(where: { before.isVoter(join.node, in: $0) })
