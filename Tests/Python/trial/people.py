@@ -1,4 +1,5 @@
 """What operators do. They follow the manual, and they believe what Muster answers."""
+import concurrent.futures
 import contextlib
 import random
 import re
@@ -11,6 +12,10 @@ from judge import Judge
 from machines import Machine
 
 DONE, REFUSED = 0, 6
+UPGRADE = """#!/bin/sh
+echo "$MUSTER_NODE" >{file}.new && mv {file}.new {file}
+while [ -e {file} ]; do sleep 1; done
+"""
 
 
 class Person:
@@ -20,17 +25,17 @@ class Person:
 
     def run(self) -> None:
         while not self.is_over.wait(self.chance.uniform(3, 15)):
-            actions = [self.restart, self.restart, self.long_work]
+            actions = [self.restart, self.restart, self.long_work, self.upgrade, self.remove_by_hand]
             if not self.judge.is_only_observing:
-                actions += [self.add, self.add, self.remove, self.replace, self.replace, self.follow_advice, self.follow_advice, self.remove_by_hand]
+                actions += [self.add, self.add, self.remove, self.replace, self.replace, self.follow_advice, self.follow_advice]
                 actions += [getattr(self, each) for each in self.engine.requests]
             self.chance.choice(actions)()
 
     def tell(self, text: str) -> None:
         self.installation.timeline.note("person", f"{self.name} {text}")
 
-    def muster(self, line: str) -> int:
-        done = self.installation.muster(f"{line} --as {self.name}")
+    def muster(self, line: str, seconds: float = 90) -> int:
+        done = self.installation.muster(f"{line} --as {self.name}", seconds)
         self.tell(f"runs `{line}`: exit {done.returncode}: {(done.stdout or done.stderr).strip().partition(chr(10))[0]}")
         return done.returncode
 
@@ -66,9 +71,9 @@ class Person:
                 self.insist(f"release {self.engine.node(machine)}")
 
     def remove_by_hand(self) -> None:
-        """A careful person does this only to a whole group of five, while nothing else happens."""
+        """A careful person does this only to a whole group of more than three, while nothing else happens."""
         members = self.shuffled(are_members=True)
-        if len(members) == 5 and self.judge.whole_since and not self.installation.taken:
+        if len(members) > 3 and self.judge.whole_since and not self.installation.taken:
             self.judge.changed_by_hand = time.monotonic()
             with contextlib.suppress(*NO_ANSWER):
                 self.engine.remove_by_hand(members[0])
@@ -90,6 +95,29 @@ class Person:
                 self.stop_and_start(machine, is_last=False)
             self.stop_and_start(machine)
         self.insist(f"finish {self.engine.node(machine)} --settle 3s --no-wait")
+
+    def upgrade(self) -> None:
+        """`muster upgrade` of two nodes. Its program names the node in a file, and waits until this person has restarted it."""
+        manager = self.installation.manager
+        manager.write(f"/etc/muster/upgrade-{self.name}", UPGRADE.format(file=f"/var/log/upgrade-{self.name}"), 0o755)
+        wish = manager.logs / f"upgrade-{self.name}"
+        with self.installation.take(self.shuffled(True)) as first, self.installation.take(self.shuffled(True)) as second:
+            nodes = [self.engine.node(each) for each in (first, second) if each]
+            if not nodes:
+                return
+            line = f"upgrade {' '.join(nodes)} --id u{self.chance.randrange(10**6)} --run /etc/muster/upgrade-{self.name} --settle 3s --timeout 1m"
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                run = pool.submit(self.muster, line, 240)
+                while not run.done():
+                    time.sleep(0.2)
+                    if wish.exists():
+                        machine = self.installation.machine(wish.read_text().strip())
+                        self.judge.note_permit(machine.name, time.monotonic() - 5)
+                        self.stop_and_start(machine)
+                        wish.unlink()
+            # An upgrade that has stopped keeps its permit.
+            for node in nodes if run.result() else ():
+                self.insist(f"release {node}")
 
     def insist(self, line: str) -> None:
         """Repeats a request while the manager does not answer."""

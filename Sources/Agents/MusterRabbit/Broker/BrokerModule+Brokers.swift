@@ -95,7 +95,7 @@ extension BrokerModule {
           Other = binary_to_atom(Text, utf8),
           case {nodes_known(), queues()} of
             {[Own], []} when Own =:= node() ->
-              %% A stop in the last moment of the boot would end the whole broker.
+              %% A stop in the last moment of its start would end the whole broker.
               Boot = monitor(process, rabbit_boot),
               receive {'DOWN', Boot, _, _, _} -> ok end,
               rabbit:stop(),

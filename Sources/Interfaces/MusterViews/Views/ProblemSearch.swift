@@ -136,7 +136,8 @@ struct ProblemSearch {
         let clear =
             "; its server belongs to the wrong cluster: keep that data, and start the server with "
             + "another, empty data directory; if no cluster needs that data, for example after a restore by "
-            + "mistake, " + DiskAdvice(node: id, state: state, evidence: evidence).sentence(then: "")
+            + "mistake, "
+            + DiskAdvice(node: id, state: state, evidence: evidence).sentence(then: "")
         add("member " + words + (advice.isEmpty ? clear : help))
     }
 
