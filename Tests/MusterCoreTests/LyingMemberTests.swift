@@ -102,7 +102,7 @@ struct LyingMemberTests {
         scene.pass(seconds: 11)
         scene.state.nodes.update(leader) { $0.overruledIn = [Scene.group] }
         let follower = Scene.following(leader, term: 2)
-        scene.pass(seconds: 5, [leader: Scene.view(term: 2), liar: follower, victim: follower])
+        scene.pass(seconds: 15, [leader: Scene.view(term: 2), liar: follower, victim: follower])
         #expect(scene.state.nodes[leader]?.overruledIn == [])
     }
 

@@ -151,7 +151,7 @@ class Machine:
 class Room:
     """The machines of one trial, and the network between them."""
 
-    def __init__(self, muster: pathlib.Path, folder: pathlib.Path, logs: pathlib.Path):
+    def __init__(self, muster: pathlib.Path, packaging: pathlib.Path, folder: pathlib.Path, logs: pathlib.Path):
         self.folder, self.logs, self.image = folder, logs, folder / "image"
         self.machines: list[Machine] = []
         # Folders of the host that the machines read, and that may be on another file system than its root.
@@ -159,7 +159,7 @@ class Room:
         # How many faults drop the packets from one machine to another.
         self.cuts: dict[tuple[Machine, Machine], int] = {}
         run(f"""mount -t tmpfs room {folder}
-            {shlex.quote(str(ROOT / 'packaging/install'))} {shlex.quote(str(muster))} {self.image}
+            {shlex.quote(str(packaging / 'install'))} {shlex.quote(str(muster))} {self.image}
             install -D -m 755 {shlex.quote(str(ROOT / 'Tests/Python/trial/systemctl'))} {self.image}/usr/bin/systemctl""")
 
     def add(self, name: str) -> Machine:

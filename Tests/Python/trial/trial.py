@@ -20,6 +20,7 @@ from installation import Installation
 from judge import Judge
 from patience import wait_for
 from people import Person
+from step import ROOT
 from timeline import Timeline
 
 # The decisions that the timeline shows.
@@ -94,8 +95,9 @@ class Trial:
         well_since, advised = None, time.monotonic()
         while time.monotonic() < end or well_since:
             status, now = self.installation.query("status"), time.monotonic()
+            # A change may wait for a quarter of an hour, for example until an unstable node counts again.
             is_busy = any(each["changes"] or each["removals"] for each in status.get("clusters", []))
-            well_since = (well_since or now) if status.get("isWell") and not (is_busy and now < end) else None
+            well_since = (well_since or now) if status.get("isWell") and not (is_busy and now < end - CALMING / 2) else None
             if well_since and self.judge.last_whole > well_since and now - well_since > 10:
                 return
             if well_since and now - well_since > 60:
@@ -125,13 +127,14 @@ def main() -> int:
     parser.add_argument("engine", choices=ENGINES)
     parser.add_argument("--seed", type=int, required=True)
     parser.add_argument("--minutes", type=float, default=3, help="how long the faults last")
+    parser.add_argument("--packaging", type=pathlib.Path, default=ROOT / "packaging", help="for an earlier release: its folder with the hooks")
     parser.add_argument("--logs", type=pathlib.Path, help="a new folder for the logs; without it, they are kept only after a failure")
     arguments = parser.parse_args()
     machines.enter_namespaces()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     logs = arguments.logs or pathlib.Path(tempfile.mkdtemp(prefix="muster-trial-"))
     (logs / "room").mkdir(parents=True)
-    trial = Trial(arguments, machines.Room(arguments.muster, logs.resolve() / "room", logs.resolve()))
+    trial = Trial(arguments, machines.Room(arguments.muster, arguments.packaging.resolve(), logs.resolve() / "room", logs.resolve()))
     try:
         trial.run()
     except TimeoutError as error:
