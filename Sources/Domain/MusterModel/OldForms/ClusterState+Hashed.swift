@@ -4,7 +4,10 @@ extension ClusterState {
     package var asHashed: ClusterState {
         var state = self
         state.breaks = []
-        state.nodes.updateAll { ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil) }
+        state.nodes.updateAll {
+            ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil)
+            $0.wasInDeletedGroup = false
+        }
         state.groups.updateAll {
             ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)
         }
