@@ -2,6 +2,7 @@ import Foundation
 import MusterAgent
 import MusterReleases
 import MusterTesting
+import MusterTools
 import Testing
 
 /// Managers and agents continue with the logs and folders of released versions.
@@ -24,6 +25,11 @@ import Testing
             let before = await program(["verify", "--journal-only", "-o", "name"])
             let heads = try await heads(program)
             try #require(!heads.isEmpty)
+            // The inputs of these logs are older than their retention. On a slow machine, it would delete them
+            // before the manager has read them.
+            _ = try Tool.text(of: [
+                "sqlite3", program.log.path(), "UPDATE topics SET retention = NULL",
+            ])
             _ = try await program.managed {
                 for (cluster, _) in heads.prefix(3) {
                     let run = await program([
