@@ -103,8 +103,8 @@ import Testing
             kinds.formUnion(own)
         }
         #expect(kinds == Set(Change.Kind.allCases))
-        // `observeGroup` does not belong to a step.
-        #expect(actions.union(["observeGroup"]) == Set(Command.Action.cases.all))
+        // These two do not belong to a step.
+        #expect(actions.union(["observeGroup", "updateAddress"]) == Set(Command.Action.cases.all))
     }
 
     /// Whether a change has ended and no change is in progress.

@@ -5,6 +5,7 @@
 """
 import contextlib
 import http.client
+import http.server
 import json
 import os
 import pathlib
@@ -14,10 +15,11 @@ import signal
 import ssl
 import subprocess
 import sys
+import threading
 import unittest
 
 import stoppable
-from patience import PATIENCE, closed_port, free_ports, wait_for
+from patience import PATIENCE, free_ports, wait_for
 from served_log import ROOT, WAIT, ServedLog, token_of
 
 MUSTER = "muster"
@@ -181,6 +183,23 @@ class KeptTests(unittest.TestCase):
         self.assertEqual(self.events("commandIssued"), [])
         self.log.muster("verify", "--strict")
 
+    def api_without_list(self):
+        """The port of an API server that forbids the list of pods, as for a Role of an earlier release. Everything else fails."""
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_error(403 if "labelSelector" in self.path else 500)
+
+            def log_message(self, *_):
+                pass
+
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.log.folder / "gate.pem", self.log.folder / "gate.key")
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler))
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return server.server_port
+
     def review_deletions(self):
         (port,) = free_ports(1)
         shutil.copy(self.log.certificate("gate"), self.log.folder / "ca.crt")
@@ -188,7 +207,7 @@ class KeptTests(unittest.TestCase):
             (self.log.folder / name).write_text(text)
         self.log.start("serve", MUSTER, "serve", "--listen=127.0.0.1:0", f"--gate=127.0.0.1:{port}", "--gate-cluster=kv", "--gate-secret=secret",
                        "--gate-account=.", "--listen-certificate=gate.pem", "--listen-key=gate.key",
-                       KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(closed_port()))
+                       KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(self.api_without_list()))
         wait_for("the gate listens", lambda: "serving" in self.log.said("serve"))
 
         def refusal(name, state="running", **more):

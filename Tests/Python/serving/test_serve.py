@@ -180,7 +180,8 @@ class ServeTests(unittest.TestCase):
                 ("broken escape", b"GET /%zz HTTP/1.1\r\n" + host + b"\r\n", b"400"),
                 ("proxy", b"GET http://example.com/ HTTP/1.1\r\n" + host + b"\r\n", b"400"),
                 ("long body", b"POST /api/v1/hold/n1 HTTP/1.1\r\n" + host + b"Content-Length: 99999999\r\n\r\n", b"413"),
-                ("long body in parts", b"POST /api/v1/hold/n1 HTTP/1.1\r\n" + host + b"Transfer-Encoding: chunked\r\n\r\n"
+                ("long body in parts", b"POST /api/v1/hold/n1 HTTP/1.1\r\n" + host + f"Authorization: Bearer {TOKEN}\r\n".encode()
+                 + b"Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
                  + (b"4000\r\n" + b"x" * 0x4000 + b"\r\n") * 9 + b"0\r\n\r\n", b"413"),
                 ("two lengths", b"POST /api/v1/hold/n1 HTTP/1.1\r\n" + host + b"Content-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n", b"400"),
                 ("other site", b"GET /api/v1/nodes HTTP/1.1\r\n" + host + b"Sec-Fetch-Site: cross-site\r\n\r\n", b"403"),

@@ -100,6 +100,8 @@ struct Dissent {
             takesBackOwnTerm(view, known) || poll.hasMajority(for: node, in: entry.term)
         else { return [] }
         let corrections = corrections(by: view, known)
+        // The state may have followed a later report of the same leader, which this manager has not heard yet.
+        if !corrections.isEmpty && view.heard < cluster.at { return [] }
         let outranking = view.outrankedBy.flatMap { isNews(view, about: $0) ? $0 : nil }
         let wrong = entry.term < known.term || known.leader != node ? known.leader : outranking
         let overruled = wrong.flatMap { mayOverrule($0, in: entry.group) ? $0 : nil }

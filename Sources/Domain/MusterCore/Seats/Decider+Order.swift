@@ -84,10 +84,7 @@ extension StepMachine {
         let capabilities = decider.capabilities(of: context.group, for: new.node)
         var isOldHealthy: Bool { context.healthyVoters.contains(old.node) }
         if context.view(of: new.node) == nil {
-            // A move that no group needs waits for its old member, rather than cost the group a voter.
-            let why = decider.groups[context.group]?.move?.why
-            let isForBalance = seat.owner == .move(context.group) && [.zones, .load].contains(why)
-            let needsAllVoters = capabilities.addNeedsAllVoters && !isOldHealthy && !isForBalance
+            let needsAllVoters = capabilities.addNeedsAllVoters && !isOldHealthy
             if needsAllVoters || decider.shareAddress(old.node, new.node) { return false }
         }
         // Somebody may have added a learner, although Muster adds none with this engine.
