@@ -36,13 +36,8 @@ extension ClusterState {
             guard isOutranked || differs(entries[index], by: report.observer, isDeferred, &next),
                 news.count < Self.unheededMax, !isFromBeforeBreak(of: group, said)
             else { continue }
-            // Each change is unheeded until it is recorded. A series of them is no view that lasts.
-            let isSame =
-                before?.report.term == entries[index].term
-                && before?.report.view?.members.map(\.member)
-                    == entries[index].view?.members.map(\.member)
             // A new manager hears reports that are older than its state. They contradicted nothing in their time.
-            let since = (isSame ? before?.since : nil) ?? max(moment, at)
+            let since = before?.beginning(ifContinuedBy: entries[index]) ?? max(moment, at)
             var view = UnheededView(observer: report.observer, report: entries[index], since: since)
             view.heard = moment
             view.isDeferred = isDeferred || isUnvouched(entries[index], by: report.observer)
@@ -122,5 +117,16 @@ extension GroupState.Configuration {
             && view.members.allSatisfy { seen in
                 members.contains { $0.node == seen.member.node && $0.role == seen.member.role }
             }
+    }
+}
+
+extension UnheededView {
+    /// Nil if the report begins another view. Each change is unheeded until it is recorded, but a series of changes
+    /// is no view that lasts. Nor does a late report continue a newer one.
+    fileprivate func beginning(ifContinuedBy next: borrowing GroupReport) -> Timestamp? {
+        guard report.term == next.term, let old = report.view, let new = next.view,
+            old.members.map(\.member) == new.members.map(\.member), old.version <= new.version
+        else { return nil }
+        return since
     }
 }
