@@ -20,7 +20,7 @@ struct PodPermits: Sendable {
     let limit: Duration
     let logger: Logger
 
-    /// Kubernetes waits no longer for its other webhooks.
+    /// The longest time between the answer of the gate and the deletion: the limit of another webhook.
     static let deletionDelayMax = Duration.seconds(30)
     /// A permit is extended so long before its end, which leaves time for a request that fails.
     private static let margin = Duration.seconds(20)
