@@ -41,6 +41,18 @@ import Testing
         #expect(world.halted == nil && world.log.isEmpty)
     }
 
+    @Test mutating func `an agent that is taken for one that stops begins another start`() throws {
+        world.wait(.seconds(2))
+        var record = try world.member("n1", store: AgentWorld.store, start: 3, sequence: 9)
+        record.start = world.loop.identity.start
+        record.isStopping = true
+        world.give(.member(record))
+        world.wait(.seconds(80))
+        #expect(world.halted == nil)
+        world.wait(.seconds(20))
+        #expect(world.halted?.contains("nobody has stopped it") == true)
+    }
+
     @Test mutating func `a service with a lease does not wait`() throws {
         world = AgentWorld { $0.waitsForLaterStart = false }
         try read(start: 7, .up)

@@ -375,6 +375,16 @@ enum GoldenMessages {
         }
     }
 
+    private static let stoppingMembers = [MemberRecord(Sample.state, Sample.n1)].compactMap {
+        view in
+        view.map { view in
+            var record = view
+            record.isStopping = true
+            return GoldenMessage(
+                name: "member.stopping", type: .member, record: record.outgoing(correlation: "c-1"))
+        }
+    }
+
     private static let views: [GoldenMessage] =
         commands.map {
             GoldenMessage(name: $0.type.shortName, type: $0.type, record: $0.outgoing())
@@ -386,7 +396,7 @@ enum GoldenMessages {
                     record: $0.outgoing(correlation: "c-1"))
             }
         }
-        + laterMembers + listenedMembers + unlistedMembers + leadingMembers
+        + laterMembers + listenedMembers + unlistedMembers + leadingMembers + stoppingMembers
         + snapshots.compactMap { name, snapshot in
             snapshot.outgoing().map { GoldenMessage(name: name, type: .snapshot, record: $0) }
         }

@@ -31,6 +31,7 @@ extension MemberRecord {
             isIn && ofJoining.contains($0.code) ? nil : $0
         }
         refusal = known.conflict ?? refused
+        isStopping = known.stopAnnounced
         problems = known.problems
         inventory = state.inventory(of: known)
         question = state.question(for: node)

@@ -30,6 +30,25 @@ extension AgentLoop {
         farewell()
     }
 
+    /// Rule 1.3: begins another start if the cluster has long taken this one for one that stops, and so
+    /// gives it no work. A disk that was set back counts the same start twice, and the last message of the earlier process
+    /// may arrive after the announcement of this one.
+    mutating func contradictAnnouncedStop() {
+        guard phase == .working, ownRecord?.isStopping == true else {
+            takenForStoppingSince = nil
+            return
+        }
+        let since = takenForStoppingSince ?? now
+        takenForStoppingSince = since
+        guard now - since > Self.announcedStopMax,
+            !commands.contains(where: { $0.value.isUnderWay })
+        else { return }
+        beginAnew("the cluster expects this start to stop, but nobody has stopped it")
+    }
+
+    /// A script may announce the stop of a node some time before it stops the agent.
+    private static let announcedStopMax: Duration = .seconds(90)
+
     private mutating func farewell() {
         phase = .stopping(until: now + settings.stopLimit)
         post(.nodeStopping(identity), .farewell)

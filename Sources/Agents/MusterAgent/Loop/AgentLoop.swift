@@ -34,6 +34,8 @@ package struct AgentLoop: Sendable {
     /// reach the log after a later one, and managers would then keep the earlier configuration. Or
     /// the cluster does not know that this node leads a group.
     var tellAgainAt: Duration?
+    /// Since when the members view says that this start stops, although it works; nil if it does not.
+    var takenForStoppingSince: Duration?
     var doubt = LeadershipDoubt()
     /// Whether the cluster refuses the node because of its data.
     var isRefused = false
@@ -247,6 +249,7 @@ package struct AgentLoop: Sendable {
     private mutating func goOn() {
         followLaterStart()
         if phase == .ended { return }
+        contradictAnnouncedStop()
         if observationDue.map({ now >= $0 }) ?? true, !isObserving {
             isObserving = true
             observationDue = now + settings.observationInterval

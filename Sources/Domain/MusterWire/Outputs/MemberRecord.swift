@@ -38,6 +38,8 @@ package struct MemberRecord: Hashable, Sendable {
     package var givenUp = AcceptedRisks()
     /// Whether others have taken it out of its groups, and no command of Muster has stopped it since.
     package var isRemovedByOthers = false
+    /// Whether its current start has announced that it stops.
+    package var isStopping = false
 
     /// A group that the node is a member of, or whose data it has.
     package struct GroupEntry: Hashable, Sendable {
@@ -164,6 +166,9 @@ extension MemberRecord: WireObject {
         try field(
             "removedByOthers", &isRemovedByOthers, since: 9, default: false,
             "Whether others have taken it out of its groups, and no command has stopped it since.")
+        try field(
+            "stopping", &isStopping, since: 10, default: false,
+            "Whether its current start has announced that it stops.")
     }
 }
 
