@@ -31,7 +31,8 @@ class Client(threading.Thread):
             self.tls.load_cert_chain(folder / "tls.crt", folder / "tls.key")
 
     def ready(self):
-        return [pod for pod in list(self.kubelet.pods.values()) if "etcd" in pod.containers and pod.containers["etcd"].is_ready and not pod.is_gone]
+        return [pod for pod in list(self.kubelet.pods.values()) if "etcd" in pod.containers and pod.containers["etcd"].is_ready
+                and pod.containers["etcd"].is_running and not pod.is_gone]
 
     def post(self, pod, path, limit, body):
         url = f"{'https' if self.tls else 'http'}://{pod.address}:2379/v3/{path}"

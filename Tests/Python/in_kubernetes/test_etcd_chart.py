@@ -144,7 +144,7 @@ class EtcdTests(EtcdCase):
         machine = self.api.get("pods/kv-etcd-1")["spec"]["nodeName"]
         self.until("a drain", lambda: not self.api.attempt(f"kubectl drain {machine}").returncode)
         self.until("the pod is on another machine", lambda: self.is_settled("kv-etcd", 3))
-        self.upgrade("etcd.settings.hook-limit=soon")
+        self.upgrade("etcd.settings.etcd-user=root,etcd.settings.etcd-password-file=/missing")
         self.until("status names a rollout that is stuck", lambda: "kv-etcd-2 has not returned from its stop" in self.status()[1])
         self.api.run("helm rollback kv")
         self.until("the rollback has mended it", lambda: self.is_settled("kv-etcd", 3) and self.status()[0] == 0)

@@ -4,6 +4,7 @@
   test_etcd_secrets.py IMAGES [CLASS]
 """
 import base64
+import json
 import os
 import pathlib
 import re
@@ -40,6 +41,7 @@ class RenderingTests(EtcdCase):
     def render_again(self):
         before = self.secrets(), self.uids(), self.uid("kv-muster-0")
         self.api.run(f"{RENDER} {QUICK} {APPLY}")
+        self.assertEqual(self.api.run(f"{RENDER} {QUICK} | kubectl diff --server-side -f -"), "")
         self.assertEqual((self.secrets(), self.uids(), self.uid("kv-muster-0")), before)
         self.api.run(f"{RENDER} {QUICK} --show-only templates/access.yaml | kubectl replace -f -")
         self.until("the replaced Secrets are filled again", lambda: self.secrets() == before[0])
@@ -71,7 +73,7 @@ class RenderingTests(EtcdCase):
 
     def ask_for_a_policy_that_is_refused(self):
         manager = self.kubelet.pods["kv-muster-0"]
-        self.api.run(f"{RENDER} {QUICK} {NAMED} {USUAL} --set etcd.policy.removal-delay=1s {APPLY}")
+        self.api.run(f"{RENDER} {QUICK} {NAMED} {USUAL} --set-string 'manager.settings.gate-policy[0]=removal-delay=1s' {APPLY}")
         self.until("the manager has started again", lambda: self.kubelet.pods.get("kv-muster-0", manager) is not manager)
         self.until("status names it", lambda: "the policy of kv-etcd is not accepted" in self.muster("status", "-o", "json"))
 
@@ -84,6 +86,32 @@ class RenderingTests(EtcdCase):
         self.assertNotIn("PodDisruptionBudget", kinds("etcd.budget=false"))
         self.api.run(f"helm install kv {CHART} --set image=localhost/missing,gate.enabled=false,etcd.size=7")
         self.assertIn("in two steps", self.api.attempt(f"helm upgrade kv {CHART} --reuse-values --set etcd.size=3").stderr)
+
+    def test_helm_refuses_the_values_that_muster_refuses(self):
+        for value in ("etcd.settings.hook-limit=soon", "etcd.settings.role=leader", "manager.settings.allow-requests=maybe", "etcd.policy.leese=10s"):
+            self.assertIn(value.rpartition(".")[2].partition("=")[0], self.api.attempt(f"helm install kv {CHART} --set image=any,{value}").stderr)
+        program = [IMAGES["localhost/muster-etcd"] / "usr/bin/muster", "--log", f"sqlite:{self.folder}/policies.db"]
+        manager = self.enterContext(subprocess.Popen([*program, "manager"], stderr=subprocess.DEVNULL))
+        self.addCleanup(manager.terminate)
+        self.until("the log exists", lambda: not subprocess.run([*program, "managers"], capture_output=True, check=False).returncode)
+        verdicts = set()
+        for number, (name, value) in enumerate(self.policies()):
+            by_muster = subprocess.run([*program, "configure", "--cluster", f"c{number}", f"--{name}", value], capture_output=True, text=True, check=False)
+            by_helm = self.api.attempt(f"{RENDER} --set 'etcd.policy.{name}={value}'")
+            is_refused = "etcd.policy:" in by_helm.stderr
+            self.assertEqual(is_refused, bool(by_muster.returncode), f"{name}={value}: {by_helm.stderr}{by_muster.stdout}{by_muster.stderr}")
+            verdicts.add(is_refused)
+        self.assertEqual(verdicts, {True, False})
+
+    def policies(self):
+        """Each count and time at zero and very high, and the values on both sides of each limit."""
+        schema = json.loads(pathlib.Path(CHART, "values.schema.json").read_text())["properties"]["etcd"]["properties"]["policy"]["properties"]
+        extremes = {"#/definitions/count": ("0", "101"), "#/definitions/time": ("0", "1h")}
+        yield from ((name, value) for name, form in schema.items() for value in extremes.get(form.get("$ref"), ()))
+        limits = {"voters-min": "7 8", "voters-max": "2 3 99 100", "replicas": "7 8", "disk-use-max": "100", "heartbeat-interval": "5s 5001ms",
+                  "lease": "5999ms 6s 1m40s 101s", "removal-delay": "59s 1m", "observation-interval": "5s 6s", "observation-age-max": "1s 2s",
+                  "backoff-min": "60s 61s", "backoff-max": "999ms 1s"}
+        yield from ((name, value) for name, values in limits.items() for value in values.split())
 
 
 class UpgradeTests(EtcdCase):

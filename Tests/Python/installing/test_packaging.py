@@ -464,6 +464,20 @@ class ChartTests(unittest.TestCase):
             known = {*self.options(command, "--help"), *self.options("options")} - errands
             self.assertEqual(set(schema["definitions"][f"{command}Option"]["enum"]), known)
 
+    def test_the_schema_knows_the_forms_of_their_values(self):
+        definitions = json.loads((ROOT / "packaging/helm/muster/values.schema.json").read_text())["definitions"]
+        forms = {"TIME": "time", "COUNT": "count", "PORT": "count", "URL": "url", "HOST:PORT": "hostAndPort", "": "switch"}
+        text = "".join(run(MUSTER, *words).stdout for words in (("manager", "--help"), ("agent", "--help"), ("options",)))
+        options = re.findall(r"(?m)^  (?:-., |    )--([a-z-]+)(?: ([A-Z]\S*))?(.*(?:\n {8,}[^ -].*)*)", text)
+        wanted = {}
+        for name, form, explanation in options:
+            if words := re.search(r"\((\w+(?:, \w+)+);", " ".join(explanation.split())):
+                wanted[name] = {"enum": words[1].split(", ")}
+            elif form in forms:
+                wanted[name] = {"$ref": f"#/definitions/{forms[form]}"}
+        known = {*definitions["managerOption"]["enum"], *definitions["agentOption"]["enum"]}
+        self.assertEqual(definitions["settings"]["properties"], {name: form for name, form in wanted.items() if name in known})
+
 
 if __name__ == "__main__":
     if len(sys.argv) != 2:

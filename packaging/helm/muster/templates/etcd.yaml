@@ -5,6 +5,7 @@
 {{- $scheme := ternary "http" "https" (empty $own.tlsSecret) }}
 {{- $domain := printf "%s-peers.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
 {{- $hasAllCredentials := include "muster.managerMakesSecrets" . }}
+{{- include "muster.checkPolicy" . }}
 {{- $least := int (dig "voters-min" 3 $own.policy) }}
 {{- $most := int (dig "voters-max" 7 $own.policy) }}
 {{- if or (lt (int $own.size) $least) (gt (int $own.size) $most) }}
