@@ -21,6 +21,15 @@ struct StopProofTests {
 
     // MARK: Muster's own groups
 
+    @Test mutating func `a server that still takes part in a deleted group may not stop`() {
+        world[0].isRunning = false
+        world.state.groups[VotingGroup.group] = nil
+        world.state.nodes.updateAll { $0.groups = [] }
+        world.state.breaks = [GroupBreak(group: VotingGroup.group, at: world.state.at, ended: nil)]
+        #expect(world.askToStop(1)?.code == .noLeader)
+        #expect(world.askToStop(0) == nil)
+    }
+
     @Test(arguments: VotingGroup.counts)
     mutating func `exactly the spare voters may stop`(_ count: Int) {
         world = PermitWorld(VotingGroup(count: count, healthy: (1 << count) - 1, desired: count))

@@ -32,6 +32,8 @@ struct PendingEvidence {
     /// - Parameter group: nil: any group.
     private func mayReport(_ group: GroupID?) -> Bool {
         guard let group, let voters = cluster.groups[group]?.configuration?.members else {
+            // The last reports about a deleted group age, or its leader reports it again.
+            if cluster.breaks.contains(where: { $0.group == group }) { return true }
             return cluster.nodes.hasValue { known in
                 isReporting(known) && known.groups.contains { $0.group == group ?? $0.group }
             }
