@@ -72,7 +72,11 @@ extension ClusterState {
             } else if isVoterWithoutData(known, evidence, at: decider.now)
                 || awaitsReplacementByRequest(node)
             {
-                add(.disk(node), nil, [replacementInPlace(of: node)].filter(decider.accepts))
+                let mend =
+                    isPlaced
+                    ? Advice(.drain(node: node), to: "move its replicas to other nodes")
+                    : replacementInPlace(of: node)
+                add(.disk(node), nil, [mend].filter(decider.accepts))
             }
         }
         for (node, change) in changes {
@@ -110,12 +114,19 @@ extension ClusterState {
         -> Bool
     {
         let node = known.identity.node
-        guard known.blank, known.groups.allSatisfy({ $0.applied == nil }), known.liveness == .up,
-            holder(of: node) == nil,
-            known.returned != nil, moment - known.started > lease
+        guard known.liveness == .up, holder(of: node) == nil, known.returned != nil,
+            moment - known.started > lease,
+            isPlaced ? known.problems.isEmpty && known.drained == nil : known.blank
         else { return false }
+        func hasData(of group: GroupID) -> Bool {
+            let own = evidence.groups[group]?.members[node]?.own
+            return known.listed(group)?.applied != nil
+                || isPlaced && own?.identity == known.identity && own?.state != .stopped
+        }
+        // Where replicas are placed, the disk may still have those that are older than its snapshot.
+        guard isPlaced || !known.groups.map(\.group).contains(where: hasData) else { return false }
         return groups(of: node).contains { group in
-            isVoter(node, in: group) && isMember(known.identity, of: group)
+            isVoter(node, in: group) && isMember(known.identity, of: group) && !hasData(of: group)
                 && !hasCaughtUp(node, in: group, evidence: evidence, at: moment)
         }
     }
@@ -146,7 +157,9 @@ extension ClusterState {
         }
         guard hasBrokenServer(node), let asked = leaveServer(of: node) else { return [] }
         // A server may fail because of its data, for example on a disk that was set back.
-        return [replacementInPlace(of: node)].filter(decider.accepts) + ways(asked)
+        let inPlace = replacementInPlace(of: node)
+        return ways(inPlace).filter { $0.action == inPlace.action && $0.overrides.isEmpty }
+            + ways(asked)
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {

@@ -167,9 +167,15 @@ extension Decider {
 
     /// The events that remove the other disks for good on which the node has left its groups.
     private func otherDisksRemoved(_ change: Change) -> [Event] {
+        // A group may have one of them again.
+        let members = cluster.groups(of: change.node).compactMap {
+            groups[$0]?.member(change.node)?.store
+        }
         var stores = SortedMap<StoreID, Bool>()
         for seat in seats.of(.change(change.node))
-        where seat.store != change.store && tombstones[seat.store] == nil {
+        where seat.store != change.store && tombstones[seat.store] == nil
+            && !members.contains(seat.store)
+        {
             stores[seat.store] = true
         }
         return stores.keys.map { .node(.removed(change.node, store: $0, reason: .replaced)) }
