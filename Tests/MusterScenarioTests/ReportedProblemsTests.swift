@@ -14,6 +14,27 @@ import Testing
         #expect(found.contains { $0.sentence.hasPrefix("n4: ") } == isShown)
     }
 
+    @Test func `a lost group has the advice of an agent whose server runs without it`() throws {
+        var runner = ScriptRunner()
+        _ = try runner.run(
+            "cluster n1 n2 n3 groups g1\nwait 10s\nserver n2 off\nserver n3 off\nwait 30s")
+        func loss() -> String {
+            let world = runner.world
+            let group = GroupID(unchecked: "g1")
+            return ClusterProblems.loss(
+                of: group, in: world.state, world.evidence, now: world.now, nil) ?? ""
+        }
+        #expect(loss().contains("start n2 n3 again"))
+        let problem = NodeProblem(
+            .other, group: GroupID(unchecked: "g1"), "it is half deleted", advice: "delete it")
+        runner.world.state.nodes.update(NodeID(unchecked: "n3")) { $0.problems = [problem] }
+        #expect(loss().contains("not n2 n3; n3: it is half deleted; delete it; start n2 again;"))
+        runner.world.state.nodes.update(NodeID(unchecked: "n2")) {
+            $0.identity.store = Identifier(high: 7, low: 7)
+        }
+        #expect(loss().contains("n2 has another disk now") && !loss().contains("start n2"))
+    }
+
     @Test func `a node that waits for its first replica needs no running server`() throws {
         var scene = try PlacedScene(nodes: 3, groups: 1)
         try scene.run("up n4", "wait 10s", "trouble n4", "trouble n3")

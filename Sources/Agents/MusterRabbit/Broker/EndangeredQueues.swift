@@ -70,7 +70,9 @@ struct EndangeredQueues: Sendable {
         )
         .overriding(["risk-group=NAME"])
         return NodeProblem(
-            .other, "without the earlier disk of the broker, \(harms.sentence)",
+            .other,
+            group: queues.first { $0.kind == .quorumQueue && !risks.covers($0.harm) }?.name.group,
+            "without the earlier disk of the broker, \(harms.sentence)",
             advice:
                 "\(others)stop the broker, mount that disk and restart the agent; if the disk is "
                 + "lost, give each queue up with `\(request)`")

@@ -66,10 +66,12 @@ extension BrokerSight {
         return stopped.prefix(1).map { first in
             NodeProblem(
                 .other, group: first.name.group,
-                "the members of \(counted(stopped.count, "queue")) do not run on this broker; the "
-                    + "first is \(first.name.group)",
+                "the broker runs, but its member of the queue \(first.name.group) does not"
+                    + (stopped.count > 1
+                        ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
                 advice:
-                    "restart the broker; if a client was deleting the queue, it has to repeat that")
+                    "if a client was deleting the queue, delete it again; otherwise restart the broker"
+            )
         }
     }
 

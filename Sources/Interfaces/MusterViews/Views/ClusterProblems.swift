@@ -26,7 +26,7 @@ package struct ClusterProblems {
                 add("\(name) cannot be changed: \(Messages.sentence(refusal))", state)
                 problems[problems.count - 1].place = (id, "foreign")
             } else if health.condition == .lost {
-                add("\(name) \(Self.loss(health, named))", state, isLoss: true)
+                add("\(name) \(Self.loss(of: id, health, state, named))", state, isLoss: true)
                 let away = health.voters.filter { !health.running.contains($0) }
                 problems[problems.count - 1].place = (id, "lost \(away) \(health.acceptable)")
                 problems[problems.count - 1].handwork =
@@ -71,11 +71,13 @@ package struct ClusterProblems {
         _ cluster: ClusterID?
     ) -> String? {
         let health = ClusterSnapshot(state, evidence, now: now).provable(of: group)
-        return health.flatMap { $0.condition == .lost ? loss($0, cluster) : nil }
+        return health.flatMap { $0.condition == .lost ? loss(of: group, $0, state, cluster) : nil }
     }
 
     /// What is left of a group without a majority, and how to recover it.
-    private static func loss(_ health: GroupHealth, _ cluster: ClusterID?) -> String {
+    private static func loss(
+        of group: GroupID, _ health: GroupHealth, _ state: ClusterState, _ cluster: ClusterID?
+    ) -> String {
         // A leader without a majority runs, but it cannot confirm that it leads.
         let running = health.voters.filter {
             health.working.contains($0) || health.running.contains($0)
@@ -99,8 +101,37 @@ package struct ClusterProblems {
                 + "\(count) are running (\(list(running))), but they have no leader; check "
                 + "the connections between them" + recovery
         }
-        let away = list(health.voters.filter { !running.contains($0) })
-        return start + "only \(count) are running, not \(away); start \(away) again" + recovery
+        let away = health.voters.filter { !running.contains($0) }
+        return start + "only \(count) are running, not \(list(away)); "
+            + waysBack(of: away, to: group, state).joined(separator: "; ") + recovery
+    }
+
+    /// How the voters that do not run can return. A start helps only a server that is stopped and has its disk.
+    private static func waysBack(of voters: [NodeID], to group: GroupID, _ state: ClusterState)
+        -> [String]
+    {
+        var (ways, stopped) = ([String](), [String]())
+        var reported: [NodeProblem] = []
+        for voter in voters {
+            guard let known = state.nodes[voter], known.liveness == .up else {
+                stopped.append(voter.text)
+                continue
+            }
+            if let problem = known.problems.first(where: { $0.group == group && !$0.advice.isEmpty }
+            ) {
+                if !reported.contains(where: problem.isSame) {
+                    ways.append("\(voter.text): \(problem.sentence)")
+                }
+                reported.append(problem)
+            } else if state.groups[group]?.member(voter)?.isOn(known.identity.store) == false {
+                ways.append(
+                    "\(voter.text) has another disk now; give it its earlier one if that still exists"
+                )
+            } else {
+                stopped.append(voter.text)
+            }
+        }
+        return ways + (stopped.isEmpty ? [] : ["start \(stopped.joined(separator: " ")) again"])
     }
 
     private static func unknown(

@@ -52,10 +52,18 @@ extension Problem {
         return !isRemoved || problem.code == .other && state.nodes[node]?.liveness == .up
     }
 
-    /// The server of such a node is started when a replica comes. Nobody should start it before.
+    /// A server on a new disk is started when its first replica comes. Nobody should start it before.
     private static func waitsForFirstReplica(_ node: NodeID, _ state: ClusterState) -> Bool {
-        state.isPlaced && state.nodes[node]?.blank == true && state.groups(of: node).isEmpty
-            && !state.movesByGroup.contains { $0.move.newNode == node }
+        let hasFailedToStart = state.seats.all.contains {
+            $0.node == node && $0.step.name == .start && $0.step.attempt > 1
+        }
+        guard state.isPlaced, let known = state.nodes[node], known.blank, !hasFailedToStart else {
+            return false
+        }
+        return !state.groups(of: node).contains { group in
+            state.isVoter(node, in: group)
+                && state.groups[group]?.member(node)?.isOn(known.identity.store) == true
+        }
     }
 
     private static func sentence(
