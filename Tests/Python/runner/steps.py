@@ -25,10 +25,12 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
-LIAR_SEEDS = "880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819,901000023,902000149,902000610,902000693"
+LIAR_SEEDS = "903000497,880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819,901000023,902000149,902000610,902000693"
 COPY_SEEDS = "292,405,87001271,87001555,87001700,902000026"
 ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
-DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185"
+DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185,904000248"
+# Schedules with several modes that have shown a fault.
+MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"
@@ -142,6 +144,7 @@ def of_claims() -> list[Step]:
         claim("simulation-placed-seeds", "sh -c '{muster} simulate --bad-nodes --seed 907886067 && "
               "exec {muster} simulate --placed --rough --kept 900405608,900405615 --seed 900405750 --jobs 2'"),
         claim("simulation-disks", f"{{muster}} simulate --disks --kept {DISK_SEEDS} --seed {{seed}} --schedules 16 --jobs 2"),
+        claim("simulation-mixed-seeds", "sh -c '" + " && ".join(f"{{muster}} simulate {each}" for each in MIXED_SEEDS) + "'"),
         suite(SIMULATED, Level.CI),
         claim("sweeps", f"{{swift_test}} --experimental-maximum-parallelization-width 4 --filter {SWEEPS}", judge=ran_tests, has_long_form=True),
         claim("console", PYTHON + "serving/test_console.py {muster}"),

@@ -34,10 +34,12 @@ package struct BadNodes: Sendable {
 
 extension ScheduleOptions {
     /// Adds bad nodes to a placed schedule. In half of them, the only other fault is the death of one node.
-    mutating func addBadNodes(_ seed: UInt64) {
+    ///
+    /// - Parameter mayBeAlone: false if another mode adds faults or takes evidence away. No bound holds for a repair then.
+    mutating func addBadNodes(_ seed: UInt64, mayBeAlone: Bool) {
         var dice = SeededGenerator(seed: seed ^ 0xBAD0_0DE5_0000_0040)
         var candidates = Array(0..<nodes)
-        if dice.happens(perMille: 500) {
+        if dice.happens(perMille: 500), mayBeAlone {
             makeCalm()
             // Two bad nodes leave a good target for each group.
             rates += Array(repeating: 1000, count: max(0, 6 - nodes))
@@ -65,7 +67,6 @@ extension ScheduleOptions {
     /// then used for the groups in turn.
     private var repairLimit: Duration {
         let spoiling = bad.defects.values.count(where: \.spoilsCopies)
-        return (.seconds(10) + removalDelay) * rough.pace + .seconds(25) * spoiling + .seconds(10)
-            * groups
+        return .seconds(10) + removalDelay + .seconds(25) * spoiling + .seconds(10) * groups
     }
 }

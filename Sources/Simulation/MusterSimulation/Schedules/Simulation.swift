@@ -89,6 +89,11 @@ package struct Simulation: Sendable {
         }
     }
 
+    /// Whether a mode is on that is not about placement.
+    private var hasOtherModes: Bool {
+        isRough || isWeak || hasStops || hasCopies || hasReturningDisks || hasLiars
+    }
+
     /// Runs the schedule of one seed.
     ///
     /// - Parameters:
@@ -102,7 +107,7 @@ package struct Simulation: Sendable {
         var world = World(seed: seed) {
             if isRough { $0.makeRough(seed) }
             if isPlaced || hasBadNodes || hasStops && seed % 4 == 0 { $0.makePlaced(seed) }
-            if hasBadNodes { $0.addBadNodes(seed) }
+            if hasBadNodes { $0.addBadNodes(seed, mayBeAlone: !hasOtherModes) }
             if isWeak || hasStops && seed % 5 == 0 { $0.makeWeak(seed) }
             if hasStops { $0.addStops(seed) }
             if hasCopies { $0.addStreams(seed) }

@@ -70,11 +70,20 @@ struct CopyJudge {
     private func longFilledCopy(
         of stream: SimulatedStreams.Stream, besides node: NodeID, in scene: Scene
     ) -> NodeID? {
-        guard scene.options.faults.isEmpty, stream.holders.count < stream.wanted else { return nil }
+        guard scene.options.hasOnlyRecentReports, stream.holders.count < stream.wanted else {
+            return nil
+        }
         return stream.copies.first { target, copy in
             target != node && copy.lag > .zero && scene.now - copy.since > Self.reportDelay
                 && scene.state.changes[target]?.kind.takesOut != true
                 && scene.hosts[target] == copy.store
         }?.key
+    }
+}
+
+extension ScheduleOptions {
+    /// Whether nothing stops a server or an agent, and nothing hides a report.
+    fileprivate var hasOnlyRecentReports: Bool {
+        faults.isEmpty && planned.isEmpty && stoppingOperators == 0 && liars == nil
     }
 }

@@ -29,6 +29,8 @@ struct Liars {
     var dice: SeededGenerator
     /// The index of the member that lies; nil if only the outsider does.
     let member: Int?
+    /// Whether that member has led a group while it lied.
+    var hasLed = false
     var ofOutsider: Story?
     var ofMember: Story?
 
@@ -75,6 +77,8 @@ extension World {
         liars.ofOutsider = story
         tell(story, as: Liars.outsider, isFact: liars.dice.happens(perMille: 500))
         guard let member = liars.member else { return }
+        liars.hasLed =
+            liars.hasLed || groups.values.contains { $0.leader == nodes[member].identity.node }
         let own = liars.next(
             after: liars.ofMember, among: Liars.Lie.allCases.dropLast(2), groups.keys)
         liars.ofMember = own

@@ -156,6 +156,8 @@ extension World {
             }
             // The advice for an unstable node that is down may have been to remove it.
             if state.tombstones[store]?.reason == .request { continue }
+            // The users of streams remove and replace nodes.
+            if options.hasStreams, !state.isMember(node) { continue }
             if !state.isMember(node) { return "\(node) is no member" }
             for (group, model) in groups
             where !state.isPlaced

@@ -51,6 +51,23 @@ struct SimulatedStreams {
         return .answered(lost.map { Harm(.loss, kind: "stream", names: [$0.name]) })
     }
 
+    /// Somebody moves the copies of a node to other servers with the engine's own tools, and waits until they are there.
+    ///
+    /// - Returns: false if no copy has moved.
+    mutating func moveAway(from node: NodeID, to others: SortedMap<NodeID, StoreID>) -> Bool {
+        var hasMoved = false
+        for index in all.indices where all[index].copies[node] != nil && !others.isEmpty {
+            let stream = all[index]
+            if let (target, store) = others.first(where: { !stream.holders.contains($0.key) }) {
+                all[index].copies[target] = Copy(store: store, since: .zero, lag: .zero)
+            }
+            all[index].copies[node] = nil
+            all[index].wanted = min(stream.wanted, others.count)
+            hasMoved = true
+        }
+        return hasMoved
+    }
+
     /// Somebody asks for another number of copies.
     mutating func want(_ count: Int, ofStream index: Int) { all[index].wanted = count }
 

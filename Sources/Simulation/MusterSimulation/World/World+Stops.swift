@@ -165,6 +165,12 @@ extension World {
             let others = voters.map(\.key).filter { voter in
                 voter != name && (working.contains(voter) || hasFailedUnseen(voter, in: group, job))
             }
+            // A leader that lies can make a permit cost the quorum, and a liar can deny its own vote.
+            if let liar = options.liars?.member,
+                liar == job.node || options.liars?.hasLed == true
+            {
+                continue
+            }
             // A group that was created after the request was never part of the proof.
             if others.count >= needed
                 || coverage.faults[WorldFault.Kind.groupRecreated.rawValue] != nil

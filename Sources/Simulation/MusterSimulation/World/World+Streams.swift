@@ -71,6 +71,17 @@ extension World {
         }
     }
 
+    /// A person moves the streams of a node whose replica cannot move because of them.
+    mutating func moveStreamsOutOfTheWay() -> Bool {
+        let blocked = state.seats.of(.move(Self.hostGroup)).first {
+            [.protectedCopy, .protectedQuorum].contains($0.step.blocked?.code)
+        }
+        guard let node = blocked?.node, runningHosts.contains(node) else { return false }
+        var others = SortedMap<NodeID, StoreID>()
+        for other in runningHosts where other != node { others[other] = hosts[other] }
+        return streams.moveAway(from: node, to: others) && note("moves streams away from a node")
+    }
+
     /// The failure of a command that the engine forbids; nil if it does not.
     func veto(against command: Command) -> CommandOutcome? {
         guard options.hasNewStreams, command.action == .removeMember else { return nil }
