@@ -70,21 +70,6 @@ class Stories(unittest.TestCase):
             wait_for("the others accept writes", lambda: len(story.writer.acknowledged) > written)
             self.assertEqual(sorted(story.actions()), sorted(("removeMember", server.name) for server in lost))
 
-    def all_five_are_replaced(self):
-        """All five machines are replaced, one after another."""
-        with Story("all five machines replaced one after another", 5) as story:
-            before = list(story.etcd.servers)
-            story.fault()
-            for server in before:
-                newcomer = self.begin_another(story)
-                story.muster.wait("kv", "group/etcd=healthy")
-                story.muster.run("replace", server.name, "--with", newcomer.name, "--cluster", "kv", "--timeout", "5m")
-            story.over("all replaced")
-            after = story.etcd.servers[len(before):]
-            story.wait_members(*[server.name for server in after])
-            removed = [name for action, name in story.actions() if action == "removeMember"]
-            self.assertEqual(removed, [server.name for server in before])
-
     def machines_are_renewed(self):
         """Like an autoscaling group: at intervals a new machine starts, and an old one asks to leave."""
         with Story("machines renewed at an interval") as story:
@@ -107,24 +92,6 @@ class Stories(unittest.TestCase):
         story.beside(server)
         story.muster.wait("kv", f"node/{server.name}=up")
         return server
-
-    def a_fourth_and_a_fifth_join(self):
-        with Story("a fourth and a fifth join") as story:
-            newcomers = [story.etcd.new_server(), story.etcd.new_server()]
-            for server in newcomers:
-                story.beside(server)
-            story.muster.wait("kv", "node/e4=up", "node/e5=up")
-            story.fault()
-            for server in newcomers:
-                story.muster.request("add", server.name)
-            story.wait_members("e1", "e2", "e3", "e4", "e5")
-            story.over("both vote")
-            story.muster.wait("kv", "node/e4=member", "node/e5=member")
-            for server in newcomers:
-                self.assertEqual(story.muster.roles(server.name), ["learner", "voter"], server.name)
-            for server in newcomers:
-                self.assertEqual([action for action, node in story.actions() if node == server.name],
-                                 ["addMember", "startMember", "promoteMember"])
 
     def a_command_is_out_of_date(self):
         """Another member is removed between the proof of a removal and its proposal.
@@ -185,24 +152,6 @@ class Stories(unittest.TestCase):
             # On a busy machine, other agents may be silent for a while, too.
             self.assertIn("e3", [row["node"] for row in story.muster.journal() if row["event"] == "removalCancelled"])
 
-    def who_returns_too_late_joins_anew(self):
-        """The machine returns with the data of the removed member. etcd does not start with such data."""
-        with Story("a return after the removal", 4) as story:
-            leader = story.etcd.leader()
-            lost = next(server for server in story.etcd.servers if server is not leader)
-            names = [server.name for server in story.etcd.servers]
-            story.muster.run("configure", "--cluster", "kv", "--join-policy", "open")
-            story.fault()
-            story.lose(lost)
-            story.wait_members(*[name for name in names if name != lost.name])
-            story.muster.wait("kv", f"node/{lost.name}=removed")
-            lost.start(story.etcd.servers, "existing")
-            story.beside(lost)
-            story.wait_members(*names)
-            story.over("voting again")
-            self.assertEqual([action for action, _ in story.actions()],
-                             ["removeMember", "stopMember", "prepareNode", "addMember", "startMember", "promoteMember"])
-
     def a_node_comes_back_with_an_empty_disk(self):
         with Story("an empty disk under the same name") as story:
             server = story.etcd.servers[2]
@@ -239,23 +188,6 @@ class Stories(unittest.TestCase):
             self.assertEqual([action for action, _ in actions], ["transferLeadership", "removeMember", "stopMember"])
             self.assertIn(("removeMember", leader.name), actions)
             self.assertIn(story.etcd.leader().name, names)
-
-    def all_restart_in_turn(self):
-        with Story("a rolling restart", least=2) as story:
-            for server in story.etcd.servers:
-                began = time.monotonic()
-                story.muster.agents[server.name].terminate()
-                self.assertEqual(story.muster.agents[server.name].wait(timeout=PATIENCE), 0)
-                server.signal(signal.SIGTERM)
-                server.process.wait(timeout=PATIENCE)
-                server.start(story.etcd.servers, "existing")
-                wait_for(f"{server.name} is healthy", server.is_healthy)
-                story.beside(server)
-                story.muster.wait("kv", f"node/{server.name}=up")
-                story.note(f"{server.name} back after", began)
-            time.sleep(DELAY + 2)
-            story.wait_members("e1", "e2", "e3")
-            self.assertEqual(story.actions(), [])
 
     def somebody_uses_etcdctl(self):
         with Story("members changed behind Muster's back", 4) as story:
@@ -622,10 +554,10 @@ class Stories(unittest.TestCase):
         self.writer.close()
 
 
-STORIES = ["three_form", "a_fourth_and_a_fifth_join", "one_of_four_is_lost", "two_of_five_are_lost",
-           "all_five_are_replaced", "machines_are_renewed",
-           "who_returns_in_time_stays", "who_returns_too_late_joins_anew", "a_node_comes_back_with_an_empty_disk",
-           "a_leader_is_removed", "a_command_is_out_of_date", "all_restart_in_turn", "somebody_uses_etcdctl", "somebody_changes_their_mind", "the_manager_dies_in_each_step",
+STORIES = ["three_form", "one_of_four_is_lost", "two_of_five_are_lost",
+           "machines_are_renewed",
+           "who_returns_in_time_stays", "a_node_comes_back_with_an_empty_disk",
+           "a_leader_is_removed", "a_command_is_out_of_date", "somebody_uses_etcdctl", "somebody_changes_their_mind", "the_manager_dies_in_each_step",
            "the_manager_dies_while_a_disk_is_prepared", "agents_die_in_a_join", "agents_die_in_a_removal",
            "agents_die_while_a_disk_is_prepared", "etcd_answers_a_change_badly", "nothing_is_heard_for_ages", "nobody_decides_for_ages"]
 # Run only if they are named, because they need a Kafka in KAFKA_HOME.

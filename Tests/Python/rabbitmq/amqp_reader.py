@@ -54,9 +54,9 @@ class Connection:
         return body.decode()
 
 
-def read_stream(broker, name, last):
+def read_stream(address, name, last):
     """The texts of the messages of a stream, up to the one with the text `last`. The broker must have a replica."""
-    with socket.create_connection(("127.0.0.1", broker.amqp), timeout=PATIENCE) as link:
+    with socket.create_connection(address, timeout=PATIENCE) as link:
         connection = Connection(link)
         connection.call(1, BASIC, 10, struct.pack(">IHB", 0, 100, 0))
         from_first = long(short(b"x-stream-offset") + b"S" + long(b"first"))

@@ -68,7 +68,7 @@ class CopyTests(unittest.TestCase):
     def messages(self, name):
         """What a client reads before a message that it has just published through the binding."""
         until(f"{name} accepts a message", lambda: self.publishes(name, "last"))
-        found = read_stream(self.client, name, "last") if name == "single" else self.client.messages(name)
+        found = read_stream(("127.0.0.1", self.client.amqp), name, "last") if name == "single" else self.client.messages(name)
         return [text for text in found if text != "last"]
 
     def is_protected(self, name):

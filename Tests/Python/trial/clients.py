@@ -36,15 +36,22 @@ class Clients:
         # The stores whose deletion is not confirmed yet.
         self.deletions: list[str] = []
         self.numbers = itertools.count(1)
+        self.serving: list[Machine] = []
+        self.looked = 0.0
+        self.serving: list[Machine] = []
+        self.looked = 0.0
 
     def server(self) -> Machine:
+        """A machine whose server was there a moment ago."""
         machines = self.installation.machines
-        return self.chance.choice([each for each in machines if each.processes(self.engine.program)] or machines)
+        if time.monotonic() - self.looked > 2:
+            self.serving, self.looked = [each for each in machines if each.processes(self.engine.program)], time.monotonic()
+        return self.chance.choice(self.serving or machines)
 
     def create(self, kind: str) -> Store:
         name, disks = f"{kind}{next(self.numbers)}", {each: each.disk for each in self.installation.machines}
         home = self.installation.machine(self.engine.create(self.server(), name, kind) or "")
-        self.stores.append(Store(name, home and (home, disks[home])))
+        self.stores.append(Store(name, home and (home, disks[home]), is_given_up=kind == "transient"))
         if len(self.engine.kinds) > 1:
             self.installation.timeline.note("client", f"creates {name}" + (f" on {home}" if home else ""))
         return self.stores[-1]
@@ -84,6 +91,7 @@ class Clients:
                     continue
                 store = self.stores.pop(self.chance.randrange(1, len(self.stores)))
                 self.installation.timeline.note("client", f"deletes {store.name}")
+                self.installation.deleted.add(store.name)
                 self.deletions.append(store.name)
                 self.repeat_deletions()
 

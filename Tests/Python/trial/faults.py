@@ -22,7 +22,8 @@ class Faults:
         of_nodes = [self.kill_server, self.freeze_server, self.kill_agent, self.freeze_agent, self.power_off, self.power_off, self.cut_off,
                     self.cut_one_link, self.slow_link, self.slow_link, self.fill_disk]
         of_disks = [self.empty_disk, self.empty_disk, self.unmount_disk, self.set_back_disk]
-        while not self.is_over.wait(self.chance.uniform(5, 25)):
+        # Muster changes little while several faults last, so some of the pauses are long.
+        while not self.is_over.wait(self.chance.uniform(5, 25) * self.chance.choice((1, 1, 3))):
             fault = self.chance.choice([*of_nodes, *of_disks, self.kill_manager, self.take_log_away])
             seconds = self.chance.choice((3, 10, 20, 45, 70))
             machines = self.chance.sample(self.installation.machines, len(self.installation.machines))

@@ -26,6 +26,8 @@ class Installation:
         # The machines on which a fault or a person is at work.
         self.taken: set[Machine] = set()
         self.taking = threading.Lock()
+        # The queues and streams that a client has begun to delete. Their members leave one by one.
+        self.deleted: set[str] = set()
 
     def start(self) -> None:
         self.manager.write("/etc/muster/muster.yaml", f"log: sqlite:{DATA}/muster.db\nserve-log: {self.manager.address}:6878\n")
@@ -38,7 +40,8 @@ class Installation:
             machine.write("/etc/muster/credential", credential, 0o600)
             machine.write("/etc/muster/before-agent", "")
             machine.install_unit("agent", f". /etc/muster/before-agent\nexec muster agent --cluster trial --node {node} --data {DATA} "
-                                 f"--log https://{self.manager.address}:6878 --credential /etc/muster/credential {self.engine.install(machine)}")
+                                 f"--log https://{self.manager.address}:6878 --credential /etc/muster/credential "
+                                 f"{self.engine.zone(machine)} {self.engine.install(machine)}")
             machine.boot()
         options = ", ".join(self.engine.options) or "no options"
         self.timeline.note("set-up", f"{len(self.engine.founders)} founders with {options}")

@@ -47,10 +47,10 @@ class Judge:
             except NO_ANSWER:
                 groups = {}
             for name, group in groups.items():
-                if group.voters:
+                if group.voters and name not in self.installation.deleted:
                     self.compare(name, group)
             if groups:
-                self.groups = {name: group for name, group in self.groups.items() if name in groups}
+                self.groups = {name: group for name, group in self.groups.items() if name in groups and name not in self.installation.deleted}
             now = time.monotonic()
             is_whole = groups and all(group.is_whole and not self.away_since.keys() & group.voters for group in groups.values())
             self.whole_since, self.last_whole = (self.whole_since or now, now) if is_whole else (None, self.last_whole)
@@ -79,7 +79,7 @@ class Judge:
         away = self.known_away(now - GRACE)
         if now - self.changed_by_hand < GRACE:
             return
-        if self.is_only_observing:
+        if self.is_only_observing and not self.engine.reconciles:
             self.find(f"Muster only observes, but {change}")
         elif has_majority(before.voters, away) and not has_majority(group.voters, away):
             self.find(f"{change}, which takes its majority: {' '.join(sorted(away))} are away or may stop")

@@ -1,6 +1,7 @@
 """What operators do. They follow the manual, and they believe what Muster answers."""
 import concurrent.futures
 import contextlib
+import math
 import random
 import re
 import threading
@@ -27,7 +28,7 @@ class Person:
         while not self.is_over.wait(self.chance.uniform(3, 15)):
             actions = [self.restart, self.restart, self.long_work, self.upgrade, self.remove_by_hand]
             if not self.judge.is_only_observing:
-                actions += [self.add, self.add, self.remove, self.replace, self.replace, self.follow_advice, self.follow_advice]
+                actions += [self.add, self.add, self.remove, self.follow_advice, self.follow_advice]
                 actions += [getattr(self, each) for each in self.engine.requests]
             self.chance.choice(actions)()
 
@@ -67,17 +68,26 @@ class Person:
         with self.installation.take(self.shuffled(are_members=True)) as machine:
             if machine:
                 self.muster(f"drain {self.engine.node(machine)} --timeout 10s")
-                self.is_over.wait(self.chance.uniform(10, 50))
-                self.insist(f"release {self.engine.node(machine)}")
+                self.end_drain(self.engine.node(machine))
+
+    def end_drain(self, node: str) -> None:
+        self.is_over.wait(self.chance.uniform(10, 50))
+        self.insist(f"release {node}")
 
     def remove_by_hand(self) -> None:
         """A careful person does this only to a whole group of more than three, while nothing else happens."""
         members = self.shuffled(are_members=True)
-        if len(members) > 3 and self.judge.whole_since and not self.installation.taken:
-            self.judge.changed_by_hand = time.monotonic()
-            with contextlib.suppress(*NO_ANSWER):
-                self.engine.remove_by_hand(members[0])
-                self.tell(f"removes {members[0]} with the engine's own tool")
+        if len(members) <= 3 or not self.judge.whole_since or self.installation.taken:
+            return
+        with self.installation.take(members) as machine, contextlib.suppress(*NO_ANSWER):
+            if machine is None or any(store.home and store.home[0] is machine for store in self.clients.stores):
+                return
+            self.tell(f"removes {machine} with the engine's own tool")
+            try:
+                self.judge.changed_by_hand = math.inf
+                self.engine.remove_by_hand(machine)
+            finally:
+                self.judge.changed_by_hand = time.monotonic()
 
     def restart(self) -> None:
         """One restart, as soon as it is permitted."""
@@ -151,11 +161,27 @@ class Person:
             machine.shell(f"systemctl start {self.engine.units}")
 
     def follow_advice(self) -> None:
-        for problem in self.installation.query("status").get("problems", [])[:3]:
+        status = self.installation.query("status")
+        for problem in status.get("problems", [])[:3]:
             self.follow(problem["sentence"])
+        for notice in status.get("notices", []):
+            # Data is given up only in the end, when no disk returns any more.
+            if "--risk-group" in notice["sentence"] and status["problems"] and self.is_over.is_set():
+                self.follow(notice["sentence"])
+            else:
+                self.use_engine(notice["sentence"])
+
+    def use_engine(self, sentence: str) -> bool:
+        with contextlib.suppress(*NO_ANSWER):
+            if self.engine.follow(sentence):
+                self.tell(f"reads, and does: {sentence}")
+                return True
+        return False
 
     def follow(self, sentence: str) -> None:
         """Runs the first request of an advice as it is written, or else the restart that it names."""
+        if self.use_engine(sentence):
+            return
         for line in re.findall(r"`muster ([^`]+)`", sentence):
             line = line.replace("NODE", next(iter(self.nodes(are_members=False)), "NODE"))
             if line.split()[0] in ("node", "nodes", "why", "changes", "groups", "removals", "doctor", "log", "placement", "managers", "manager"):
@@ -165,8 +191,10 @@ class Person:
                 for store in self.clients.stores:
                     is_named = re.search(rf"\b{store.name}\b", sentence)
                     store.is_given_up |= bool(is_named)
-                line = line.replace("NAME", next(iter(re.findall(r"\b(?:single|replicated)\d+", sentence)), "NAME"))
+                line = line.replace("NAME", next(iter(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence)), "NAME"))
             self.muster(f"{line} --timeout 10s")
+            if line.startswith("drain ") and not self.is_over.is_set():
+                self.end_drain(line.split()[1])
             return
         # Faults that still last would undo work on a machine.
         if self.is_over.is_set() and re.search(r"\b(re)?start (it|its|the)\b", sentence):

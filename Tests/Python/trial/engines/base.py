@@ -38,17 +38,20 @@ class Engine(abc.ABC):
     # The name of the server's process, and the units that can run it.
     program: str
     units: str
-    # The kinds of stores that clients make. The first is replicated, and the kind "single" has one copy.
+    # The kinds of stores that clients make. The first is replicated, "single" has one copy, and "transient" promises nothing.
     kinds: tuple[str, ...] = ("replicated",)
     # Options of `muster configure`.
     policy = ""
-    # Whether `muster transfer` and `muster drain` apply.
-    requests: tuple[str, ...] = ()
+    # The requests that apply besides `add` and `remove`. One that stands twice is sent twice as often.
+    requests: tuple[str, ...] = ("replace", "replace")
 
     def __init__(self, room: Room, machines: list[Machine], founders: list[Machine], chance: random.Random):
         self.room, self.machines, self.founders, self.chance = room, machines, founders, chance
         # The options that the seed has chosen.
         self.options: list[str] = []
+        # Whether the engine changes the members of its groups by itself.
+        self.reconciles = False
+        self.chooses("zones")
 
     def chooses(self, option: str) -> bool:
         if self.chance.random() < 0.5:
@@ -79,6 +82,10 @@ class Engine(abc.ABC):
         machine.install_unit("muster-server", f"[ -e {DATA}/muster-state/run ] || exit 0\nexec sh {DATA}/muster-state/run")
         return f"--address {machine.address}:{port} --hooks /usr/share/muster/hooks/{engine}"
 
+    def zone(self, machine: Machine) -> str:
+        """The option of its agent."""
+        return f"--zone z{machine.number % 3}" if "zones" in self.options else ""
+
     def has_formed(self) -> bool:
         """Whether clients may begin. Most engines refuse them until then."""
         return True
@@ -102,6 +109,10 @@ class Engine(abc.ABC):
     def groups(self) -> dict[str, Group]:
         """The groups that have a leader. Each other one that is known to exist has no voters, and is not whole."""
 
+    @abc.abstractmethod
     def remove_by_hand(self, machine: Machine) -> None:
         """Takes a member out with the engine's own means."""
-        raise Unavailable("this engine has no such tool in the trial")
+
+    def follow(self, advice: str) -> bool:
+        """Does what the advice says about the engine's settings or tools. Returns whether it says anything."""
+        return False

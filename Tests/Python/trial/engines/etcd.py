@@ -3,11 +3,12 @@ import base64
 import contextlib
 import json
 import ssl
+import urllib.error
 import urllib.request
 
 from machines import DATA, Machine, run
 
-from .base import FOUNDED, HURRY, Engine, Group, Unavailable
+from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable
 
 # A member that is so many entries behind has caught up, because the clients go on writing.
 SLACK = 50
@@ -18,11 +19,14 @@ def encoded(text: str) -> str:
 
 
 class Etcd(Engine):
-    program, units, requests = "etcd", "agent", ("transfer",)
+    program, units, requests = "etcd", "agent", ("replace", "replace", "transfer")
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.scheme, self.tls = "http", None
+        # The token of each server, once logins are on.
+        self.tokens: dict[Machine, str] | None = None
+        self.chooses("logins")
         if self.chooses("TLS"):
             names = ",".join(f"IP:{each.address}" for each in self.machines)
             folder = self.room.folder
@@ -41,6 +45,10 @@ class Etcd(Engine):
                 machine.write(f"/etc/etcd/{name}", (self.room.folder / name).read_text())
             files = {"CERT_FILE": "cert", "KEY_FILE": "key", "TRUSTED_CA_FILE": "cert"}
             before = "".join(f"export ETCD_{side}{name}=/etc/etcd/{file}.pem\n" for side in ("", "PEER_") for name, file in files.items())
+        if "logins" in self.options:
+            options += " --etcd-user root --etcd-password-file /etc/etcd/password"
+            machine.write("/etc/etcd/password", PASSWORD + "\n")
+            before += "export ETCD_BCRYPT_COST=4\n"
         if machine in self.founders:
             (machine.disk.folder / FOUNDED).touch()
             before += f"if rm {DATA}/{FOUNDED} 2>/dev/null; then timeout 10 {self.founding(machine)}; fi\n"
@@ -57,9 +65,32 @@ class Etcd(Engine):
     def url(self, machine: Machine, port: int = 2379) -> str:
         return f"{self.scheme}://{machine.address}:{port}"
 
-    def ask(self, machine: Machine, path: str, seconds: float = HURRY, **body) -> dict:
-        with urllib.request.urlopen(f"{self.url(machine)}/v3/{path}", json.dumps(body).encode(), seconds, context=self.tls) as answer:
+    def post(self, machine: Machine, path: str, seconds: float, body: dict, token: str = "") -> dict:
+        request = urllib.request.Request(f"{self.url(machine)}/v3/{path}", json.dumps(body).encode(), {"Authorization": token} if token else {})
+        with urllib.request.urlopen(request, timeout=seconds, context=self.tls) as answer:
             return json.load(answer)
+
+    def ask(self, machine: Machine, path: str, seconds: float = HURRY, **body) -> dict:
+        if self.tokens is None:
+            return self.post(machine, path, seconds, body)
+        # A server forgets its tokens when it restarts.
+        with contextlib.suppress(KeyError, urllib.error.HTTPError):
+            return self.post(machine, path, seconds, body, self.tokens[machine])
+        self.tokens[machine] = self.post(machine, "auth/authenticate", seconds, {"name": "root", "password": PASSWORD})["token"]
+        return self.post(machine, path, seconds, body, self.tokens[machine])
+
+    def has_formed(self) -> bool:
+        if "logins" not in self.options:
+            return True
+        steps = {"user/add": {"name": "root", "password": PASSWORD}, "role/add": {"name": "root"}, "user/grant": {"user": "root", "role": "root"}, "enable": {}}
+        for path, body in steps.items():
+            # An earlier attempt may have done this step. The login below shows whether all have succeeded.
+            with contextlib.suppress(OSError):
+                self.post(self.founders[0], f"auth/{path}", HURRY, body)
+        with contextlib.suppress(OSError):
+            self.post(self.founders[0], "auth/authenticate", HURRY, steps["user/add"])
+            self.tokens = {}
+        return self.tokens is not None
 
     def write(self, machine: Machine, store: str, key: str, padding: str) -> None:
         self.ask(machine, "kv/put", key=encoded(f"{store}/{key}"), value=encoded(padding))

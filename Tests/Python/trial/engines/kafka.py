@@ -1,6 +1,7 @@
 """Kafka's controllers. A write is a record in their log: the credential of a user. KAFKA_HOME names an unpacked Apache Kafka."""
 import contextlib
 import logging
+import re
 import socket
 import struct
 
@@ -84,3 +85,10 @@ class Kafka(Engine):
                 if machine.runs(self.program) and not machine.cut_off_since:
                     return {"controllers": self.describe(machine)}
         raise Unavailable("no leader")
+
+    def remove_by_hand(self, machine: Machine) -> None:
+        directory = re.findall(r"directory\.id=(\S+)", (machine.disk.folder / "meta.properties").read_text())
+        done = self.broker.shell(f"{JAVA} org.apache.kafka.tools.MetadataQuorumCommand --bootstrap-server {self.broker.address}:9092 "
+                                 f"remove-controller --controller-id {machine.number} --controller-directory-id={''.join(directory)}")
+        if done.returncode:
+            raise Unavailable(done.stderr)

@@ -63,7 +63,7 @@ def group(cluster: dict) -> Group:
 
 
 class Nats(Engine):
-    program, units, kinds = "nats-server", "founder muster-server", ("replicated", "single")
+    program, units, kinds = "nats-server", "founder muster-server", ("replicated", "replicated", "single", "transient")
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
@@ -81,7 +81,11 @@ class Nats(Engine):
         return self.install_hooks(machine, "nats", self.common, 4222, f"program = {SERVER}\n")
 
     def create(self, machine: Machine, store: str, kind: str) -> str | None:
-        made = ask(machine, f"$JS.API.STREAM.CREATE.{store}", {"name": store, "subjects": [store], "num_replicas": 1 if kind == "single" else 3})
+        settings = {"name": store, "subjects": [store], "num_replicas": 1 if kind == "single" else 3, "storage": "memory" if kind == "transient" else "file"}
+        made = ask(machine, f"$JS.API.STREAM.CREATE.{store}", settings)
+        if self.chance.random() < 0.5:
+            with contextlib.suppress(OSError):
+                ask(machine, f"$JS.API.CONSUMER.DURABLE.CREATE.{store}.reader", {"stream_name": store, "config": {"durable_name": "reader", "ack_policy": "explicit"}})
         return machine_of(made["cluster"]["leader"]) if kind == "single" else None
 
     def delete(self, machine: Machine, store: str) -> None:
@@ -118,10 +122,17 @@ class Nats(Engine):
                 groups["meta"] = group(state["meta_cluster"])
             for stream in (each for account in state.get("account_details", []) for each in account.get("stream_detail", [])):
                 stored.setdefault(stream["name"], []).append(stream["state"]["messages"])
-                if stream.get("cluster", {}).get("leader") == server:
-                    groups[stream["name"]] = group(stream["cluster"])
+                # A new leader does not list the replicas that it has not heard yet.
+                if stream.get("cluster", {}).get("leader") == server and len((led := group(stream["cluster"])).voters) >= stream["config"]["num_replicas"]:
+                    groups[stream["name"]] = led
         for name, counts in stored.items():
             # The leader calls a replica current while its messages are still being copied.
             known = groups.get(name, Group((), False))
             groups[name] = Group(known.voters, known.is_whole and len(counts) >= len(known.voters) and max(counts) - sorted(counts)[-len(known.voters)] < 20)
         return groups
+
+    def remove_by_hand(self, machine: Machine) -> None:
+        other = self.chance.choice([each for each in self.machines if each is not machine and each.runs(self.program)])
+        with contextlib.closing(Connection(machine, "muster")) as connection:
+            name = json.loads(connection.stream.readline().removeprefix(b"INFO"))["server_name"]
+        ask(other, "$JS.API.SERVER.REMOVE", {"peer": name}, "muster")

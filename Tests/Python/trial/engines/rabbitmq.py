@@ -2,11 +2,13 @@
 import base64
 import contextlib
 import json
+import re
 import secrets
 import subprocess
 import urllib.error
 import urllib.request
 
+from amqp_reader import read_stream
 from machines import DATA, Machine
 from rabbit_cluster import CALM, PROGRAMS, program
 from step import ROOT
@@ -14,8 +16,14 @@ from step import ROOT
 from .base import FOUNDED, HURRY, PASSWORD, Engine, Group, Unavailable
 
 LOGIN = {"Authorization": "Basic " + base64.b64encode(b"guest:guest").decode(), "Content-Type": "application/json"}
-ARGUMENTS = {"replicated": {"x-queue-type": "quorum", "x-quorum-initial-group-size": 3}, "single": {"x-queue-type": "classic"}}
-# For each quorum queue: its name, the members as its leader knows them, and of each whether it votes and where its log ends.
+QUEUES = {
+    "replicated": {"durable": True, "arguments": {"x-queue-type": "quorum", "x-quorum-initial-group-size": 3}},
+    "single": {"durable": True, "arguments": {"x-queue-type": "classic"}},
+    "stream": {"durable": True, "arguments": {"x-queue-type": "stream", "x-initial-cluster-size": 3}},
+    "transient": {"durable": False, "auto_delete": True},
+}
+RECONCILIATION = "quorum_queue.continuous_membership_reconciliation.enabled"
+# For each quorum queue and stream: its name, the members as its leader knows them, and of each whether it votes and where its log ends.
 MEMBERS = """
 Position = fun(Server) -> try {ok, Index, _} = ra:local_query(Server, fun(_) -> ok end, 500), element(1, element(1, Index)) catch _:_ -> -1 end end,
 Votes = fun(Leader, Server) ->
@@ -29,18 +37,25 @@ Queues = [{element(4, amqqueue:get_name(Q)),
           || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue],
 Brokers = try rabbit_nodes:list_members() catch error:undef -> rabbit_nodes:all() end,
 Running = try rabbit_nodes:list_running() catch error:undef -> rabbit_nodes:all_running() end,
-io:format("@@~ts@@", [rabbit_json:encode(#{queues => maps:from_list(Queues), brokers => Brokers, running => Running})]).
+Streams = [{element(4, amqqueue:get_name(Q)),
+            try {ok, Replicas} = rabbit_stream_coordinator:members(maps:get(name, amqqueue:get_type_state(Q))),
+                [[Node, true, case Pid of undefined -> -1; _ -> 0 end] || {Node, {Pid, _}} <- maps:to_list(Replicas)]
+            catch _:_ -> [] end}
+           || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_stream_queue],
+Khepri = try rabbit_khepri:is_enabled() catch error:undef -> false end,
+io:format("@@~ts@@", [rabbit_json:encode(#{queues => maps:from_list(Queues ++ Streams), brokers => Brokers, running => Running, khepri => Khepri})]).
 """
 
 
 class RabbitMQ(Engine):
-    program, units, kinds, requests = "beam.smp", "rabbitmq-server", ("replicated", "single"), ("drain",)
+    program, units, kinds, requests = "beam.smp", "rabbitmq-server", tuple(QUEUES), ("drain", "remove")
     policy = "--replicas 3 --placement act"
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.room.shared.append(PROGRAMS.resolve().parent)
         self.handling = "pause_minority" if self.chooses("pause_minority") else "autoheal"
+        self.reconciles = self.chooses("reconciliation")
 
     def node(self, machine: Machine) -> str:
         return f"rabbit@{machine.name}"
@@ -51,6 +66,7 @@ class RabbitMQ(Engine):
         machine.write("/etc/rabbitmq/enabled_plugins", "[rabbitmq_management].\n")
         machine.write("/etc/rabbitmq/rabbitmq.conf", f"loopback_users = none\ncluster_partition_handling = {self.handling}\n"
                       "cluster_formation.internal_lock_retries = 1000\nmanagement.rates_mode = none\n"
+                      + f"{RECONCILIATION} = true\n" * self.reconciles
                       + "".join(f"cluster_formation.classic_config.nodes.{each.number} = {self.node(each)}\n" for each in peers))
         for name in ("startMember", "stopMember", "prepareNode", "mayStart"):
             machine.write(f"/etc/muster/hooks/{name}", (ROOT / "examples/rabbitmq-hooks" / name).read_text(), 0o755)
@@ -74,12 +90,12 @@ class RabbitMQ(Engine):
         return False
 
     def create(self, machine: Machine, store: str, kind: str) -> str | None:
-        self.ask(machine, "PUT", f"queues/%2F/{store}", {"durable": True, "arguments": ARGUMENTS[kind]})
+        self.ask(machine, "PUT", f"queues/%2F/{store}", QUEUES[kind])
         return machine.name if kind == "single" else None
 
     def delete(self, machine: Machine, store: str) -> None:
         try:
-            self.ask(machine, "DELETE", f"queues/%2F/{store}")
+            self.ask(machine, "DELETE", f"queues/%2F/{store}", seconds=45)
         except urllib.error.HTTPError as error:
             if error.code != 404:
                 raise
@@ -90,13 +106,20 @@ class RabbitMQ(Engine):
             raise Unavailable("the message is not routed")
 
     def read(self, machine: Machine, store: str) -> set[str]:
+        if store.startswith("stream"):
+            last = secrets.token_hex(8)
+            self.write(machine, store, last, "")
+            try:
+                return {each.split()[0] for each in read_stream((machine.address, 5672), store, f"{last} ")}
+            except AssertionError as error:
+                raise Unavailable(str(error)) from error
         wish = {"count": 1_000_000, "ackmode": "ack_requeue_true", "encoding": "auto", "truncate": 30}
         return {each["payload"].split()[0] for each in self.ask(machine, "POST", f"queues/%2F/{store}/get", wish, 120)}
 
-    def evaluate(self, machine: Machine) -> dict:
+    def evaluate(self, machine: Machine, program_text: str = MEMBERS) -> dict:
         words = [program("erl_call"), "-address", f"{machine.address}:25672", "-h", f"trial{secrets.token_hex(8)}", "-c", PASSWORD,
                  "-fetch_stdout", "-no_result_term", "-timeout", "8", "-e"]
-        parts = subprocess.run(words, input=MEMBERS, capture_output=True, text=True, check=False).stdout.split("@@")
+        parts = subprocess.run(words, input=program_text, capture_output=True, text=True, check=False).stdout.split("@@")
         if len(parts) != 3:
             raise Unavailable(f"{machine} does not answer")
         return json.loads(parts[1])
@@ -112,9 +135,30 @@ class RabbitMQ(Engine):
         raise Unavailable("no queue has a leader")
 
     def groups_in(self, found: dict) -> dict[str, Group]:
-        groups = {"brokers": Group((), {*found["brokers"]} == {*found["running"]})}
+        needs_majority = found["khepri"] or self.handling == "pause_minority"
+        brokers = tuple(each.partition("@")[2] for each in found["brokers"] if needs_majority)
+        groups = {"brokers": Group(brokers, {*found["brokers"]} == {*found["running"]})}
         for name, members in found["queues"].items():
             positions = [position for _, _, position in members]
             voters = tuple(broker.partition("@")[2] for broker, votes, _ in members if votes)
             groups[name] = Group(voters, bool(members) and min(positions) >= max(0, max(positions) - 50))
         return groups
+
+    def act(self, machine: Machine, expression: str) -> None:
+        self.evaluate(machine, f'{expression}, io:format("@@{{}}@@").\n')
+
+    def remove_by_hand(self, machine: Machine) -> None:
+        """What `rabbitmq-queues shrink` does."""
+        self.act(machine, "rabbit_quorum_queue:shrink_all(node())")
+
+    def follow(self, advice: str) -> bool:
+        if f"set {RECONCILIATION} = false" in advice:
+            for machine in self.machines:
+                machine.shell(f"sed -i '/^{RECONCILIATION}/d' /etc/rabbitmq/rabbitmq.conf")
+                with contextlib.suppress(Unavailable):
+                    self.act(machine, "application:set_env(rabbit, quorum_membership_reconciliation_enabled, false)")
+            return True
+        for expression in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`", advice):
+            self.act(next(each for word in re.findall(r"rabbit@(m\d)", advice) for each in self.machines if each.name == word), expression)
+            return True
+        return False
