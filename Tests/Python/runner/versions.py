@@ -79,7 +79,7 @@ The agent also knows the functions of 3.6, which is not tried. Beside a later re
 agent does not know it.
 
 Use 3.5.31, 3.6.12 or later if you can. In earlier releases, `member update` turns a learner into a voter in the member
-list, but not in Raft. Muster never does that. Since 3.5.30 and 3.6.11, a group of five or more can get a new member
+list, but not in Raft. Muster never does that. Since 3.5.30 and 3.6.11, a group of four or more can get a new member
 before a lost one leaves."""),
     System("Kafka as the log", [
         Release("3.9.2", "`KAFKA_HOME`", KAFKA_3_9),
