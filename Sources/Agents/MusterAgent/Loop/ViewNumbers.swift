@@ -35,6 +35,11 @@ struct ViewNumbers: Sendable {
         for place in groups.indices where groups[place].view?.missing[.version] == true {
             guard var view = groups[place].view else { continue }
             let group = groups[place].group
+            // The numbers of two agents cannot be compared, so the view of another node's server gets none.
+            if let leader = groups[place].leader, leader != own.node {
+                (groups[place].state, groups[place].view) = (.follower, nil)
+                continue
+            }
             if view.missing[.term] {
                 needsRoster = true
                 terms[group] = term(
