@@ -10,7 +10,8 @@ extension StepMachine {
         switch step.name {
         case .clear: return isPrepared
         case .seed: return outstanding.map { $0.succeeded != nil } ?? needsNoCopy
-        case .start: return isRunning(since: outstanding)
+        case .start:
+            return isRunning(since: outstanding) && (outstanding != nil || !joinsOnlyByStart)
         case .stop: return outstanding?.succeeded != nil
         case .catchUp: return outstanding == nil && hasCaughtUp
         case .done: return false
@@ -31,6 +32,13 @@ extension StepMachine {
             return role == nil || role == .voter && !isOfVoter
         default: return hasTransferred(seen, outstanding)
         }
+    }
+
+    /// Rule 6.15: where replicas are placed, a server goes on running when it has left its group. If it is
+    /// the start that adds a voter, it needs another one.
+    private var joinsOnlyByStart: Bool {
+        cluster.isPlaced && context.view(of: node) == nil
+            && decider.capabilities(of: context.group, for: node).votesOnStart
     }
 
     /// A voter needs no stabilization, because no promotion depends on it.
