@@ -30,7 +30,8 @@ COPY_SEEDS = "292,405,87001271,87001555,87001700,902000026"
 ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185,904000248"
 # Schedules with several modes that have shown a fault.
-MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013")
+MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013",
+               "--rough --bad-nodes --weak --kept 906000048,906000278 --seed 906000310 --jobs 2")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"

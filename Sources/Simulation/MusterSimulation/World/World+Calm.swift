@@ -71,13 +71,6 @@ extension World {
         if isLate {
             let said = problems.map(\.sentence).joined(separator: " | ")
             if said.isEmpty { throw violation(.wellMeansWell, text) }
-            // Rule 2.9 leaves some changes to the tools of such an engine.
-            if options.missing[.progress] {
-                coverage.persons[
-                    "uses the tools of an engine that shows no progress", default: 0] += 1
-                tell("status says: \(text); \(said)")
-                return isOver = true
-            }
             throw violation(.everythingConverges, "\(text); status says: \(said)")
         }
         add(.look, in: .milliseconds(500))
@@ -133,7 +126,11 @@ extension World {
         guard min(sinceLastDecision, now - personActedAt) >= .seconds(4) else { return }
         // While a node is damped, requests may be refused again and again.
         if personActs >= 5 && isOneDamped { return }
-        if followAdvice(again: false) || endStandstill() || moveStreamsOutOfTheWay() { return }
+        if changeWithOwnTools() || followAdvice(again: false) || endStandstill()
+            || moveStreamsOutOfTheWay()
+        {
+            return
+        }
         for work in problems.flatMap(\.handwork) {
             if try carryOut(work) { return }
         }

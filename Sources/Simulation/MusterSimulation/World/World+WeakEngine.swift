@@ -1,4 +1,5 @@
 internal import MusterAgent
+internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
 internal import MusterTesting
@@ -50,6 +51,35 @@ extension World {
         }
         stated.view = view
         return stated.report
+    }
+
+    /// Rule 2.9: makes one of the changes that `muster status` leaves to the tools of an engine that shows no progress.
+    ///
+    /// - Returns: false if there is none.
+    mutating func changeWithOwnTools() -> Bool {
+        guard options.missing[.progress] else { return false }
+        let refusals = Verdicts(state, heard, at: logNow).concerns.compactMap(\.wait?.refusal)
+        for refusal in refusals where refusal.code == .evidenceMissing {
+            guard let group = refusal.group, let node = refusal.nodes.first,
+                let model = groups[group],
+                var member = model.members[node],
+                refusal.text == MissingEvidence.Value.progress.rawValue
+            else { continue }
+            drifted.insert(group)
+            let isDemoted = state.seats[node, group]?.want == .demoted
+            let leaves = member.role == .voter && !isDemoted
+            member.role = isDemoted ? .learner : .voter
+            if model.leader == node,
+                let other = model.members.first(where: { $0.key != node && $0.value.role == .voter }
+                )
+            {
+                _ = with(group) { $0.transfer(to: other.key, $1) }
+            } else {
+                _ = with(group) { $0.change(node, to: leaves ? nil : member, &$1) }
+            }
+            return note("uses the tools of an engine that shows no progress")
+        }
+        return false
     }
 
     /// Makes the new servers voters that have reached their leader.
