@@ -8,30 +8,35 @@ from installation import Installation
 from judge import Judge
 from machines import Disk, Machine
 
+OF_NODES = ("kill_server", "freeze_server", "kill_agent", "freeze_agent", "power_off", "cut_off", "cut_one_link", "slow_link", "fill_disk")
+OF_DISKS = ("empty_disk", "unmount_disk", "set_back_disk")
+OF_MANAGER = ("kill_manager", "take_log_away")
+
+
+def choose_kinds(chance: random.Random) -> list[str]:
+    """The kinds of faults of one trial. With only a few kinds, each comes often, and so do their sequences."""
+    return chance.sample(OF_NODES + OF_MANAGER, chance.choice((1, 2, 4, 11))) + chance.sample(OF_DISKS, chance.choice((1, 2, 3)))
+
 
 class Faults:
     # Two lost disks can take all copies of a write, whatever Muster does. So the next one waits until the engine is whole again.
     disk_at_risk = threading.Lock()
     last_disk_fault = 0.0
 
-    def __init__(self, installation: Installation, judge: Judge, chance: random.Random, is_over: threading.Event):
+    def __init__(self, installation: Installation, judge: Judge, kinds: list[str], chance: random.Random, is_over: threading.Event):
         self.installation, self.judge, self.chance, self.is_over = installation, judge, chance, is_over
-        self.program = installation.engine.program
+        self.kinds, self.program = kinds, installation.engine.program
 
     def run(self) -> None:
-        of_nodes = [self.kill_server, self.freeze_server, self.kill_agent, self.freeze_agent, self.power_off, self.power_off, self.cut_off,
-                    self.cut_one_link, self.slow_link, self.slow_link, self.fill_disk]
-        of_disks = [self.empty_disk, self.empty_disk, self.unmount_disk, self.set_back_disk]
         # Muster changes little while several faults last, so some of the pauses are long.
         while not self.is_over.wait(self.chance.uniform(5, 25) * self.chance.choice((1, 1, 3))):
-            fault = self.chance.choice([*of_nodes, *of_disks, self.kill_manager, self.take_log_away])
-            seconds = self.chance.choice((3, 10, 20, 45, 70))
+            kind, seconds = self.chance.choice(self.kinds), self.chance.choice((3, 10, 20, 45, 70))
             machines = self.chance.sample(self.installation.machines, len(self.installation.machines))
-            with self.installation.take(machines if fault in of_nodes + of_disks else [self.installation.manager]) as machine:
-                if machine and fault in of_disks:
-                    self.risk_disk(fault, machine, seconds)
+            with self.installation.take([self.installation.manager] if kind in OF_MANAGER else machines) as machine:
+                if machine and kind in OF_DISKS:
+                    self.risk_disk(getattr(self, kind), machine, seconds)
                 elif machine:
-                    fault(machine, seconds)
+                    getattr(self, kind)(machine, seconds)
 
     def tell(self, text: str) -> None:
         self.installation.timeline.note("fault", text)

@@ -15,7 +15,7 @@ import traceback
 import machines
 from clients import Clients
 from engines import ENGINES
-from faults import Faults
+from faults import Faults, choose_kinds
 from installation import Installation
 from judge import Judge
 from patience import wait_for
@@ -77,8 +77,10 @@ class Trial:
         return sum(each["members"] for each in self.installation.query("status").get("clusters", []))
 
     def disturb(self) -> None:
-        actors = [self.person("one"), self.person("two"), *(Faults(self.installation, self.judge, self.chance(f"faults {number}"), self.faults_end)
-                                                            for number in range(2))]
+        kinds = choose_kinds(self.chance("kinds"))
+        self.timeline.note("set-up", f"the faults are {', '.join(kinds)}")
+        faults = [Faults(self.installation, self.judge, kinds, self.chance(f"faults {number}"), self.faults_end) for number in range(2)]
+        actors = [self.person("one"), self.person("two"), *faults]
         threads, began = [self.begin(each.run) for each in actors], time.monotonic()
         while time.monotonic() - began < self.seconds and not self.judge.findings:
             time.sleep(1)
