@@ -81,7 +81,8 @@ extension ClusterState {
     {
         let leaving = changes[node].flatMap { $0.kind.isRemoval ? $0 : nil }
         let keeps = keeps(node, known)
-        let isUp = known.liveness != .down && known.conflict == nil && !isBad(known)
+        // A removed disk keeps no replica, but proofs count its vote for as long as it is a member.
+        let isUp = known.liveness != .down && known.conflict == nil && known.regressed == nil
         var host = Placement.Host(
             store: known.identity.store, zone: known.zone, keeps: keeps,
             takes: keeps && isUp && known.liveness == .up && !known.stopAnnounced
@@ -102,11 +103,8 @@ extension ClusterState {
     /// Whether a member keeps the replicas that it has.
     private func keeps(_ node: NodeID, _ known: NodeState) -> Bool {
         changes[node]?.kind.isRemoval != true && known.drained == nil && !known.leaving
-            && !isBad(known) && known.role == .voter
-    }
-
-    private func isBad(_ known: NodeState) -> Bool {
-        known.regressed != nil || tombstones[known.identity.store] != nil
+            && known.regressed == nil && tombstones[known.identity.store] == nil
+            && known.role == .voter
     }
 }
 

@@ -16,7 +16,10 @@ extension Decider {
         let isEven = placement(for: starter).isEven && !placement.hasZones
         let replicas = plan(atMost: isEven ? 0 : limit, starter) { _, state, placement in
             // The zone and the load of a member that was never heard are not known.
-            guard state.voters.allSatisfy({ placement.hosts[$0] != nil }) else { return .nothing }
+            // A group that has lost a member cannot spare one that works.
+            guard state.configuration?.members.allSatisfy(placement.votes) == true else {
+                return .nothing
+            }
             return placement.balance(
                 state.voters, of: cluster.replicas(of: state), demand(of: state)
             )

@@ -74,7 +74,7 @@ extension Decider {
     }
 
     /// The most useful repair of the group's voters. A node that has lost its disk gets its replica
-    /// again on the new one.
+    /// again on the new one. If it cannot take a replica now, another node does.
     ///
     /// - Parameters:
     ///   - learner: a node that has a part of the data already.
@@ -83,9 +83,13 @@ extension Decider {
         of state: GroupState, _ placement: Placement, with learner: NodeID? = nil,
         retries: Bool = false
     ) -> Placement.Choice? {
-        let returning = state.configuration?.members.first {
-            $0.role == .voter && placement.canReturn($0)
+        let onLostDisks = (state.configuration?.members ?? []).filter { member in
+            member.role == .voter
+                && placement.hosts.look(member.node) { $0.keeps && !member.isOn($0.store) } == true
         }
+        let returning = onLostDisks.first(where: placement.canReturn)
+        // Such a node may wait for a person for days. Only a hold says that it will be ready soon.
+        let stranded = onLostDisks.first { !cluster.isHeld($0.node, at: now) }
         let mute = (state.configuration?.members ?? []).filter { !placement.votes($0) }.map(\.node)
         func choice(without failed: NodeID?) -> Placement.Choice? {
             var demand = Placement.Demand(bytes: state.bytes, failed: failed)
@@ -93,6 +97,12 @@ extension Decider {
             if let returning {
                 return placement.repair(
                     state.voters, returning: returning.node, with: learner, demand)
+            }
+            if let stranded,
+                let elsewhere = placement.repair(
+                    state.voters, returning: stranded.node, with: learner, demand)
+            {
+                return elsewhere
             }
             return placement.repair(
                 state.voters, to: cluster.replicas(of: state), with: learner, demand, mute: mute)

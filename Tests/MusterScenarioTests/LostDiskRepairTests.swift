@@ -1,0 +1,23 @@
+import MusterModel
+import MusterViews
+import Testing
+
+/// Rule 8.4: a node has lost its disk, and cannot take its replicas again.
+@Suite struct LostDiskRepairTests {
+    @Test func `the replicas go elsewhere while the node waits for a person`() throws {
+        var scene = try PlacedScene(nodes: 4, groups: 4)
+        let node = NodeID(unchecked: "n3")
+        let identity = try #require(scene.world.state.nodes[node]?.identity)
+        var (report, inventory) = (GroupsReport(observer: identity, groups: []), Inventory())
+        inventory.protected = [ProtectedGroups("jobs", copies: [node], behind: [])]
+        report.inventory = inventory
+        scene.publish(.groupObserved(report))
+
+        let events = try scene.run("silence n3", "wait 45s", "wipe n3", "wait 5m")
+
+        #expect(scene.status(.trouble).contains("its earlier disk has the last copy"))
+        #expect(["n1", "n2", "n3", "n4"].map(scene.count) == [4, 4, 0, 4])
+        let moves = events.filter { $0.contains("moveStarted") && !$0.contains("leaders") }
+        #expect(moves.count == 3 && moves.allSatisfy { $0.contains("lost n3>") })
+    }
+}
