@@ -91,8 +91,10 @@ extension Decider {
         switch context.ownState(node) {
         case .leader, .candidate: return false
         case .follower, .learner: return true
-        // With a later term, it would disturb the group when it starts again.
-        case .stopped: return stray.term < context.register.term
+        // With a later term, it would disturb the group when it starts again. A view without the node was never
+        // its own: the agent had the address of another server.
+        case .stopped:
+            return stray.term < context.register.term || !members.contains { $0.node == node }
         // An agent that is heard and says nothing about the group has no server of it.
         case nil:
             return context.isHeard(node) && isOver(max(stray.since, known.started) + policy.lease)
