@@ -1,4 +1,5 @@
 """The steps of `scripts/test`, by level. Within a level, the longest steps come first."""
+import itertools
 import re
 from typing import Optional
 
@@ -31,7 +32,8 @@ ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185,904000248"
 # Schedules with several modes that have shown a fault.
 MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013",
-               "--rough --bad-nodes --weak --kept 906000048,906000278 --seed 906000310 --jobs 2")
+               "--rough --bad-nodes --weak --kept 906000048,906000278 --seed 906000310 --jobs 2",
+               "--rough --placed --weak --seed 907000254", "--rough --bad-nodes --seed 907000171")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"
@@ -280,6 +282,17 @@ def of_trials() -> list[Step]:
     return [Step(f"trial-{engine}", trial(engine, "1", minutes=3), needs=needs, lanes=2) for engine, needs in TRIED.items() if engine != "etcd"]
 
 
+def combined_modes() -> list[tuple[tuple[str, ...], int]]:
+    """Combinations of the simulator's modes, each with a number of schedules.
+
+    Four modes describe the world, and run in every combination. The others add one kind of actor, and run beside each other mode.
+    """
+    placements, actors = ("placed", "bad-nodes"), ("stops", "copies", "disks", "liars")
+    worlds = [tuple(filter(None, each)) for each in itertools.product(("", "rough"), ("", *placements), ("", "weak"))]
+    pairs = [*itertools.product(("rough", *placements, "weak"), actors), *itertools.combinations(actors, 2)]
+    return [(modes, 5000) for modes in worlds if len(modes) > 1] + [(modes, 1000) for modes in pairs]
+
+
 def of_searches() -> list[Step]:
     return [
         *(search(f"trial-long-{engine}", trial(engine, "{seed}", minutes=12), 1800, needs=needs) for engine, needs in TRIED.items()),
@@ -291,6 +304,8 @@ def of_searches() -> list[Step]:
         search("simulation-many-stops", "{muster} simulate --stops --seed {seed} --schedules 20000 --jobs 2", 7200),
         search("simulation-many-liars", "{muster} simulate --liars --seed {seed} --schedules 5000 --jobs 2", 3600),
         search("simulation-many-disks", "{muster} simulate --disks --seed {seed} --schedules 5000 --jobs 2", 3600),
+        *(search(f"simulation-{'-'.join(modes)}", f"{{muster}} simulate --{' --'.join(modes)} --seed {{seed}} --schedules {count} --jobs 2", 3600)
+          for modes, count in combined_modes()),
         search("simulation-rough", simulation(10_000, rough=True), 3600, judge=reach.rough),
         search("deliberate-bugs", PYTHON + "manager/test_deliberate_bugs.py {work}/bugs", 1800),
         search("generated-documents", PYTHON + "project/generate.py --seed {seed} {work}/generated {swift_test} "

@@ -65,18 +65,17 @@ extension World {
                 var member = model.members[node],
                 refusal.text == MissingEvidence.Value.progress.rawValue
             else { continue }
-            drifted.insert(group)
             let isDemoted = state.seats[node, group]?.want == .demoted
             let leaves = member.role == .voter && !isDemoted
             member.role = isDemoted ? .learner : .voter
-            if model.leader == node,
-                let other = model.members.first(where: { $0.key != node && $0.value.role == .voter }
-                )
-            {
-                _ = with(group) { $0.transfer(to: other.key, $1) }
-            } else {
-                _ = with(group) { $0.change(node, to: leaves ? nil : member, &$1) }
+            let hasChanged = with(group) { changed, disks in
+                guard model.leader == node else {
+                    return changed.change(node, to: leaves ? nil : member, &disks)
+                }
+                return model.members.keys.contains { $0 != node && changed.transfer(to: $0, disks) }
             }
+            guard hasChanged == true else { continue }
+            drifted.insert(group)
             return note("uses the tools of an engine that shows no progress")
         }
         return false
