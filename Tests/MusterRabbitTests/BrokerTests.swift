@@ -239,6 +239,10 @@ struct BrokerTests {
             ["r1@a": new, "r3@a": old][node.text]
         }
         #expect(joined?.node.text == "r3@a")
+        // A broker that is being removed is in the cluster for as long as it has queues.
+        var leaving = all
+        leaving.update(NodeID(unchecked: "r4@a")) { $0.membership = .removing }
+        #expect(try await leaving.brokerToJoin(from: own) { _ in old }?.node.text == "r4@a")
         // Nobody of the cluster answers.
         await #expect(throws: ErlangProblem.self) {
             _ = try await all.brokerToJoin(from: own) { $0.text == "r1@a" ? new : nil }

@@ -167,8 +167,8 @@ extension RabbitExecutor {
         }
         if left > 0 {
             throw .failed(
-                "\(left) queues have a member on the earlier disk of \(options.node), and no majority "
-                    + "of the others; start their other brokers")
+                "the earlier disk of \(options.node) cannot leave \(counted(left, "queue")), because too few other "
+                    + "members answer; start their brokers")
         }
         if isRunning { return }
         guard try await client(of: other).forget(options.node, isLost: true) else {

@@ -9,9 +9,10 @@ extension MemberRecord {
 }
 
 extension SortedMap<NodeID, MemberRecord> {
-    /// The members besides this one. Those with queues are first.
+    /// The brokers in the cluster besides this one. Those with queues are first. One that is being removed
+    /// may still lead a queue.
     func others(than own: NodeID) -> [MemberRecord] {
-        let others = filter { $1.membership == .member && $0 != own }.map(\.value)
+        let others = filter { ($1.membership == .member || $1.hasQueue) && $0 != own }.map(\.value)
         return others.filter(\.hasQueue) + others.filter { !$0.hasQueue }
     }
 
