@@ -1,9 +1,21 @@
+import MusterCore
 import MusterModel
 import MusterViews
 import Testing
 
-/// Rule 8.4: a node has lost its disk, and cannot take its replicas again.
+/// Rules 3.8 and 8.4: a node has lost its disk, and something else is wrong too.
 @Suite struct LostDiskRepairTests {
+    @Test func `a group is repaired although it needs an unstable voter`() throws {
+        var scene = try PlacedScene(nodes: 3, groups: 1)
+        for _ in 0..<3 { try scene.run("silence n2", "wait 40s", "return n2", "wait 10s") }
+        try scene.run("silence n3", "wait 45s", "wipe n3", "wait 2m")
+
+        let state = scene.world.state
+        #expect(state.isDamped(NodeID(unchecked: "n2"), at: scene.world.now))
+        #expect(scene.commands("promoteMember", for: "n3").count == 1)
+        #expect(scene.status(.trouble) == "")
+    }
+
     @Test func `the replicas go elsewhere while the node waits for a person`() throws {
         var scene = try PlacedScene(nodes: 4, groups: 4)
         let node = NodeID(unchecked: "n3")

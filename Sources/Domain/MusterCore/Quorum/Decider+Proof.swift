@@ -13,11 +13,13 @@ extension Decider {
         guard proof.refusal != nil,
             let unstable = context.voters.lazy.filter({ $0 != node }).compactMap(damping(of:)).first
         else { return proof }
-        // If only unstable voters are missing, they are the reason. A request may rely on them.
+        // If only unstable voters are missing, they are the reason. A request may rely on them. So may the repair
+        // of a group that has no majority without them, because waiting would only keep it dependent on them.
         let relyingContext = GroupContext(
             self, group, mover: mover, subject: node, reliesOnDamped: true)
         var relying = prove(change, of: node, relyingContext, overrides)
         if relying.refusal != nil { return proof }
+        if proof.healthy.count < Int(proof.needed), relying.onlyMends { return relying }
         guard overrides.contains(.damped) else {
             proof.refusal = unstable
             return proof
@@ -63,5 +65,17 @@ extension Decider {
     func learnerSlots(of group: GroupID, for newcomer: NodeID?) -> Int {
         let capabilities = capabilities(of: group, for: newcomer)
         return Int(min(limits.learnersMax, capabilities.learnersMax))
+    }
+}
+
+extension Proof {
+    /// Whether the change brings a member or takes out one that does not work, and needs no larger majority afterwards.
+    fileprivate var onlyMends: Bool {
+        switch change {
+        case .addLearner, .addVoter, .promote, .sync, .start, .removeLearner, .removeVoter,
+            .replaceVoter:
+            neededAfter <= needed && healthyAfter >= healthy.count
+        case .demote, .transfer, .prepare, .stop: false
+        }
     }
 }
