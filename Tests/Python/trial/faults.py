@@ -31,7 +31,9 @@ class Faults:
         # Muster changes little while several faults last, so some of the pauses are long.
         while not self.is_over.wait(self.chance.uniform(5, 25) * self.chance.choice((1, 1, 3))):
             kind, seconds = self.chance.choice(self.kinds), self.chance.choice((3, 10, 20, 45, 70))
-            machines = self.chance.sample(self.installation.machines, len(self.installation.machines))
+            # Most faults meet a voter.
+            voters = {name for group in list(self.judge.groups.values()) for name in group.voters}
+            machines = sorted(self.installation.machines, key=lambda each: self.chance.random() * (1 if each.name in voters else 3))
             with self.installation.take([self.installation.manager] if kind in OF_MANAGER else machines) as machine:
                 if machine and kind in OF_DISKS:
                     self.risk_disk(getattr(self, kind), machine, seconds)
