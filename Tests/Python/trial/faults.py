@@ -101,8 +101,9 @@ class Faults:
         machine.disk.leave_free(1000)
 
     def risk_disk(self, fault, machine: Machine, seconds: float) -> None:
-        whole_since = self.judge.whole_since
-        if whole_since and self.judge.last_whole > Faults.last_disk_fault + 10 and self.disk_at_risk.acquire(blocking=False):
+        # A group of two needs both disks for its majority.
+        can_spare_one = self.judge.whole_since and all(len(group.voters) != 2 for group in list(self.judge.groups.values()))
+        if can_spare_one and self.judge.last_whole > Faults.last_disk_fault + 10 and self.disk_at_risk.acquire(blocking=False):
             fault(machine, seconds)
             Faults.last_disk_fault = time.monotonic()
             self.disk_at_risk.release()

@@ -19,13 +19,26 @@ extension Decider {
             self, group, mover: mover, subject: node, reliesOnDamped: true)
         var relying = prove(change, of: node, relyingContext, overrides)
         if relying.refusal != nil { return proof }
-        if proof.healthy.count < Int(proof.needed), relying.onlyMends { return relying }
+        if proof.healthy.count < Int(proof.needed), relying.onlyMends,
+            change.gain >= 0 || hasFailed(node, in: group)
+        {
+            return relying
+        }
         guard overrides.contains(.damped) else {
             proof.refusal = unstable
             return proof
         }
         if !relying.overridden.contains(.damped) { relying.overridden.append(.damped) }
         return relying
+    }
+
+    /// Whether the member is down or has lost its data. One that is only suspect may be back in a moment.
+    private func hasFailed(_ node: NodeID, in group: GroupID) -> Bool {
+        guard let known = nodes[node], let member = groups[group]?.member(node) else {
+            return false
+        }
+        return known.liveness == .down || known.regressed != nil
+            || !member.isOn(known.identity.store)
     }
 
     private func prove(

@@ -49,9 +49,9 @@ def ask(machine: Machine, subject: str, body: object = None, user: str = "app") 
     return answer
 
 
-def machine_of(server: str) -> str:
+def machine_of(server: str) -> str | None:
     """A server that has not been heard since the leader started has no name."""
-    return found[0] if (found := re.match(r"m\d", server)) else server
+    return found[0] if (found := re.match(r"m\d", server)) else None
 
 
 def group(cluster: dict) -> Group:
@@ -59,6 +59,8 @@ def group(cluster: dict) -> Group:
         return Group((), False)
     replicas = cluster.get("replicas") or []
     voters = tuple(map(machine_of, [cluster["leader"], *(each["name"] for each in replicas)]))
+    if None in voters:
+        return Group((), False)
     return Group(voters, all(each.get("current") and not each.get("offline") for each in replicas))
 
 
