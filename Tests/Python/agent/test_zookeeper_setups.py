@@ -51,6 +51,9 @@ class SetupTests(Stops, unittest.TestCase):
         self.muster("add", "n4", "--timeout", "5m")
         self.settle("it has joined")
         self.assertEqual((node.home / "myid").read_text(), PLACEHOLDER)
+        # A server that claims the empty history may get only the leader's latest entries on top of it.
+        snapshots = [each.name for each in (node.data / "version-2").glob("snapshot.*")]
+        self.assertTrue(snapshots and "snapshot.0" not in snapshots, snapshots)
         self.edit_and_restart(node)
 
     def test_data_without_a_number_gets_a_sentence(self):

@@ -17,13 +17,18 @@ PROGRAM = f"java -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp {JARS} org.ap
 SERVICE = service.Service("version-2", PROGRAM, [str(FILE)], r"^(?:Caused by: |Error: )?(?:[a-z]+\.)+(\w*(?:Exception|Error)\b.*)")
 OWN_KEYS = r"^\s*(server\.|dynamicConfigFile|(secure)?clientPort|data(Log)?Dir)"
 
+# By default, an empty server says that it has the history up to entry 0. A leader that has itself joined a short time ago may then send only
+# its latest entries instead of a snapshot, and the new server lacks all earlier znodes without any error (ZOOKEEPER-4352). With this line,
+# it says that it has no history. It always gets a snapshot, and takes part in no election before that.
+NO_EMPTY_HISTORY = "db.autocreate=false"
+
 
 def common_text() -> str:
     return server.common_config(OWN_KEYS + r"|^\s*(group|weight)\.")
 
 
 def write(own: list[str]) -> None:
-    server.write(FILE, "\n".join([common_text(), "standaloneEnabled=false", "reconfigEnabled=true", *own, ""]))
+    server.write(FILE, "\n".join([common_text(), "standaloneEnabled=false", "reconfigEnabled=true", NO_EMPTY_HISTORY, *own, ""]))
 
 
 def write_first(lines: dict[str, str]) -> None:
