@@ -67,17 +67,7 @@ extension ClusterState {
                 let accept = Advice(.adopt(node: node), to: "let \(node.text) count again")
                 add(.shortLog(node), known.regressed, [accept].filter(decider.accepts))
             }
-            if groupOnUnknownDisk(of: node) != nil {
-                add(.disk(node), nil, ways(Advice(.remove(node: node), to: "remove \(node.text)")))
-            } else if isVoterWithoutData(known, evidence, at: decider.now)
-                || awaitsReplacementByRequest(node)
-            {
-                let mend =
-                    isPlaced
-                    ? Advice(.drain(node: node), to: "move its replicas to other nodes")
-                    : replacementInPlace(of: node)
-                add(.disk(node), nil, [mend].filter(decider.accepts))
-            }
+            add(.disk(node), nil, adviceOnDisk(of: known, evidence, decider, ways))
         }
         for (node, change) in changes {
             guard case .stalled(let refusal, _) = change.phase else { continue }
@@ -88,6 +78,26 @@ extension ClusterState {
             add(.concern(first.matter), first.wait?.refusal, decider.advice(on: first))
         }
         return found
+    }
+
+    /// The requests that help a member whose disk lacks its data, if automation does nothing about that.
+    ///
+    /// - Parameter ways: gives a request, or those that help with its refusal.
+    private func adviceOnDisk(
+        of known: NodeState, _ evidence: Evidence, _ decider: Decider, _ ways: (Advice) -> [Advice]
+    ) -> [Advice] {
+        let node = known.identity.node
+        if groupOnUnknownDisk(of: node) != nil {
+            return ways(Advice(.remove(node: node), to: "remove \(node.text)"))
+        }
+        guard
+            isVoterWithoutData(known, evidence, at: decider.now) || awaitsReplacementByRequest(node)
+        else { return [] }
+        let mend =
+            isPlaced
+            ? Advice(.drain(node: node), to: "move its replicas to other nodes")
+            : replacementInPlace(of: node)
+        return [mend].filter(decider.accepts)
     }
 
     /// The first group that does not report on which disk its member was, although the node has an

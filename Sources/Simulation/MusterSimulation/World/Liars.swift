@@ -162,8 +162,9 @@ extension World {
     /// Checks what the newest decision has made of the lies.
     mutating func judgeLies() {
         guard options.liars != nil else {
-            // If the clock of the log went back, the order of reports is unknown.
-            if hasGoneBack { return }
+            // If the clock of the log went back, the order of reports is unknown. An agent that asks
+            // another server reports what is false, too.
+            if hasGoneBack || !strayed.isEmpty { return }
             for case .group(.majorityPrevailed(let group, _, _)) in reference.newest
             where reference.newest.count > 1 {
                 reference.failNewest(
