@@ -30,10 +30,10 @@ LIAR_SEEDS = "903000497,880000113,880000172,880000202,880000229,880000299,880000
 COPY_SEEDS = "292,405,87001271,87001555,87001700,902000026"
 ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185,904000248"
-# Schedules with several modes that have shown a fault.
+# More schedules that have shown a fault, most of them with several modes.
 MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013",
                "--rough --bad-nodes --weak --kept 906000048,906000278 --seed 906000310 --jobs 2",
-               "--rough --placed --weak --seed 907000254", "--rough --bad-nodes --seed 907000171")
+               "--rough --placed --weak --seed 907000254", "--rough --bad-nodes --seed 907000171", "--seed 909000032")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"

@@ -29,6 +29,16 @@ extension Decider {
         return [.node(.strayObserved(observer.node, stray))]
     }
 
+    /// The same for a view that stays in the evidence. It is not recorded if the next decision would end it, because
+    /// the two would follow each other for as long as the view is there.
+    func recordLastingStray(_ entry: GroupReport, by observer: NodeIdentity) -> [Event] {
+        recordStray(entry, by: observer).filter { event in
+            guard case .node(.strayObserved(let node, let stray)) = event, let known = nodes[node]
+            else { return true }
+            return !hasEnded(stray, of: known, limits)
+        }
+    }
+
     /// The end or the acceptance of the first stray view of the node that is due for one.
     func strayChange(of known: NodeState, _ policy: Policy) -> [Event] {
         let node = known.identity.node

@@ -75,7 +75,7 @@ struct Dissent {
         switch cluster.standing(of: view.report, by: speaker, view.heard, next: &next) {
         case .counts, .successor, .overruled: return judge(view, known)
         case .hearsay where cluster.isStranger(view.observer.node, to: view.report.group):
-            return decider.recordStray(view.report, by: view.observer)
+            return decider.recordLastingStray(view.report, by: view.observer)
         case .hearsay, .stray, .unvouched, .otherIncarnation: return []
         }
     }
