@@ -29,14 +29,11 @@ extension Decider {
         return [.node(.strayObserved(observer.node, stray))]
     }
 
-    /// The same for a view that stays in the evidence. It is not recorded if the next decision would end it, because
-    /// the two would follow each other for as long as the view is there.
-    func recordLastingStray(_ entry: GroupReport, by observer: NodeIdentity) -> [Event] {
-        recordStray(entry, by: observer).filter { event in
-            guard case .node(.strayObserved(let node, let stray)) = event, let known = nodes[node]
-            else { return true }
-            return !hasEnded(stray, of: known, limits)
-        }
+    /// Whether the event records a stray view that the next decision would end.
+    func isEndedAtOnce(_ event: Event) -> Bool {
+        guard case .node(.strayObserved(let node, let stray)) = event, let known = nodes[node]
+        else { return false }
+        return hasEnded(stray, of: known, limits)
     }
 
     /// The end or the acceptance of the first stray view of the node that is due for one.

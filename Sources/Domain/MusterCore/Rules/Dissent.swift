@@ -24,7 +24,13 @@ struct Dissent {
 
     /// The events of the first view that has any.
     var events: [Event] {
-        decider.evidence.firstUnheeded { !events(for: $0).isEmpty }.map(events(for:)) ?? []
+        decider.evidence.firstUnheeded { !lastingEvents(for: $0).isEmpty }.map(lastingEvents(for:))
+            ?? []
+    }
+
+    /// The view stays in the evidence. So the beginning and the end of a stray view could follow each other without a pause.
+    private func lastingEvents(for view: UnheededView) -> [Event] {
+        events(for: view).filter { !decider.isEndedAtOnce($0) }
     }
 
     /// The events that let the reports of an overruled node count again.
@@ -75,7 +81,7 @@ struct Dissent {
         switch cluster.standing(of: view.report, by: speaker, view.heard, next: &next) {
         case .counts, .successor, .overruled: return judge(view, known)
         case .hearsay where cluster.isStranger(view.observer.node, to: view.report.group):
-            return decider.recordLastingStray(view.report, by: view.observer)
+            return decider.recordStray(view.report, by: view.observer)
         case .hearsay, .stray, .unvouched, .otherIncarnation: return []
         }
     }
