@@ -70,7 +70,7 @@ class ExistingClusterTests(unittest.TestCase):
             wait_for("e4 has taken the place of e3", lambda: etcd.voters() == {"e1": True, "e2": True, "e4": True})
             for words in commands(5):
                 muster.run(*words)
-            self.assertEqual(muster.run("policy", "-o", "yaml").stdout.count(": observe"), 1, "only promotions are still observed")
+            self.assertNotIn(": observe", muster.run("policy", "-o", "yaml").stdout)
 
 
 if __name__ == "__main__":
