@@ -46,6 +46,11 @@ import Testing
         var record = try world.member("n1", store: AgentWorld.store, start: 3, sequence: 9)
         record.start = world.loop.identity.start
         record.isStopping = true
+        record.question = StopQuestion(asked: world.broker, needsCheck: false)
+        world.give(.member(record))
+        world.wait(.seconds(100))
+        #expect(world.halted == nil)
+        record.question = nil
         world.give(.member(record))
         world.wait(.seconds(80))
         #expect(world.halted == nil)

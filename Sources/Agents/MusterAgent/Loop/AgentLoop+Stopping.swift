@@ -33,8 +33,11 @@ extension AgentLoop {
     /// Rule 1.3: begins another start if the cluster has long taken this one for one that stops, and so
     /// gives it no work. A disk that was set back counts the same start twice, and the last message of the earlier process
     /// may arrive after the announcement of this one.
+    ///
+    /// It waits while the node has a permit, because another start could count as the stop that the permit allows.
     mutating func contradictAnnouncedStop() {
-        guard phase == .working, ownRecord?.isStopping == true else {
+        guard phase == .working, let record = ownRecord, record.isStopping, record.question == nil
+        else {
             takenForStoppingSince = nil
             return
         }
