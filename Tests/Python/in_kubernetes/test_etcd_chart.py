@@ -132,7 +132,9 @@ class EtcdTests(EtcdCase):
         rendered = yaml.safe_load_all(self.api.run(INSTALL.replace("install", "template") + " --set monitoring.enabled=true"))
         (rules,) = [each["spec"] for each in rendered if each and each["kind"] == "PrometheusRule"]
         self.assertEqual(rules, yaml.safe_load((ROOT / "packaging/prometheus/muster-alerts.yaml").read_text()))
-        self.api.run(INSTALL)
+        self.assertIn("not ready", self.api.attempt(f"{INSTALL} --set image=localhost/missing --wait --timeout 10s").stderr)
+        self.api.run("helm uninstall kv --wait; kubectl delete pods --all --force; kubectl delete persistentvolumeclaims --all")
+        self.api.run(f"{INSTALL} --wait")
         self.until("three voters", lambda: self.is_settled("kv-etcd", 3))
         volumes = [volume for pod in self.api.get("pods")["items"] for volume in pod["spec"]["volumes"]]
         self.assertFalse([volume for volume in volumes if "emptyDir" in volume], "a drain needs no option")
