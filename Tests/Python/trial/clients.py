@@ -38,8 +38,8 @@ class Clients:
         self.numbers = itertools.count(1)
         self.serving: list[Machine] = []
         self.looked = 0.0
-        self.serving: list[Machine] = []
-        self.looked = 0.0
+        # The kinds of the stores that are never deleted. They are the first in `stores`.
+        self.lasting = ["replicated", *["single"] * chance.choice((0, 1, 2) if "single" in self.engine.kinds else (0,))]
 
     def server(self) -> Machine:
         """A machine whose server was there a moment ago."""
@@ -64,9 +64,10 @@ class Clients:
     def fill(self) -> bool:
         """Works towards so much data that a copy over a slow link takes a minute. Returns whether it is there."""
         with contextlib.suppress(*NO_ANSWER):
-            store = self.stores[0] if self.stores else self.create("replicated")
-            while len(store.keys) < 40:
-                self.write(store, 250_000)
+            for kind in self.lasting[len(self.stores):]:
+                self.create(kind)
+            while len(self.stores[0].keys) < 40:
+                self.write(self.stores[0], 250_000)
             return True
         return False
 
@@ -86,10 +87,10 @@ class Clients:
         while len(self.engine.kinds) > 1 and not is_over.wait(self.chance.uniform(5, 25)):
             self.repeat_deletions()
             with contextlib.suppress(*NO_ANSWER):
-                if len(self.stores) < 3 or self.chance.random() < 0.5:
+                if len(self.stores) < len(self.lasting) + 2 or self.chance.random() < 0.5:
                     self.write(self.create(self.chance.choice(self.engine.kinds)))
                     continue
-                store = self.stores.pop(self.chance.randrange(1, len(self.stores)))
+                store = self.stores.pop(self.chance.randrange(len(self.lasting), len(self.stores)))
                 self.installation.timeline.note("client", f"deletes {store.name}")
                 self.installation.deleted.add(store.name)
                 self.deletions.append(store.name)

@@ -90,9 +90,10 @@ class Person:
                 self.judge.changed_by_hand = time.monotonic()
 
     def restart(self) -> None:
-        """One restart, as soon as it is permitted."""
+        """One restart, as soon as it is permitted or late."""
         with self.permit("--until-back") as machine:
             if machine:
+                self.is_over.wait(self.chance.choice((0, 0, 25)))
                 self.stop_and_start(machine)
 
     def long_work(self) -> None:
