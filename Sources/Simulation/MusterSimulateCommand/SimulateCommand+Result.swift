@@ -34,6 +34,9 @@ extension SimulateCommand {
         .init(
             "pairs", .number,
             "number of different pairs of a fault and an event that was decided during it"),
+        .init(
+            "fingerprint", .text,
+            "a hash of all journals; it stays the same as long as no decision changes"),
     ])
 
     private static let failure: ResultShape = .object([
@@ -75,7 +78,7 @@ extension SimulateCommand {
         .facts(
             columns([
                 "schedules", "steps", "decisions", "voids", "simulated", "elapsed", "pairs",
-                "snapshots", "stops", "failed",
+                "snapshots", "stops", "fingerprint", "failed",
             ])),
         .table(title: "faults", rows: "faults", columns: counts("fault"), empty: "no faults"),
         .table(title: "events", rows: "events", columns: reach("event"), empty: "no events"),

@@ -35,6 +35,7 @@ struct SimulationView {
             "persons": Self.counts(summary.coverage.persons),
             "met": .array(met),
             "pairs": .number(Int64(summary.coverage.pairs.count)),
+            "fingerprint": .text(String(summary.fingerprint, radix: 16)),
         ])
     }
 

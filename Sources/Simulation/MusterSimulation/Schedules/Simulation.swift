@@ -49,6 +49,8 @@ package struct Simulation: Sendable {
         package var steps: Int
         package var decisions: Int
         package var voids: Int
+        /// The beginning of the hash of its last decision, which depends on the whole journal.
+        package var fingerprint: UInt64
         package var simulated: Duration
         package var coverage: WorldCoverage
         /// What is wrong; nil if nothing is.
@@ -64,6 +66,8 @@ package struct Simulation: Sendable {
         package var steps = 0
         package var decisions = 0
         package var voids = 0
+        /// Two programs have the same one if they write the same journals for these seeds.
+        package var fingerprint: UInt64 = 0
         package var simulated: Duration = .zero
         package var coverage = WorldCoverage()
         package var failed = 0
@@ -81,6 +85,7 @@ package struct Simulation: Sendable {
             steps += outcome.steps
             decisions += outcome.decisions
             voids += outcome.voids
+            fingerprint &+= outcome.fingerprint
             simulated += outcome.simulated
             coverage.add(outcome.coverage)
             guard outcome.failure != nil else { return }
@@ -127,7 +132,8 @@ package struct Simulation: Sendable {
         }
         return Outcome(
             seed: seed, steps: world.step, decisions: world.reference.count,
-            voids: world.reference.voids, simulated: world.now - World.dawn,
+            voids: world.reference.voids, fingerprint: world.state.head.hash.words.0,
+            simulated: world.now - World.dawn,
             coverage: world.coverage, failure: failure, options: world.options,
             story: world.story)
     }
