@@ -26,14 +26,15 @@ SWEEPS = ("'MusterScenarioTests[.](PrintedAdvice|ScriptJournal|ContinuedChanges)
 LONG_SUITES = ("CommandTests", "MusterScenarioTests", "ReleasedTests", "MusterManagerTests", "MusterWireTests")
 # Schedules of `simulate --stops` that have found faults.
 STOP_SEEDS = "329,533,859,1156,850000020,850000372,850001130,850001906,850006960,851019963"
-LIAR_SEEDS = "903000497,880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819,901000023,902000149,902000610,902000693"
+LIAR_SEEDS = "903000497,880000113,880000172,880000202,880000229,880000299,880000495,880000511,880000773,880000819,901000023,902000149,902000610,902000693,910000086,910000154,910000184"
 COPY_SEEDS = "292,405,87001271,87001555,87001700,902000026"
 ONLY_OBSERVING = PYTHON + "agent/test_only_observing.py {muster}"
 DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185,904000248"
 # More schedules that have shown a fault, most of them with several modes.
 MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013",
                "--rough --bad-nodes --weak --kept 906000048,906000278 --seed 906000310 --jobs 2",
-               "--rough --placed --weak --seed 907000254", "--rough --bad-nodes --seed 907000171", "--seed 909000032")
+               "--rough --placed --weak --seed 907000254", "--rough --bad-nodes --seed 907000171", "--seed 909000032",
+               "--rough --weak --seed 908000117")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"

@@ -113,6 +113,7 @@ extension Decider {
         if chore == nil, mayHaveUnknownReplicas(change) {
             return waitForGroups(of: node, since: change.began)
         }
+        if chore == nil, let doubt = waitForProofOfDeletion(beforeStopIn: change) { return doubt }
         // Rule 6.9: a silent node gets the stop command when it is heard again.
         if !change.isInPlace, canStop(change.own) || chore?.step.outstanding != nil,
             chore.map(cluster.isOpen) ?? true
@@ -208,6 +209,32 @@ extension Decider {
         return cluster.unreportedGroups(of: change.node).contains {
             cluster.isPlaced || known.listed($0)?.applied != nil
         }
+    }
+
+    /// Rule 2.11: a change may have left no group, because its group was reported as deleted. The word of
+    /// one member stops no server, so the node is heard first. Nil if there is no such doubt.
+    private func waitForProofOfDeletion(beforeStopIn change: Change) -> Verdict? {
+        guard !cluster.isPlaced, groups.isEmpty, tombstones[change.store] == nil,
+            let deletion = cluster.breaks.last, deletion.at >= change.began, canStop(change.own)
+        else { return nil }
+        // Reports about an incarnation that has ended do not count for a while.
+        let unheard = deletion.ended == nil ? .zero : ClusterState.reportDelayMax
+        let end = deletion.at + unheard + limits.lease * 2
+        if !hasCome(end) { return .wait(Wait(.unreported([deletion.group]), until: .time(end))) }
+        return groupThatOutlivesItsDeletion(on: change.node).map {
+            .wait(Wait(.unreported([$0]), until: .evidence(overdueAt: overdue(end))))
+        }
+    }
+
+    /// A group that somebody has reported as deleted, although the node's server still takes part in it.
+    /// The state knows its members again only when it has a leader, and a stop may prevent just that.
+    func groupThatOutlivesItsDeletion(on node: NodeID) -> GroupID? {
+        cluster.breaks.first { deletion in
+            guard cluster.groups[deletion.group]?.configuration == nil,
+                let own = GroupContext(self, deletion.group, mover: nil).recentOwnReport(of: node)
+            else { return false }
+            return own.state != .stopped && own.heard.appended > deletion.at
+        }?.group
     }
 
     /// Whether the journal already has the removal of this store, so that the change has only stopped

@@ -58,6 +58,12 @@ extension Decider {
             let isAwaited = !change.resumed.requests.isEmpty
             return isBack && !isAwaited && !hasBegun(change) ? .inContactAgain(node) : nil
         case .replace:
+            // The new disk has lost entries, too. It needs a replacement of its own.
+            if let known, change.isInPlace, !change.isOnOldStore,
+                known.identity.store == change.joiner.store, cluster.isShort(known)
+            {
+                return known.regressed
+            }
             if hasTakenOut(change) { return nil }
             if !change.isInPlace { return isBack ? .inContactAgain(node) : nil }
             // Its silence leads to a removal or to another replacement.

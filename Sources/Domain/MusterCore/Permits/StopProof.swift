@@ -69,25 +69,13 @@ struct StopProof {
         let unreported = cluster.unreportedGroups(of: node).first {
             waiting?.isOlder(than: $0, in: cluster) != true
         }
-        if let group = unreported ?? groupThatOutlivesItsDeletion {
+        if let group = unreported ?? decider.groupThatOutlivesItsDeletion(on: node) {
             return .noLeader(in: group, Term(0))
         }
         let isUnseen = known.problems.contains {
             $0.code == .unobserved || $0.code == .accessRefused || $0.code.isAgainstServer
         }
         return cluster.groups.isEmpty && isUnseen ? .noLeader(Term(0)) : nil
-    }
-
-    /// A group that somebody has reported as deleted, although the node's server still takes part in it.
-    /// The state knows its members again only when it has a leader, and the stop may prevent just that.
-    private var groupThatOutlivesItsDeletion: GroupID? {
-        cluster.breaks.first { deletion in
-            guard cluster.groups[deletion.group]?.configuration == nil,
-                let own = GroupContext(decider, deletion.group, mover: nil).recentOwnReport(
-                    of: node)
-            else { return false }
-            return own.state != .stopped && own.heard.appended > deletion.at
-        }?.group
     }
 
     /// The refusal if the node votes in a group whose members are not the known ones.

@@ -9,9 +9,10 @@ extension Decider {
     func noteStray(_ entry: GroupReport, by observer: NodeIdentity) -> [Event] {
         guard let view = entry.view, let known = groups[entry.group] else { return [] }
         // A former leader may not know yet that the group has gone on without it.
-        if entry.term < known.term, !view.confirmed || tombstones[observer.store] != nil {
-            return []
-        }
+        // The terms of another incarnation say nothing about that.
+        let isSameIncarnation = entry.incarnation ?? known.incarnation == known.incarnation
+        let hasEarlierTerm = isSameIncarnation && entry.term < known.term
+        if hasEarlierTerm, !view.confirmed || tombstones[observer.store] != nil { return [] }
         return recordStray(entry, by: observer)
     }
 

@@ -224,9 +224,9 @@ extension World {
         if options.liars != nil, case .group(.driftDetected(_, _, let vanished, _)) = event {
             madeByHand.formUnion(vanished)
         }
-        // A group that was falsely reported as deleted is adopted again with its roles, also that of a joining learner.
+        // A group that was falsely reported as deleted is adopted again with its roles, also those that were changing.
         if options.liars != nil, case .group(.deleted) = event {
-            madeByHand.formUnion(before.changes.keys.filter { before.changes[$0]?.kind == .join })
+            madeByHand.formUnion(before.changes.filter { $0.value.kind.isSuperseded }.map(\.key))
         }
         // A voter that a request adds to further groups as a learner keeps its votes.
         if case .change(.started(let join, _)) = event, join.kind == .join, join.role != .voter,
