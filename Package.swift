@@ -6,7 +6,8 @@ import PackageDescription
 /// Values, their formats and the interface of a log, without the membership rules.
 let messages = ["MusterRuntime", "MusterModel", "MusterWire", "MusterLog"]
 /// The same with the rules and the fold of the journal.
-let rules = messages + ["MusterCore", "MusterJournal"]
+let rules =
+    messages + ["MusterState", "MusterVerdicts", "MusterAllocator", "MusterCore", "MusterJournal"]
 /// The same with the results that people and programs see.
 let results = rules + ["MusterCommandLine", "MusterViews"]
 /// What a process needs to run a manager or an agent on a log.
@@ -14,9 +15,37 @@ let services = ["MusterLogChoice", "MusterManager", "MusterAgent"]
 
 let domain = [
     module("Domain/MusterModel"),
-    module("Domain/MusterCore", ["MusterModel"]),
     module("Domain/MusterWire", ["MusterRuntime", "MusterModel", "CSimdJSON"]),
-    module("Domain/MusterJournal", ["MusterModel", "MusterCore", "MusterWire", "MusterLog"]),
+    module(
+        "Domain/MusterJournal",
+        ["MusterModel", "MusterState", "MusterCore", "MusterWire", "MusterLog"]),
+]
+
+/// What every component of the rules looks at, and answers with.
+let situation = ["MusterModel", "MusterState", "MusterVerdicts"]
+
+/// The components of the rules, from the bottom up. None can call one that stands after it.
+let components = [
+    module("Rules/MusterState", ["MusterModel"]),
+    module("Rules/MusterVerdicts", ["MusterModel", "MusterState"]),
+    module("Rules/MusterSafety", situation),
+    module("Rules/MusterReports", situation, ["MusterSafety"]),
+    module("Rules/MusterLiveness", situation, ["MusterSafety"]),
+    module("Rules/MusterAdmission", situation, ["MusterSafety"]),
+    module("Rules/MusterPlanner", situation, ["MusterSafety"]),
+    module("Rules/MusterIntents", situation, ["MusterSafety", "MusterPlanner"]),
+    module(
+        "Rules/MusterAllocator", situation, ["MusterSafety", "MusterAdmission", "MusterIntents"]),
+    module(
+        "Rules/MusterChanges", situation,
+        ["MusterSafety", "MusterLiveness", "MusterAdmission", "MusterIntents", "MusterAllocator"]),
+    module(
+        "Rules/MusterPermits", situation,
+        ["MusterSafety", "MusterLiveness", "MusterAdmission", "MusterIntents"]),
+    module(
+        "Rules/MusterCore", situation,
+        ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission", "MusterPlanner"],
+        ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits"]),
 ]
 
 let logs = [
@@ -131,7 +160,9 @@ let testSupport = [
 let commands = results + services + ["muster", "MusterTableChecks"]
 
 let suites = [
-    tests("MusterCoreTests"),
+    tests(
+        "MusterCoreTests", ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission"],
+        ["MusterPlanner", "MusterIntents", "MusterChanges", "MusterPermits"]),
     tests("MusterWireTests", exclude: ["golden"]),
     tests("MusterSchemaTests", ["MusterCommandLine"]),
     tests(
@@ -170,7 +201,7 @@ let package = Package(
         .library(name: "MusterAgent", targets: ["MusterAgent"]),
     ],
     targets: [
-        domain, logs, manager, agents, interfaces, simulation, support,
+        domain, components, logs, manager, agents, interfaces, simulation, support,
         examples, benchmarks, testSupport, suites,
     ].flatMap { $0 },
     swiftLanguageModes: [.v6],
@@ -186,7 +217,7 @@ func module(
     let name = String(path.split(separator: "/").last ?? "")
     return .target(
         name: name, dependencies: named(uses), path: "\(root)/\(path)", exclude: exclude,
-        swiftSettings: settings(name))
+        swiftSettings: settings(name, isRule: path.hasPrefix("Rules/")))
 }
 
 /// - Parameter usesJemalloc: a manager passes records between threads. With this `malloc` it makes
@@ -216,7 +247,7 @@ func named(_ lists: [[String]]) -> [Target.Dependency] {
     Set(lists.joined()).sorted().map { .byName(name: $0) }
 }
 
-func settings(_ name: String) -> [SwiftSetting] {
+func settings(_ name: String, isRule: Bool = false) -> [SwiftSetting] {
     let features = [
         "ExistentialAny", "InternalImportsByDefault", "MemberImportVisibility",
         "NonisolatedNonsendingByDefault", "InferIsolatedConformances", "ImmutableWeakCaptures",
@@ -224,7 +255,7 @@ func settings(_ name: String) -> [SwiftSetting] {
     var settings: [SwiftSetting] = [.treatAllWarnings(as: .error)]
     settings += features.map { .enableUpcomingFeature($0) }
     if isForTests() {
-        let isOptimized = ["MusterModel", "MusterCore", "MusterWire"].contains(name)
+        let isOptimized = isRule || ["MusterModel", "MusterWire"].contains(name)
         let whole = ["-whole-module-optimization", "-num-threads", "2"]
         settings.append(.unsafeFlags([isOptimized ? "-O" : "-Onone"] + whole))
     }

@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// Decisions in memory, on one core: the speed of `evolve`, and of `decide` and `evolve`.
 package struct FoldBenchmark {

@@ -1,5 +1,4 @@
 internal import Foundation
-internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 package import MusterModel

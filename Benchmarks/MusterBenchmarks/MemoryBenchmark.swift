@@ -1,5 +1,4 @@
 internal import CMalloc
-internal import MusterCore
 internal import MusterModel
 
 /// The memory of a projection.

@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// The cost of one observation of a group in a large cluster. As in a manager, it is received,
 /// decided and applied to a copy of the state.

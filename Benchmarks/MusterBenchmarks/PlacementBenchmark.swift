@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// A cluster that places three replicas of each group, and loses a node.
 package struct PlacementBenchmark {

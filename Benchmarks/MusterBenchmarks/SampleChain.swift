@@ -1,6 +1,7 @@
 internal import MusterCore
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 /// A chain of decisions of the usual size. Each records a new leader of a group.

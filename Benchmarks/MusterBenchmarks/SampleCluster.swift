@@ -1,5 +1,5 @@
-internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// A cluster with nodes and groups, from a log that contains only facts.
 struct SampleCluster {

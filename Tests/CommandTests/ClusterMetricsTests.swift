@@ -1,6 +1,5 @@
 import MusterAPI
 import MusterCommandLine
-import MusterCore
 import MusterHTTP
 import MusterModel
 import Testing

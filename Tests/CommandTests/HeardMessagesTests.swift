@@ -1,6 +1,7 @@
 import MusterCore
 import MusterModel
 import MusterReading
+import MusterState
 import MusterTesting
 import MusterViews
 import MusterWire

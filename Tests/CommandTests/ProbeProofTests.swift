@@ -1,5 +1,4 @@
 import MusterAPI
-import MusterCore
 import MusterModel
 import MusterWire
 import Testing

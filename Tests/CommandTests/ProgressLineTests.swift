@@ -1,7 +1,7 @@
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterViews
 import Testing
 

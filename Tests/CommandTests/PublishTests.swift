@@ -1,6 +1,5 @@
 import Foundation
 import MusterCommandLine
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterWire

@@ -1,5 +1,4 @@
 import Foundation
-import MusterCore
 import MusterLog
 import MusterLogChoice
 import MusterModel

@@ -1,5 +1,4 @@
 import MusterAgent
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterRuntime

@@ -1,5 +1,4 @@
 import MusterAgent
-import MusterCore
 import MusterModel
 import MusterWire
 import Testing

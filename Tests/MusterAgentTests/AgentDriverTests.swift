@@ -1,10 +1,10 @@
 import Foundation
 import MusterAgent
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterRuntime
 import MusterTesting
+import MusterVerdicts
 import MusterWire
 import Synchronization
 import Testing

@@ -1,5 +1,4 @@
 import MusterAgent
-import MusterCore
 import MusterJournal
 import MusterModel
 import MusterWire

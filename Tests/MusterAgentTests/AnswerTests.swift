@@ -1,5 +1,4 @@
 import MusterAgent
-import MusterCore
 import MusterEtcd
 import MusterModel
 import MusterTesting

@@ -1,6 +1,5 @@
 import Foundation
 import MusterAgent
-import MusterCore
 import MusterEtcd
 import MusterModel
 import MusterRuntime

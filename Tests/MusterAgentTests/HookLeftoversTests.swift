@@ -1,6 +1,5 @@
 import Glibc
 import MusterAgent
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterRuntime

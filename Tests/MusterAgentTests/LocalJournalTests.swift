@@ -1,6 +1,5 @@
 import Foundation
 import MusterAgent
-import MusterCore
 import MusterModel
 import Synchronization
 import Testing

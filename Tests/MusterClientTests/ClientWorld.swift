@@ -1,11 +1,11 @@
 import Foundation
 import MusterClient
-import MusterCore
 import MusterLog
 import MusterManager
 import MusterModel
 import MusterRuntime
 import MusterSQLite
+import MusterVerdicts
 
 /// An embedded log for one test, and a manager for it.
 struct ClientWorld: Sendable {

@@ -1,6 +1,5 @@
 import Foundation
 import MusterAgent
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterRuntime

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 
 /// A suite that decides inputs on a `VotingGroup`, and applies the decisions.
 protocol Deciding {

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rules 1.12, 2.9 and 4.10, in a group of five healthy voters.
@@ -115,7 +116,7 @@ struct EngineLimitsTests: Deciding {
     ) {
         evidence.groups.update(VotingGroup.group) { $0.view?.view.missing[value] = true }
         let proof = state.prove(
-            .removeVoter, of: one, in: VotingGroup.group, mover: one, evidence: evidence,
+            .removeVoter, of: one, in: VotingGroup.group, askedBy: one, evidence: evidence,
             at: VotingGroup.now)
         #expect(proof.missing.values == [value])
         #expect(proof.refusal?.code == (value == .progress ? .evidenceMissing : nil))

@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rules 1.10, 2.2 and 2.8: evidence goes when the state shows that it should not have counted.

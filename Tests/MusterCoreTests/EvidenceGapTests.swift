@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rule 3.3: a gap is a period in which no node of a cluster was heard.

@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rule 3.8: the flap score is an integer. It halves at fixed intervals and decreases linearly

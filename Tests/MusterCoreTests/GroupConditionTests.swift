@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Whether a group works, from what is heard of it. Not seen is not lost.

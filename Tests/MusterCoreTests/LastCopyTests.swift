@@ -1,3 +1,4 @@
+import MusterAllocator
 import MusterCore
 import MusterModel
 import Testing
@@ -27,7 +28,9 @@ struct LastCopyTests {
     @Test mutating func `nothing is done with a node whose earlier disk has a last copy`() throws {
         startEmptyWithLastCopy()
         #expect(scene.commands.isEmpty && scene.state.changes.isEmpty)
-        #expect(try #require(scene.state.missingCopies(of: one)).sentence.contains("stream audit"))
+        #expect(
+            try #require(scene.state.refusalIfLastCopiesAreMissing(on: one)).sentence.contains(
+                "stream audit"))
         for action in [Request.Action.remove(node: one), .replace(node: one, with: one)] {
             #expect(scene.ask(action)?.code == .protectedCopy)
             #expect(scene.ask(action, risking: "another")?.code == .protectedCopy)
@@ -41,7 +44,9 @@ struct LastCopyTests {
         scene.veto(losing: "new")
         scene.work()
         #expect(scene.commands.isEmpty)
-        #expect(try #require(scene.state.missingCopies(of: one)).sentence.contains("stream new"))
+        #expect(
+            try #require(scene.state.refusalIfLastCopiesAreMissing(on: one)).sentence.contains(
+                "stream new"))
         #expect(scene.ask(.replace(node: one, with: one), risking: "new") == nil)
         scene.work()
         #expect(scene.givenUp == ["new"] && scene.commands.map(\.risks.groups) == [["new"]])
@@ -64,14 +69,14 @@ struct LastCopyTests {
         startEmptyWithLastCopy()
         scene.reboot(one)
         scene.work()
-        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
+        #expect(scene.commands.isEmpty && scene.state.refusalIfLastCopiesAreMissing(on: one) != nil)
     }
 
     @Test mutating func `a disk that returns is protected again at once`() {
         startEmptyWithLastCopy()
         scene.reboot(one, on: VotingGroup.identity(one).store)
         scene.work()
-        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) == nil)
+        #expect(scene.commands.isEmpty && scene.state.refusalIfLastCopiesAreMissing(on: one) == nil)
         #expect(scene.ask(.remove(node: one))?.code == .protectedCopy)
     }
 
@@ -83,7 +88,8 @@ struct LastCopyTests {
         #expect(scene.ask(advice.action, risking: "audit") == nil)
         scene.work()
         #expect(scene.commands.map(\.action) == [.removeMember])
-        #expect(scene.givenUp == ["audit"] && scene.state.missingCopies(of: one) == nil)
+        #expect(
+            scene.givenUp == ["audit"] && scene.state.refusalIfLastCopiesAreMissing(on: one) == nil)
     }
 
     @Test mutating func `a placed cluster gives such a node nothing until a person agrees`() {
@@ -100,17 +106,17 @@ struct LastCopyTests {
         scene.report(CopyScene.stream("pair", on: [one, two]), by: one, two)
         scene.reboot(one)
         scene.reboot(two)
-        #expect(scene.state.missingCopies(of: two) != nil)
+        #expect(scene.state.refusalIfLastCopiesAreMissing(on: two) != nil)
     }
 
     @Test mutating func `a copy is missing only until another holder is back`() {
         scene.report(CopyScene.stream("pair", on: [one, two]), by: one, two)
         scene.state.nodes.update(two) { $0.stopAnnounced = true }
         scene.reboot(one)
-        #expect(scene.state.missingCopies(of: one) != nil)
+        #expect(scene.state.refusalIfLastCopiesAreMissing(on: one) != nil)
         scene.reboot(two, on: VotingGroup.identity(two).store)
         scene.work()
-        #expect(scene.state.missingCopies(of: one) == nil)
+        #expect(scene.state.refusalIfLastCopiesAreMissing(on: one) == nil)
     }
 
     @Test mutating func `unfinished copies that call themselves complete later do not count`() {
@@ -118,14 +124,14 @@ struct LastCopyTests {
         scene.reboot(one)
         scene.report(CopyScene.stream("big", on: [two, three], behind: [one]), by: two, three)
         scene.work()
-        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
+        #expect(scene.commands.isEmpty && scene.state.refusalIfLastCopiesAreMissing(on: one) != nil)
     }
 
     @Test mutating func `a group that is first reported after the empty start is missing too`() {
         scene.reboot(one)
         scene.report(CopyScene.stream("big", on: [], behind: [one, two, three]), by: two, three)
         scene.work()
-        #expect(scene.commands.isEmpty && scene.state.missingCopies(of: one) != nil)
+        #expect(scene.commands.isEmpty && scene.state.refusalIfLastCopiesAreMissing(on: one) != nil)
         var agreed = scene
         #expect(agreed.ask(.replace(node: one, with: one), risking: "big") == nil)
         agreed.work()
@@ -160,7 +166,7 @@ struct LastCopyTests {
         cache.storage = .memory
         scene.report(cache, by: one)
         scene.reboot(one)
-        #expect(scene.state.missingCopies(of: one) == nil)
+        #expect(scene.state.refusalIfLastCopiesAreMissing(on: one) == nil)
     }
 
     @Test

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// A node that has too many groups for one announcement lists the others in further messages.

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// What a manager records of the problems that agents report.

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rule 2.10: a node that is not listed, and was never a member, reports about the cluster.

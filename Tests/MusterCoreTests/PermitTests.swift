@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rule 7.13: whose a permit is, and when it ends.

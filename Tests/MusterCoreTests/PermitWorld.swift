@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 
 /// A `VotingGroup` whose time passes, and whose agents report every second and answer questions.
 struct PermitWorld {

@@ -1,5 +1,6 @@
-import MusterCore
+import MusterAllocator
 import MusterModel
+import MusterState
 import MusterTesting
 import Testing
 
@@ -137,7 +138,7 @@ private struct PlacedCluster {
     mutating func settle(_ random: inout SeededGenerator) -> Int {
         placement = Placement(hosts: hosts)
         for node in groups.joined() { placement.count(node, 1) }
-        placement.settle()
+        placement.recomputeShares()
         var changes = 0
         while true {
             let before = changes

@@ -69,7 +69,7 @@ struct PlannedGroup: Hashable {
         let (state, evidence) = (state(leader), evidence(leader))
         func isSafe(_ change: Proof.Change, _ node: NodeID) -> Bool {
             state.prove(
-                change, of: node, in: VotingGroup.group, mover: node, evidence: evidence,
+                change, of: node, in: VotingGroup.group, askedBy: node, evidence: evidence,
                 at: VotingGroup.now
             ).refusal == nil
         }

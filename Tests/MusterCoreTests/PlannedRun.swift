@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 
 /// Applies the real rules to a small group until they decide nothing more.
 struct PlannedRun {

@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Rule 4.13.

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// Three voters and a node that is not listed, whose reports a test chooses.
@@ -39,7 +40,7 @@ struct ReportScene {
     /// Why nothing can be proved about the group; nil if its view is usable.
     var obstacle: Refusal.Code? {
         state.prove(
-            .removeVoter, of: Self.voters[2], in: Self.group, mover: Self.voters[2],
+            .removeVoter, of: Self.voters[2], in: Self.group, askedBy: Self.voters[2],
             evidence: evidence,
             at: state.at, overrides: []
         ).refusal?.code

@@ -148,7 +148,7 @@ struct VotingGroup {
         _ change: Proof.Change, of node: NodeID, _ overrides: [Request.Override] = []
     ) -> Proof {
         state.prove(
-            change, of: node, in: Self.group, mover: node, evidence: evidence, at: Self.now,
+            change, of: node, in: Self.group, askedBy: node, evidence: evidence, at: Self.now,
             overrides: overrides)
     }
 }

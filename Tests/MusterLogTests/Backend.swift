@@ -1,5 +1,4 @@
 import Foundation
-import MusterCore
 import MusterKafka
 import MusterLog
 import MusterModel

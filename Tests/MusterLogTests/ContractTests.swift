@@ -1,4 +1,3 @@
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterRuntime

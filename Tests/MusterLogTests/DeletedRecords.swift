@@ -1,5 +1,4 @@
 import CLibrdkafka
-import MusterCore
 import MusterModel
 import Testing
 

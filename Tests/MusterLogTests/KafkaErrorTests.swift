@@ -1,6 +1,5 @@
 import CLibrdkafka
 import Foundation
-import MusterCore
 import MusterKafka
 import MusterLog
 import MusterModel

@@ -1,9 +1,9 @@
 import MusterBacktest
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterWire
 import Testing

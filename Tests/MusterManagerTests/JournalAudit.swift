@@ -3,6 +3,7 @@ import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterState
 import MusterWire
 
 /// Follows the journal independently of the managers, and reports violations of the protocol.

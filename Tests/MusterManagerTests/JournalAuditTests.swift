@@ -1,9 +1,9 @@
 import Foundation
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterWire
 import Testing

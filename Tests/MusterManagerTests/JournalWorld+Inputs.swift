@@ -1,4 +1,3 @@
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager

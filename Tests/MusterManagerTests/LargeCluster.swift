@@ -1,6 +1,8 @@
 import MusterCore
 import MusterLog
 import MusterModel
+import MusterState
+import MusterVerdicts
 import MusterWire
 
 /// A cluster with many groups, whose engine carries out commands immediately. Every decision is

@@ -1,6 +1,6 @@
 import Foundation
-import MusterCore
 import MusterModel
+import MusterState
 import MusterWire
 import Testing
 

@@ -3,6 +3,7 @@ import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterWire
 import Testing

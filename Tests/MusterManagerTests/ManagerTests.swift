@@ -1,10 +1,11 @@
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterTesting
+import MusterVerdicts
 import MusterWire
 import Synchronization
 import Testing

@@ -1,7 +1,9 @@
 import MusterAPI
+import MusterAllocator
 import MusterCore
 import MusterHTTP
 import MusterModel
+import MusterState
 import MusterViews
 import Testing
 

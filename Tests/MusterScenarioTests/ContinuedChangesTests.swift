@@ -1,10 +1,10 @@
 import Foundation
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
 import MusterReleases
 import MusterSQLite
+import MusterState
 import Testing
 
 /// Continues the changes that released versions decided in the scenario scripts, from the state

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterViews
 import Testing

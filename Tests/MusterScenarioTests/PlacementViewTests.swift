@@ -3,6 +3,7 @@ import MusterCommandLine
 import MusterCore
 import MusterHTTP
 import MusterModel
+import MusterState
 import MusterViews
 import Testing
 import muster

@@ -2,6 +2,7 @@ import Foundation
 import MusterCore
 import MusterModel
 import MusterReleases
+import MusterState
 import MusterViews
 import Testing
 
@@ -79,7 +80,8 @@ import Testing
         }
         let ofCluster = [
             state.policy == nil ? "standalone" : nil, state.pause.map { _ in "paused" },
-            state.frozen.map { "\($0.code)" }, state.guarded.map { "\($0.code)" },
+            state.frozen.map { "\($0.code)" },
+            state.refusalIfRemovalsAreSuspended.map { "\($0.code)" },
             state.isPlaced ? "placed" : nil, state.proposals.isEmpty ? nil : "proposals",
         ]
         return Set(ofNodes + ofChanges + ofCluster.compactMap { $0 }).sorted()

@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterCore
 import MusterModel
+import MusterVerdicts
 import MusterViews
 
 /// A text that the program prints in a situation.

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 import Testing
 
 /// The answers to each kind of request in situations in which most requests do not fit. The tests

@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 import MusterViews
 import Testing
 

@@ -1,4 +1,3 @@
-import MusterCore
 import MusterModel
 
 /// One group of the script's world, as its leader would see it.

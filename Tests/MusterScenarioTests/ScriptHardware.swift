@@ -1,4 +1,3 @@
-import MusterCore
 import MusterModel
 
 /// The half-broken nodes of a script's world, its disks and the sizes of its groups.

@@ -1,6 +1,6 @@
-import MusterCore
 import MusterLog
 import MusterModel
+import MusterState
 import MusterWire
 
 /// The records that a manager would write for the decisions of scripts: inputs, decisions and

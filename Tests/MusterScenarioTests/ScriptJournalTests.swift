@@ -1,5 +1,4 @@
 import Foundation
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel

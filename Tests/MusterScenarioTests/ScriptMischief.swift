@@ -1,4 +1,3 @@
-import MusterCore
 import MusterModel
 
 /// Faults in a script's world other than silence: a second process of a node, delayed executors,

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 
 // Changes of disks, processes and configurations without the manager.
 

@@ -1,5 +1,6 @@
 import MusterCore
 import MusterModel
+import MusterState
 
 /// Runs a script.
 ///
@@ -453,7 +454,7 @@ struct ScriptRunner {
             let text = members.map { $0.node.text + ($0.role == .voter ? "" : "?") }
             world.output.append(
                 "\(group): \(text.joined(separator: " ")), desired \(known.desired), "
-                    + "floor \(world.state.floor(of: group))")
+                    + "floor \(world.state.minimumVoters(of: group))")
         }
     }
 }

@@ -1,4 +1,3 @@
-import MusterCore
 import MusterModel
 
 // The execution of commands by their agents.

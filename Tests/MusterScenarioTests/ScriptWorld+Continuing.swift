@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 
 extension ScriptWorld {
     /// Creates a possible world of a cluster after its newest decision. A new manager has just read

@@ -1,5 +1,5 @@
-import MusterCore
 import MusterModel
+import MusterState
 
 // Several managers with one journal. Each manager has heard the messages of its own time, and reads
 // older messages again at a takeover.

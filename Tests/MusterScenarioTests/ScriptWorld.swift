@@ -1,6 +1,7 @@
 import MusterCore
 import MusterModel
 import MusterSimulation
+import MusterState
 
 /// A minimal manager in its own world: a state, its evidence, nodes that send heartbeats, and
 /// groups that are observed. Every decision is repeated from its stored evidence, and the

@@ -1,5 +1,6 @@
-import MusterCore
+import MusterAllocator
 import MusterModel
+import MusterState
 import MusterViews
 import Testing
 

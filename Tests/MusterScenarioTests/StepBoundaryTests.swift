@@ -1,5 +1,4 @@
 import Foundation
-import MusterCore
 import MusterModel
 import Testing
 

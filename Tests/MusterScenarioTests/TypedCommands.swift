@@ -1,6 +1,5 @@
 import Foundation
 import MusterCommandLine
-internal import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel

@@ -1,7 +1,7 @@
-import MusterCore
 import MusterFleet
 import MusterModel
 import MusterSimulation
+import MusterState
 import MusterWire
 import Testing
 

@@ -1,5 +1,4 @@
 import Foundation
-import MusterCore
 import MusterFleet
 import MusterLog
 import MusterManager

@@ -3,6 +3,7 @@ import MusterFleet
 import MusterLog
 import MusterModel
 import MusterSimulation
+import MusterState
 import MusterWire
 
 /// One fault in a run, at a counted place.

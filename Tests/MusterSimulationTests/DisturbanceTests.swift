@@ -3,6 +3,7 @@ import MusterCore
 import MusterFleet
 import MusterModel
 import MusterSimulation
+import MusterState
 import MusterWire
 import Testing
 

@@ -2,6 +2,7 @@ import MusterCore
 import MusterFleet
 import MusterLog
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterWire
 

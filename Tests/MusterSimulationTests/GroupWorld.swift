@@ -1,4 +1,3 @@
-import MusterCore
 import MusterFleet
 import MusterModel
 import MusterSimulation

@@ -2,6 +2,7 @@ import MusterCore
 import MusterLog
 import MusterModel
 import MusterSimulation
+import MusterState
 import MusterTesting
 import MusterWire
 import Testing

@@ -1,5 +1,4 @@
 import MusterAgent
-import MusterCore
 import MusterFleet
 import MusterModel
 import Synchronization

@@ -1,4 +1,3 @@
-import MusterCore
 import MusterModel
 import MusterWire
 import Testing

@@ -1,6 +1,6 @@
-import MusterCore
 import MusterJournal
 import MusterModel
+import MusterState
 import MusterWire
 import Testing
 

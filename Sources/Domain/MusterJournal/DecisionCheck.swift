@@ -1,6 +1,7 @@
 internal import MusterCore
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 /// Decides a recorded input again, with the state that the record extends and the evidence that it

@@ -1,4 +1,3 @@
-internal import MusterCore
 package import MusterLog
 package import MusterModel
 internal import MusterWire

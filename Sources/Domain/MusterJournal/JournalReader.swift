@@ -1,7 +1,7 @@
 internal import Glibc
-internal import MusterCore
 package import MusterLog
 package import MusterModel
+internal import MusterState
 package import MusterWire
 
 /// Folds the journal. Managers, queries, audits and tests all use this reader.

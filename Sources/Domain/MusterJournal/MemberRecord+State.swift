@@ -1,5 +1,5 @@
-internal import MusterCore
 package import MusterModel
+internal import MusterState
 package import MusterWire
 
 extension MemberRecord {

@@ -1,6 +1,7 @@
 internal import MusterCore
 package import MusterLog
 internal import MusterModel
+internal import MusterState
 package import MusterWire
 
 // Each snapshot contains one cluster as of a journal offset. The journal is read from the lowest of

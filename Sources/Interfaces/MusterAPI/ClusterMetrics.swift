@@ -2,6 +2,7 @@ package import MusterCommandLine
 internal import MusterCore
 package import MusterHTTP
 package import MusterModel
+internal import MusterState
 import MusterViews
 
 /// The metrics of the clusters. The number of series is bounded: clusters beyond the limit share

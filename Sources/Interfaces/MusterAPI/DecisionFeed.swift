@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 import MusterHTTP
 import MusterJournal
 import MusterLog

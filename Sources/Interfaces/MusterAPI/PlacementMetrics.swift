@@ -1,6 +1,8 @@
+internal import MusterAllocator
 import MusterCore
 package import MusterHTTP
 package import MusterModel
+import MusterState
 import MusterViews
 
 /// The numbers of `muster placement`, for the clusters that place replicas. No series is about

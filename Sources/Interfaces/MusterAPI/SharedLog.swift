@@ -1,11 +1,11 @@
 package import MusterCommandLine
-import MusterCore
 package import MusterJournal
 package import MusterLog
 package import MusterLogChoice
 package import MusterModel
 import MusterReading
 package import MusterRuntime
+import MusterState
 import MusterWire
 import Synchronization
 

@@ -1,7 +1,7 @@
-internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterVerdicts
 internal import MusterWire
 
 extension Cluster {

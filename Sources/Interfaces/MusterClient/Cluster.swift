@@ -1,9 +1,9 @@
-internal import MusterCore
 internal import MusterJournal
 package import MusterLog
 internal import MusterLogChoice
 package import MusterModel
 package import MusterRuntime
+internal import MusterState
 internal import MusterWire
 
 /// A cluster on a log, for services and tools.

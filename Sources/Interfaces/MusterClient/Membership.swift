@@ -1,7 +1,7 @@
-internal import MusterCore
 internal import MusterJournal
 internal import MusterModel
 internal import MusterRuntime
+internal import MusterState
 internal import MusterWire
 
 /// The membership of a cluster.

@@ -4,6 +4,7 @@ import MusterJournal
 package import MusterLog
 package import MusterModel
 package import MusterRuntime
+import MusterState
 import MusterViews
 
 /// Distinguishes the name of a new cluster from a typing error in an existing name.

@@ -1,4 +1,3 @@
-import MusterCore
 package import MusterLog
 package import MusterModel
 package import MusterViews

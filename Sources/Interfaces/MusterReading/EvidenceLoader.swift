@@ -1,8 +1,8 @@
-import MusterCore
 import MusterJournal
 package import MusterLog
 import MusterManager
 package import MusterModel
+import MusterState
 import MusterWire
 
 /// Reads the evidence that a manager would have: the recent heartbeats and observations of

@@ -1,7 +1,7 @@
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterState
 import MusterViews
 import MusterWire
 

@@ -1,5 +1,6 @@
 import MusterCore
 package import MusterModel
+import MusterState
 package import MusterWire
 
 /// The recent heartbeats and facts of one cluster, in the order of their times.

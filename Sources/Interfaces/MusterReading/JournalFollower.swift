@@ -1,4 +1,3 @@
-import MusterCore
 package import MusterJournal
 package import MusterLog
 package import MusterModel

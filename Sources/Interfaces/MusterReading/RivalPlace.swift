@@ -1,4 +1,3 @@
-import MusterCore
 internal import MusterJournal
 import MusterLog
 import MusterModel

@@ -2,6 +2,7 @@ internal import MusterCore
 package import MusterJournal
 internal import MusterLog
 package import MusterModel
+internal import MusterState
 package import MusterWire
 
 /// Replays recorded inputs under the recorded policy and under another one, and reports where the

@@ -1,4 +1,3 @@
-internal import MusterCore
 package import MusterModel
 
 /// An automatic decision that a back-test compares.

@@ -1,6 +1,6 @@
-internal import MusterCore
 internal import MusterJournal
 package import MusterModel
+internal import MusterState
 internal import MusterWire
 
 /// Reconstructs inputs from the journal, which is kept forever. Topics keep heartbeats for an hour

@@ -3,6 +3,7 @@ internal import MusterJournal
 internal import MusterLog
 internal import MusterManager
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 /// A manager in a recorded world: the real `ManagerLoop`, which receives records at their append

@@ -1,4 +1,3 @@
-internal import MusterCore
 package import MusterJournal
 package import MusterLog
 package import MusterModel

@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 import MusterFleet
 import MusterJournal
 import MusterLog

@@ -1,8 +1,8 @@
-import MusterCore
 import MusterFleet
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterVerdicts
 
 /// The story of `muster demo ENGINE`. It starts and stops real servers and sends requests like an
 /// operator. The results are read from the journal.

@@ -1,10 +1,11 @@
 import Glibc
 import MusterAgent
 import MusterCommandLine
-import MusterCore
 import MusterEtcd
 import MusterFleet
 import MusterModel
+import MusterState
+import MusterVerdicts
 
 /// The parts in which machines are added.
 extension EtcdStory {

@@ -1,7 +1,7 @@
 import MusterAgent
-import MusterCore
 import MusterFleet
 import MusterModel
+import MusterState
 
 /// The parts in which machines are lost or removed.
 extension EtcdStory {

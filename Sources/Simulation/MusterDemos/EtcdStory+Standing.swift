@@ -1,9 +1,9 @@
 import Glibc
 import MusterAgent
-import MusterCore
 import MusterEtcd
 import MusterFleet
 import MusterModel
+import MusterState
 
 /// The parts in which Muster must not change the membership.
 extension EtcdStory {

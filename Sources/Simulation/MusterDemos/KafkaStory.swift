@@ -1,7 +1,7 @@
-import MusterCore
 import MusterFleet
 import MusterLog
 import MusterModel
+import MusterState
 import MusterViews
 
 /// The story of `muster demo kafka`.

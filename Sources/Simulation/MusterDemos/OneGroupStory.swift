@@ -1,6 +1,7 @@
-import MusterCore
 import MusterFleet
 import MusterModel
+import MusterState
+import MusterVerdicts
 
 /// The story of an engine with one Raft group.
 protocol OneGroupStory: DemoStory {

@@ -1,7 +1,8 @@
 import Glibc
-import MusterCore
 import MusterFleet
 import MusterModel
+import MusterState
+import MusterVerdicts
 
 /// The parts in which replicas are added, lost and moved.
 extension RabbitStory {

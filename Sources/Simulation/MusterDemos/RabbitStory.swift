@@ -2,6 +2,8 @@ import MusterCore
 import MusterFleet
 import MusterLog
 import MusterModel
+import MusterState
+import MusterVerdicts
 import MusterViews
 
 /// The story of `muster demo rabbitmq`.

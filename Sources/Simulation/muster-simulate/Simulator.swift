@@ -1,6 +1,5 @@
 import Glibc
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterRuntime
 import MusterSimulateCommand

@@ -161,6 +161,8 @@ class Room:
         run(f"""mount -t tmpfs room {folder}
             {shlex.quote(str(packaging / 'install'))} {shlex.quote(str(muster))} {self.image}
             install -D -m 755 {shlex.quote(str(ROOT / 'Tests/Python/trial/systemctl'))} {self.image}/usr/bin/systemctl""")
+        # Five agents run their hooks all the time. Compiled modules save a third of that processor time.
+        run(f"/usr/bin/python3 -m compileall -q --invalidation-mode checked-hash {self.image}/usr/share/muster")
 
     def add(self, name: str) -> Machine:
         self.machines.append(Machine(self, name, len(self.machines) + 1))

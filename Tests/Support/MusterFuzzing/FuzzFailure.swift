@@ -1,4 +1,3 @@
-import MusterCore
 import MusterModel
 
 /// The description of a promise that an input breaks.

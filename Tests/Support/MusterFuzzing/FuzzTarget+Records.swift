@@ -1,6 +1,6 @@
-import MusterCore
 import MusterLog
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterWire
 

@@ -11,7 +11,6 @@
 
 import Dispatch
 import Glibc
-import MusterCore
 import MusterLog
 import MusterModel
 import MusterSQLite

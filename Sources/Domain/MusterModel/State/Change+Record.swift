@@ -37,7 +37,7 @@ extension Change.Kind {
     }
 
     /// Whether a removal supersedes it (rule 6.1).
-    package var isSuperseded: Bool {
+    package var givesWayToRemoval: Bool {
         switch self {
         case .join, .promote, .demote: true
         case .remove, .leave, .transfer, .replace: false

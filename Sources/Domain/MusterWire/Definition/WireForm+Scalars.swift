@@ -1,6 +1,6 @@
 package import MusterModel
 
-// The names, numbers, times, ids and hashes of MusterCore.
+// The names, numbers, times, ids and hashes of MusterModel.
 
 extension WireForm where Self: Name {
     package static var zero: Self { Self(unchecked: "", prefix: 0) }

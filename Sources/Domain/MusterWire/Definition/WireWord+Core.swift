@@ -1,6 +1,6 @@
 package import MusterModel
 
-// The enumerations of MusterCore.
+// The enumerations of MusterModel.
 
 extension Role: WireWord {
     package static let words = JSONWords<Self>()

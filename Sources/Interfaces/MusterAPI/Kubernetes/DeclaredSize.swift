@@ -1,7 +1,7 @@
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterRuntime
+import MusterState
 
 /// Makes the members of a cluster the pods that a StatefulSet declares. It only sends requests, one at a
 /// time, so every step has the usual proofs. The gate keeps a surplus pod until its member is removed.

@@ -1,5 +1,5 @@
-import MusterCore
 package import MusterModel
+internal import MusterState
 
 /// Keeps `minAvailable` of the pods' PodDisruptionBudget so high that a majority stays, also while Muster is away.
 ///

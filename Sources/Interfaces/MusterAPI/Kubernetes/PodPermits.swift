@@ -2,6 +2,7 @@ import MusterCommandLine
 import MusterCore
 import MusterModel
 import MusterRuntime
+import MusterState
 
 /// The permits that the gate holds for pods. Each belongs to one pod, whose uid is in its reason.
 ///

@@ -1,5 +1,6 @@
 import MusterCore
 package import MusterModel
+import MusterState
 
 /// May a pod stop, judged by the readiness probes of the others?
 ///

@@ -1,5 +1,4 @@
 internal import MusterCommandLine
-internal import MusterCore
 package import MusterModel
 
 extension Refusal: ResultObject {

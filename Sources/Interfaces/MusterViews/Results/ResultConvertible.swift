@@ -1,5 +1,4 @@
 package import MusterCommandLine
-internal import MusterCore
 package import MusterJournal
 package import MusterLog
 package import MusterModel

@@ -1,4 +1,3 @@
-internal import MusterCore
 internal import MusterModel
 
 /// Says which message Muster waits for, and from whom. docs/guides/protocol.md has the same in a table.

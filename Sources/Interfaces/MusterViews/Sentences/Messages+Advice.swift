@@ -1,6 +1,7 @@
 internal import MusterCommandLine
 package import MusterCore
 package import MusterModel
+internal import MusterState
 
 extension Messages {
     /// Returns a refusal, with an explanation of its numbers or what to do, if it needs one.
@@ -111,9 +112,10 @@ extension Messages {
     private static func targetSize(_ refusal: Refusal, _ state: ClusterState) -> String? {
         guard refusal.code == .floor, !state.isPlaced, let group = refusal.group,
             let target = state.groups[group]?.desired, let wanted = state.policy?.votersMin,
-            state.floor(of: group) > Int(wanted)
+            state.minimumVoters(of: group) > Int(wanted)
         else { return nil }
-        return "\(group.text) has a target size of \(target) voters, so \(state.floor(of: group)) "
+        return
+            "\(group.text) has a target size of \(target) voters, so \(state.minimumVoters(of: group)) "
             + "must remain"
     }
 

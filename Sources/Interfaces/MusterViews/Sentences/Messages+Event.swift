@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterState
 internal import MusterWire
 
 extension Messages {

@@ -1,4 +1,3 @@
-internal import MusterCore
 package import MusterModel
 
 // The evidence behind decisions: the times of heartbeats, and the progress that leaders observed.

@@ -1,5 +1,6 @@
-internal import MusterCore
+internal import MusterAllocator
 internal import MusterModel
+internal import MusterState
 
 extension Messages {
     /// Why a node gets no replicas now, as a sentence; nil if it can get some, or was removed.

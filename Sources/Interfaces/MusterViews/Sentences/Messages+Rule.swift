@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterState
 
 // The rule behind each event, in one sentence with the values of the policy at that time.
 

@@ -1,7 +1,7 @@
 internal import MusterCommandLine
-package import MusterCore
 package import MusterModel
 internal import MusterRuntime
+package import MusterState
 package import MusterWire
 
 /// Texts for the values of `MusterCore`. The names in them are not escaped, so a text must be

@@ -1,5 +1,5 @@
-internal import MusterCore
 package import MusterModel
+internal import MusterState
 
 /// The sentences about the permits of one node.
 package struct PermitWords {

@@ -1,6 +1,9 @@
+internal import MusterAllocator
 internal import MusterCommandLine
-package import MusterCore
+internal import MusterCore
 package import MusterModel
+internal import MusterState
+package import MusterVerdicts
 
 /// Words what matters wait for.
 package struct WaitWords {
@@ -86,7 +89,7 @@ package struct WaitWords {
         let members = state.groups[group]?.voters ?? []
         let full = hosts.compactMap { node, host in
             host.takes
-                ? host.lackOfRoom(on: node, for: group, state).map {
+                ? host.refusalIfDiskIsTooFull(on: node, for: group, state).map {
                     (node: node, sentence: $0.sentence)
                 } : nil
         }

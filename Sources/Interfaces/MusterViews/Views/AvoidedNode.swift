@@ -1,6 +1,7 @@
+internal import MusterAllocator
 internal import MusterCommandLine
-internal import MusterCore
 package import MusterModel
+internal import MusterState
 
 /// A node that gets no replicas or no leaderships at present, because it has failed with them.
 package struct AvoidedNode: ResultObject {
@@ -25,7 +26,7 @@ package struct AvoidedNode: ResultObject {
         }
     }
 
-    private init?(_ node: NodeID, _ kind: Kind, _ distrust: Distrust?, _ trust: Placement.Trust) {
+    private init?(_ node: NodeID, _ kind: Kind, _ distrust: Distrust?, _ trust: Trust) {
         guard let distrust, !trust.allowsAttempt else { return nil }
         (self.node, self.kind, self.distrust, isOnTrial) = (node, kind, distrust, trust == .onTrial)
     }

@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterState
 package import MusterWire
 
 /// What led to a decision.

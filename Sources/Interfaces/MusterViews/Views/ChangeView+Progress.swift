@@ -1,7 +1,8 @@
 package import MusterCommandLine
-package import MusterCore
+internal import MusterCore
 package import MusterModel
 internal import MusterRuntime
+package import MusterState
 
 extension ChangeView {
     /// The progress, as lines that are updated while a command waits for it.
@@ -83,6 +84,6 @@ extension ClusterState {
 
     /// The change of a node in progress: its own, or the one in which it replaces another node.
     package func change(of node: NodeID) -> ChangeView? {
-        progress(of: owner(of: node).map { .change($0) })
+        progress(of: changeOwner(involving: node).map { .change($0) })
     }
 }

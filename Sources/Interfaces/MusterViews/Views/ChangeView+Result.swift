@@ -1,6 +1,8 @@
 internal import MusterCommandLine
-package import MusterCore
+internal import MusterCore
 package import MusterModel
+package import MusterState
+internal import MusterVerdicts
 
 extension ChangeView: ResultObject {
     /// Why it does not continue, and when it is tried again.

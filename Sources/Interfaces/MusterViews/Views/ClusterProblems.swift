@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterState
 
 /// Everything that is wrong with a cluster, as far as its state and evidence show it. The health in
 /// `status`, the metrics and the alerts follow from it.

@@ -2,6 +2,8 @@ internal import MusterCommandLine
 package import MusterCore
 internal import MusterJournal
 package import MusterModel
+package import MusterState
+internal import MusterVerdicts
 
 /// A cluster at one point in time, with the evidence for its health.
 package struct ClusterSnapshot {

@@ -1,6 +1,7 @@
 package import MusterCommandLine
 internal import MusterCore
 package import MusterModel
+internal import MusterState
 
 /// A cluster in the results of `clusters` and `status`.
 package struct ClusterView: ResultObject {
@@ -144,7 +145,7 @@ package struct ClusterHealth: ResultObject {
         return ResultForm(
             members + [
                 .init("frozen", "the reason why no node is removed at the moment", .wide) {
-                    $0.state.guarded.map(Messages.sentence)
+                    $0.state.refusalIfRemovalsAreSuspended.map(Messages.sentence)
                 },
                 .init("degraded", "the groups with too few voters", .wide) { $0.degraded },
                 .init("stalled", "the nodes with a stalled change", .wide) {
@@ -165,7 +166,7 @@ package struct ClusterHealth: ResultObject {
     package var word: Word {
         if problems.contains(where: \.isLoss) { return .lost }
         if isUnknown { return .unknown }
-        if state.guarded != nil { return .frozen }
+        if state.refusalIfRemovalsAreSuspended != nil { return .frozen }
         if problems.contains(where: { $0.weight == .trouble }) { return .troubled }
         return degraded.isEmpty ? .well : .degraded
     }

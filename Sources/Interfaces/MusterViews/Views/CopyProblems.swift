@@ -1,4 +1,3 @@
-internal import MusterCore
 internal import MusterModel
 
 /// What `muster status` says about the copies of the protected groups that hold the data of users.

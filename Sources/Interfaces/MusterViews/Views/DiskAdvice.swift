@@ -1,6 +1,6 @@
 internal import MusterCommandLine
-internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// Whether a person may empty the disk of a node. That cannot be undone, so no source may speak against it.
 struct DiskAdvice {

@@ -1,5 +1,5 @@
-internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// Reports that do not count, and what wrong reports have left (rules 2.10 and 2.11).
 struct DissentProblems {

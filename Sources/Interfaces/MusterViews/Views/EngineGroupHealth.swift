@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// How a group is that the engine needs for itself, such as RabbitMQ's metadata store.
 ///

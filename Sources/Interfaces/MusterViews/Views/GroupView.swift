@@ -1,6 +1,7 @@
 internal import MusterCommandLine
-package import MusterCore
+internal import MusterCore
 package import MusterModel
+package import MusterState
 
 /// A group in the results of `groups` and `at`.
 package struct GroupView: ResultObject {
@@ -41,7 +42,7 @@ package struct GroupView: ResultObject {
             $0.state.isPlaced ? $0.state.replicas(of: $0.id) : Int($0.group.desired)
         },
         .init("floor", "the number of voters that must remain", .wide, title: "minimum") {
-            $0.state.floor(of: $0.id)
+            $0.state.minimumVoters(of: $0.id)
         },
         .init(
             "healthy", "the voters with a recent heartbeat, contact to the leader and all entries",

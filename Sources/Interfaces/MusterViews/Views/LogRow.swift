@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 package import MusterJournal
 package import MusterModel
 import MusterRuntime

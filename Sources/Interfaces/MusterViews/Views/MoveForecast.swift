@@ -1,6 +1,7 @@
 internal import MusterCommandLine
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// The moves that follow a request, if each of them succeeds and nothing else happens.
 ///
@@ -153,7 +154,7 @@ extension ClusterState {
             (change, node) = (voters.contains(old) ? removal : .removeLearner, old)
         }
         return prove(
-            change, of: node, in: group, mover: move.change.node, evidence: evidence, at: at,
+            change, of: node, in: group, askedBy: move.change.node, evidence: evidence, at: at,
             overrides: move.change.overrides)
     }
 }

@@ -1,7 +1,9 @@
 package import MusterCommandLine
-package import MusterCore
+internal import MusterCore
 internal import MusterJournal
 package import MusterModel
+package import MusterState
+internal import MusterVerdicts
 package import MusterWire
 
 /// A node in the results of `nodes`, `node` and `at`.

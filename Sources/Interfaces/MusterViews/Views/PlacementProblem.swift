@@ -1,5 +1,4 @@
 internal import MusterCommandLine
-internal import MusterCore
 package import MusterModel
 
 /// Why a group does not have the replicas that it should have, and no move changes that.

@@ -1,6 +1,9 @@
+internal import MusterAllocator
 internal import MusterCommandLine
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
+internal import MusterVerdicts
 
 // Why groups and the cluster are not as they should be.
 
@@ -148,5 +151,7 @@ extension PlacementSurvey {
         return isSuspended ? sentence(wait) : "balance waits: \(sentence(wait))"
     }
 
-    private var isSuspended: Bool { state.guarded != nil || state.isPaused(at: now) }
+    private var isSuspended: Bool {
+        state.refusalIfRemovalsAreSuspended != nil || state.isPaused(at: now)
+    }
 }

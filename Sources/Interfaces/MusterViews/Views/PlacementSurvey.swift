@@ -1,6 +1,9 @@
+package import MusterAllocator
 internal import MusterCommandLine
-package import MusterCore
+internal import MusterCore
 package import MusterModel
+internal import MusterState
+internal import MusterVerdicts
 
 /// Where the replicas of a cluster are, and why some are not where they should be. `muster
 /// placement` and the metrics both show it.

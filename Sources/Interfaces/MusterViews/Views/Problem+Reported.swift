@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 extension Problem {
     /// What agents report, each problem once with all its nodes, the most important first.

@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 extension Problem {
     /// The servers that lead a separate group (rule 2.8), with their repair.

@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterVerdicts
 
 /// A problem or a notice for an operator.
 package struct Problem {

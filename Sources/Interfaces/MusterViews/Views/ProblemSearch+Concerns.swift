@@ -1,5 +1,7 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
+internal import MusterVerdicts
 
 extension ProblemSearch {
     /// Reports what does not end without a person, each cause once.
@@ -57,8 +59,8 @@ extension ProblemSearch {
         case .change(let node):
             return state.changes[node]?.isStalled == true || state.nodes[node]?.conflict != nil
                 || verdicts.obstacle(toRemovalOf: node) != nil
-                || state.changes[node] == nil && state.wrongData(of: node) != nil
-                || state.missingCopies(of: node) != nil
+                || state.changes[node] == nil && state.refusalIfWrongData(of: node) != nil
+                || state.refusalIfLastCopiesAreMissing(on: node) != nil
         case .liveness, .proposals, .seat, .dispute, .move, .replicas, .placement, .drain, .hold,
             .request:
             return false

@@ -1,6 +1,7 @@
 internal import MusterCommandLine
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 // Nodes that have started with another disk than their member has.
 

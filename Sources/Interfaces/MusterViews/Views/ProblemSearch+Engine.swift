@@ -16,7 +16,7 @@ extension ProblemSearch {
         }
         found += CopyProblems(state).all
         for (node, known) in state.nodes {
-            if let missing = state.missingCopies(of: node) {
+            if let missing = state.refusalIfLastCopiesAreMissing(on: node) {
                 let help = Messages.help(advice(on: .lastCopies(node)), in: cluster)
                 let caution =
                     known.blank

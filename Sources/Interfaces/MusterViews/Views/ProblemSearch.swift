@@ -1,8 +1,11 @@
+internal import MusterAllocator
 internal import MusterCommandLine
 internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
+internal import MusterVerdicts
 internal import MusterWire
 
 /// Finds the problems of a cluster. Each is computed from the present state, the evidence and the verdicts.
@@ -60,7 +63,7 @@ struct ProblemSearch {
             let since = Messages.moment(freeze.since)
             add("removals are frozen since \(since): \(Messages.sentence(frozen))")
         }
-        if let blind = state.blind, let guarded = state.guarded {
+        if let blind = state.blind, let guarded = state.refusalIfRemovalsAreSuspended {
             let since = Messages.moment(blind.since)
             add("removals are blocked since \(since): \(Messages.sentence(guarded))")
         }
@@ -108,7 +111,7 @@ struct ProblemSearch {
                     + "and restart the right one")
             ask(for: [.startAgent(id)])
         }
-        let wrongData = state.wrongData(of: id)
+        let wrongData = state.refusalIfWrongData(of: id)
         if let foreign = wrongData, foreign.code == .foreign { report(foreign, of: id) }
         if let changed = wrongData, changed.code == .storeChanged {
             add(

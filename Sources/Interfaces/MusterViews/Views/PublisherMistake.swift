@@ -1,5 +1,4 @@
 internal import MusterCommandLine
-internal import MusterCore
 package import MusterModel
 
 /// Something that the messages of a node get wrong or leave out, and what follows from it.

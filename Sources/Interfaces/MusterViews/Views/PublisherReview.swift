@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// Compares what a node has published with what docs/guides/protocol.md asks for.
 struct PublisherReview {

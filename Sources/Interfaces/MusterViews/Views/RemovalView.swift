@@ -1,6 +1,7 @@
 internal import MusterCommandLine
 internal import MusterCore
 package import MusterModel
+internal import MusterState
 
 /// A pending removal, or one in progress.
 package struct RemovalView: ResultObject {
@@ -73,7 +74,7 @@ extension RemovalView {
         if let removal = known.removal {
             self.init(state, node, removal, now)
             unreached = Self.unreached(node, snapshot)
-        } else if known.leaving, state.isMember(node), state.holder(of: node) == nil {
+        } else if known.leaving, state.isMember(node), state.changeOwner(occupying: node) == nil {
             self.init(
                 cluster: state.id, node: node, cause: .leave,
                 phase: known.refused == nil ? .due : .held, store: known.identity.store,
@@ -98,9 +99,9 @@ extension RemovalView {
             $0.node == node && ($0.rule == .removal || $0.rule == .replacement)
         }
         // A reason that blocks all removals is more important than one that blocks only this one.
-        let blocked = state.guarded ?? removal.blocked ?? proposal?.withheld
+        let blocked = state.refusalIfRemovalsAreSuspended ?? removal.blocked ?? proposal?.withheld
         let phase: Phase =
-            if state.guarded != nil {
+            if state.refusalIfRemovalsAreSuspended != nil {
                 .frozen
             } else if let blocked {
                 blocked.code == .stillInContact ? .agentLost : .held
@@ -180,7 +181,7 @@ package enum AnnouncedStop {
     package static func policy(for node: NodeID, _ state: ClusterState) -> Policy? {
         guard let policy = state.policy, policy.removal == .act, let known = state.nodes[node],
             known.stopAnnounced, known.removal == nil, !known.staysByRequest, state.isMember(node),
-            state.holder(of: node) == nil
+            state.changeOwner(occupying: node) == nil
         else { return nil }
         return policy
     }

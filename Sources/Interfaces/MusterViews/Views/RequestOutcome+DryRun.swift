@@ -1,6 +1,7 @@
 internal import MusterCore
 internal import MusterJournal
 package import MusterModel
+internal import MusterState
 
 extension RequestOutcome {
     /// What a manager would answer now.

@@ -2,6 +2,7 @@ package import MusterCommandLine
 internal import MusterCore
 internal import MusterLog
 package import MusterModel
+internal import MusterState
 
 // The result of a request for people and programs.
 

@@ -3,6 +3,7 @@ internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 package import MusterModel
+internal import MusterState
 
 /// The result of a request, or of its dry run.
 package struct RequestOutcome: ResultObject {

@@ -1,7 +1,10 @@
+internal import MusterAllocator
 internal import MusterCommandLine
 internal import MusterCore
 package import MusterJournal
 package import MusterModel
+internal import MusterState
+internal import MusterVerdicts
 
 /// A member of a group with the reason why it is there, or a wanted seat with what it waits for.
 package struct SeatView: ResultObject {

@@ -1,5 +1,5 @@
-internal import MusterCore
 package import MusterModel
+internal import MusterState
 internal import MusterWire
 
 /// A difference between two states of a cluster, for `diff` and `watch`.

@@ -6,6 +6,7 @@ import MusterLog
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 

@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterReading
 import MusterViews

@@ -1,12 +1,12 @@
 import MusterBacktest
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 

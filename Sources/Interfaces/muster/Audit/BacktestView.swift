@@ -1,8 +1,8 @@
 import MusterBacktest
 import MusterCommandLine
-import MusterCore
 import MusterManager
 import MusterModel
+import MusterVerdicts
 import MusterViews
 
 struct BacktestView: ResultObject {

@@ -1,12 +1,12 @@
 import MusterBackup
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterLogChoice
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 

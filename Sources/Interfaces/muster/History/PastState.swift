@@ -1,9 +1,9 @@
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterViews
 
 enum AtCommand {
@@ -54,7 +54,7 @@ private struct PastCluster: ResultObject {
             $0.state.mode
         },
         .init("frozen", "the reason why no node was removed at that time") {
-            $0.state.guarded.map(Messages.sentence)
+            $0.state.refusalIfRemovalsAreSuspended.map(Messages.sentence)
         },
         .init("pausedUntil", "the end of the pause of automation") { $0.state.pause?.until },
         .init("hash", "the hash of the decision's record", .wide) { $0.state.head.hash },

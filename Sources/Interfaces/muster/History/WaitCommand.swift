@@ -6,6 +6,8 @@ import MusterLogChoice
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
+import MusterVerdicts
 import MusterViews
 
 enum WaitCommand {
@@ -284,7 +286,9 @@ struct WaitCondition {
         case "configured":
             return (state.policy != nil, [state.policy == nil ? "standalone" : "configured"])
         case "thawed":
-            guard let refusal = state.guarded else { return (true, ["thawed"]) }
+            guard let refusal = state.refusalIfRemovalsAreSuspended else {
+                return (true, ["thawed"])
+            }
             return (false, [refusal.code.rawValue, refusal.sentence])
         default:
             let removals = state.nodes.values.count { $0.removal != nil }

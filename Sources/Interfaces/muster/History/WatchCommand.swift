@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterLogChoice

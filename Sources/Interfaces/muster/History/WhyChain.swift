@@ -1,8 +1,9 @@
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterModel
 import MusterRuntime
+import MusterState
+import MusterVerdicts
 import MusterViews
 import MusterWire
 

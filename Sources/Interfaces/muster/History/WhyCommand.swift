@@ -4,6 +4,7 @@ import MusterJournal
 import MusterLog
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 
@@ -176,7 +177,7 @@ private struct WhyPage: ResultObject {
         }
         return "\(name.text) \(leader ?? "has no known leader"), voters "
             + (voters.isEmpty ? "unknown" : voters + version)
-            + "; its target size is \(size), and at least \(state.floor(of: name)) must remain"
+            + "; its target size is \(size), and at least \(state.minimumVoters(of: name)) must remain"
             + (loss.map { "; it \($0)" } ?? "")
     }
 }

@@ -1,7 +1,6 @@
 import Glibc
 import MusterBackup
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterLogChoice

@@ -1,7 +1,7 @@
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterReading
+import MusterState
 import MusterViews
 import MusterWire
 

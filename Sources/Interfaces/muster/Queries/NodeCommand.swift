@@ -1,8 +1,8 @@
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 

@@ -1,6 +1,8 @@
+import MusterAllocator
 import MusterCommandLine
 import MusterCore
 import MusterModel
+import MusterState
 import MusterViews
 
 enum PlacementCommand {

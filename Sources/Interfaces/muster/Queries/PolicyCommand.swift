@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterRuntime
 import MusterViews

@@ -1,9 +1,9 @@
 import MusterAPI
 internal import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterModel
 import MusterReading
+import MusterState
 import MusterViews
 
 extension Query {

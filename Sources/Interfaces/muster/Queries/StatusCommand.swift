@@ -1,12 +1,13 @@
 import MusterAPI
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
+import MusterVerdicts
 import MusterViews
 
 enum StatusCommand {

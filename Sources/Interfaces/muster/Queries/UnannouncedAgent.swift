@@ -1,9 +1,9 @@
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
 import MusterReading
+import MusterState
 import MusterViews
 import MusterWire
 

@@ -2,6 +2,7 @@ import MusterCommandLine
 import MusterCore
 import MusterModel
 import MusterRuntime
+import MusterVerdicts
 import MusterViews
 
 /// The commands that send a request to the managers.

@@ -1,13 +1,13 @@
 import Glibc
 import MusterAPI
 import MusterCommandLine
-import MusterCore
 import MusterJournal
 import MusterLog
 import MusterLogChoice
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 

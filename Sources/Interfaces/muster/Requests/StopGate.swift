@@ -1,8 +1,8 @@
 import MusterCommandLine
-import MusterCore
 import MusterLogChoice
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterViews
 
 /// Asks for a permit to stop a node.

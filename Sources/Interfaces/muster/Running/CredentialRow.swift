@@ -1,5 +1,4 @@
 import MusterCommandLine
-import MusterCore
 import MusterGateway
 import MusterJournal
 import MusterLogChoice
@@ -7,6 +6,7 @@ import MusterModel
 import MusterReading
 import MusterRemote
 import MusterRuntime
+import MusterState
 import MusterViews
 
 /// A credential as `muster token` shows it.

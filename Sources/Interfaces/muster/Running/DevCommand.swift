@@ -9,6 +9,7 @@ import MusterLogChoice
 import MusterManager
 import MusterModel
 import MusterRuntime
+import MusterState
 import MusterViews
 import Synchronization
 

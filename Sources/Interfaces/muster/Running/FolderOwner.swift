@@ -5,6 +5,7 @@ import MusterJournal
 import MusterLog
 import MusterModel
 import MusterRuntime
+import MusterState
 
 /// Finds out what is wrong when an agent is started with the data directory of another node.
 ///

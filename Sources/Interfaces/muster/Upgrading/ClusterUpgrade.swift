@@ -1,7 +1,8 @@
 import MusterCommandLine
-import MusterCore
 import MusterModel
 import MusterRuntime
+import MusterState
+import MusterVerdicts
 import MusterViews
 import Synchronization
 

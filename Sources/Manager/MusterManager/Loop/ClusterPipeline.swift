@@ -1,4 +1,3 @@
-internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel

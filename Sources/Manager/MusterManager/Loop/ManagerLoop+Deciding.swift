@@ -2,6 +2,7 @@ internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 // Decisions are made on the state that includes the decisions in flight, and are appended without

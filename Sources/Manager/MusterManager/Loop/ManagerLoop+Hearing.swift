@@ -1,7 +1,7 @@
-internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 // Reads heartbeats and reports, which become evidence. They count in any partition.

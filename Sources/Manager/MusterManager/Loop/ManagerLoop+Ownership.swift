@@ -2,6 +2,7 @@ internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 // Which partitions this manager works on. Safety does not depend on this; it only avoids double

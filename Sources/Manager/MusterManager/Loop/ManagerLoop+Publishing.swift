@@ -2,6 +2,7 @@ internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 // The owner of a journal partition publishes commands and views for every accepted record at least

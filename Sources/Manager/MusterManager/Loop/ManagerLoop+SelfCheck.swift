@@ -1,7 +1,7 @@
-internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 
 // Detects that the manager itself may be blind (membership rule 3.7). The nodes of one cluster
 // cannot show this if many clusters lose a few nodes each, or if the manager reads late. The

@@ -2,6 +2,7 @@ internal import MusterCore
 internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterWire
 
 // A decision may be too large for the log. The cluster continues without it, `muster status`

@@ -1,4 +1,3 @@
-internal import MusterCore
 package import MusterJournal
 internal import MusterLog
 package import MusterModel

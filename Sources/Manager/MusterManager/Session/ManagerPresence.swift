@@ -1,4 +1,3 @@
-internal import MusterCore
 internal import MusterLog
 internal import MusterModel
 internal import MusterRuntime

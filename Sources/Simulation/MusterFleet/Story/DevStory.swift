@@ -1,6 +1,6 @@
-internal import MusterCore
 package import MusterLog
 package import MusterModel
+internal import MusterState
 
 /// The demonstration of `muster dev`: three voters form a cluster of two groups, a fourth joins
 /// under load, one dies and is removed when its deadline has passed and a majority allows it, and

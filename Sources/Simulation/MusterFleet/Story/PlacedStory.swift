@@ -1,6 +1,6 @@
-internal import MusterCore
 package import MusterLog
 internal import MusterModel
+internal import MusterState
 
 /// The demonstration of `muster dev --replicas`: groups with replicas on some of the nodes. They grow
 /// from one replica, a new node gets its share, one node dies and another one is emptied.

@@ -1,5 +1,5 @@
-internal import MusterCore
 package import MusterModel
+internal import MusterVerdicts
 
 /// A demonstration: a script that changes a real or simulated system, sends ordinary requests to
 /// the manager, and waits for the expected results.

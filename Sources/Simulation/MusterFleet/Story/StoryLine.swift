@@ -1,5 +1,5 @@
-internal import MusterCore
 package import MusterModel
+internal import MusterState
 internal import MusterWire
 
 /// One line of a story: the time, the subject and the event. Names in the texts are not escaped, so

@@ -1,5 +1,4 @@
 internal import MusterAgent
-internal import MusterCore
 internal import MusterJournal
 package import MusterLog
 package import MusterModel

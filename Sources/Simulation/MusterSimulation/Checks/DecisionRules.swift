@@ -1,5 +1,6 @@
 internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// Checks decisions independently of `decide`, with the state that a decision extends and the
 /// evidence that it contains.

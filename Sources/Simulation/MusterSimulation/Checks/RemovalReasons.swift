@@ -1,6 +1,8 @@
+internal import MusterAllocator
 internal import MusterCore
 internal import MusterLog
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 internal import MusterWire
 

@@ -1,5 +1,6 @@
 internal import MusterCore
 package import MusterModel
+internal import MusterVerdicts
 internal import MusterWire
 
 /// Events in the notation of the test scripts: one line with names and the relevant numbers. By

@@ -1,4 +1,3 @@
-internal import MusterCore
 internal import MusterModel
 internal import MusterWire
 

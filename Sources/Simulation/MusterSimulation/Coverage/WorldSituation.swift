@@ -1,5 +1,5 @@
-internal import MusterCore
 internal import MusterModel
+internal import MusterState
 
 /// The situation of a world when a fault is applied.
 package enum WorldSituation: String, CaseIterable, Sendable {

@@ -1,6 +1,6 @@
-internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 internal import MusterWire
 

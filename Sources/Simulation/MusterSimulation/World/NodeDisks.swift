@@ -2,6 +2,7 @@ internal import MusterAgent
 internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 internal import MusterViews
 internal import MusterWire

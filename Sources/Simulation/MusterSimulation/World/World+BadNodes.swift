@@ -1,7 +1,7 @@
 internal import MusterAgent
-internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 
 // Nodes that are half broken, and the repair of a dead node beside them.

@@ -1,9 +1,9 @@
-internal import MusterCore
 internal import MusterFleet
 internal import MusterJournal
 internal import MusterLog
 internal import MusterManager
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 internal import MusterViews
 internal import MusterWire
@@ -226,7 +226,8 @@ extension World {
         }
         // A group that was falsely reported as deleted is adopted again with its roles, also those that were changing.
         if options.liars != nil, case .group(.deleted) = event {
-            madeByHand.formUnion(before.changes.filter { $0.value.kind.isSuperseded }.map(\.key))
+            madeByHand.formUnion(
+                before.changes.filter { $0.value.kind.givesWayToRemoval }.map(\.key))
         }
         // A voter that a request adds to further groups as a learner keeps its votes.
         if case .change(.started(let join, _)) = event, join.kind == .join, join.role != .voter,

@@ -1,8 +1,8 @@
 internal import MusterAgent
-internal import MusterCore
 internal import MusterFleet
 internal import MusterManager
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 
 // Groups that share a name: a lost disk that is formatted as a cluster of one with the id of the real
@@ -141,7 +141,8 @@ extension World {
             let own = nodes[index].identity
             return nodes[index].isUp && nodes[index].mistakes.apart == nil
                 && state.nodes[own.node]?.identity.store == own.store && state.isMember(own.node)
-                && state.tombstones[own.store] == nil && state.owner(of: own.node) == nil
+                && state.tombstones[own.store] == nil
+                && state.changeOwner(involving: own.node) == nil
         }
         return Array(able.prefix(1 + first % 3))
     }

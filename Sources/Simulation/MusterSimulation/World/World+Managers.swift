@@ -1,11 +1,11 @@
 internal import MusterAgent
-internal import MusterCore
 internal import MusterFleet
 internal import MusterJournal
 internal import MusterLog
 internal import MusterManager
 internal import MusterModel
 internal import MusterTesting
+internal import MusterVerdicts
 internal import MusterWire
 
 /// A manager: the loop while its process runs, and the messages on their way to it.

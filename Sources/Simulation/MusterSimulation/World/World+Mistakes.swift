@@ -1,7 +1,7 @@
 internal import MusterAgent
-internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 
 // Mistakes of people, and outdated knowledge: an agent whose options name another node's server, a
@@ -31,7 +31,9 @@ extension World {
     /// the same names. The agent keeps its identity. Sometimes somebody accepts the new identity.
     mutating func beginApart(_ index: Int) {
         let node = nodes[index].identity.node
-        guard mayLoseData(index), reference.state.owner(of: node) == nil else { return }
+        guard mayLoseData(index), reference.state.changeOwner(involving: node) == nil else {
+            return
+        }
         crashNode(index)
         crashAgent(index)
         foundApart(index)

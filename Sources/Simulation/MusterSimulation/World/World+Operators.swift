@@ -3,6 +3,7 @@ import MusterCore
 internal import MusterFleet
 internal import MusterLog
 internal import MusterModel
+import MusterState
 internal import MusterTesting
 internal import MusterWire
 

@@ -4,6 +4,7 @@ internal import MusterJournal
 internal import MusterLog
 internal import MusterManager
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 internal import MusterWire
 

@@ -1,6 +1,6 @@
-internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
+internal import MusterState
 internal import MusterTesting
 import MusterViews
 
@@ -34,7 +34,7 @@ extension World {
         {
             return
         }
-        if reference.state.owner(of: identity.node) != nil { return }
+        if reference.state.changeOwner(involving: identity.node) != nil { return }
         crashNode(index)
         // The agent may run while the servers are down.
         crashAgent(index)

@@ -1,7 +1,10 @@
+import MusterAllocator
 import MusterCore
 import MusterFleet
 import MusterManager
 import MusterModel
+import MusterState
+import MusterVerdicts
 import MusterViews
 
 // What `muster status` says, compared with the world itself.

@@ -1,5 +1,4 @@
 internal import MusterAgent
-internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
 internal import MusterTesting

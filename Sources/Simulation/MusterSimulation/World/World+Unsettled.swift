@@ -1,6 +1,8 @@
+internal import MusterAllocator
 internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
+internal import MusterState
 
 // What has not reached its final state yet, for failure reports.
 

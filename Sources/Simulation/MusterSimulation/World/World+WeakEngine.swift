@@ -3,6 +3,7 @@ internal import MusterCore
 internal import MusterFleet
 internal import MusterModel
 internal import MusterTesting
+internal import MusterVerdicts
 internal import MusterWire
 
 // Engines that cannot tell everything, or whose servers vote as soon as they run.

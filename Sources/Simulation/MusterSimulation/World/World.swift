@@ -5,6 +5,7 @@ internal import MusterJournal
 package import MusterLog
 internal import MusterManager
 package import MusterModel
+internal import MusterState
 internal import MusterTesting
 internal import MusterViews
 internal import MusterWire

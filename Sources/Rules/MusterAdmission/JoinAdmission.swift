@@ -1,0 +1,98 @@
+package import MusterModel
+internal import MusterState
+package import MusterVerdicts
+
+/// Rules 1.1 to 1.8 and 4.5: may this node join?
+///
+/// These rules hold for automation and for requests alike, and they need no evidence: they look only at what
+/// the node has announced. Whether the group can take a new member *now* is a question for `QuorumProver`.
+///
+/// A new rule for joins belongs here:
+///
+/// | it is about | add it to |
+/// |---|---|
+/// | the node, its disk or its address | `refusalIfNodeIsUnfit` |
+/// | the role that the node wants in a group | `refusalIfRoleHasNoPlace` |
+/// | only what automation may do by itself | `refusalByJoinPolicy` |
+///
+/// For example, n5 announces the same address as the living member n2. The group would get the server of n2 a
+/// second time, so n5 is refused, also if a person asks for it.
+package struct JoinAdmission: RuleComponent {
+    package let situation: Situation
+
+    package init(_ situation: Situation) { self.situation = situation }
+
+    /// Why the node cannot join, even by request; nil if it can.
+    package func refusalIfNodeIsUnfit(_ known: NodeState) -> Refusal? {
+        cluster.refusalIfIdentityIsInvalid(known) ?? cluster.refusalIfEarlierData(known)
+            ?? cluster.refusalIfMemberOnOtherDisk(known.identity)
+            ?? refusalIfMemberHasSameAddress(known) ?? refusalIfMemberHasSameDisk(known)
+    }
+
+    /// The refusal if the node may join only by request.
+    package func refusalByJoinPolicy(_ node: NodeID) -> Refusal? {
+        let isListOnly = situation.isManaged && policy.joinPolicy == .listed
+        return isListOnly && !policy.listed.contains(node) ? .notListed(node) : nil
+    }
+
+    /// Whether the policy lets automation add the node.
+    package func isInvited(_ node: NodeID) -> Bool {
+        situation.isManaged && (policy.joinPolicy == .open || policy.listed.contains(node))
+    }
+
+    /// The refusal if one of these groups cannot have the node in that role.
+    ///
+    /// A readonly node stays a learner, so it may not take the only learner slot of a group: no other node
+    /// could ever join. A replica cannot join an engine without learners, because it would get a vote.
+    package func refusalIfRoleHasNoPlace(
+        _ role: Role, of node: NodeID, in selection: GroupSelection
+    )
+        -> Refusal?
+    {
+        guard role != .voter else { return nil }
+        for (group, state) in groups {
+            if case .list(let names) = selection, !names.contains(group) { continue }
+            guard state.member(node) == nil else { continue }
+            let slots = situation.learnerSlots(of: group, for: node)
+            if role == .replica, let refusal = refusalIfEngineHasOnlyVoters(in: group, for: node) {
+                return refusal
+            }
+            guard role == .readonly, slots <= 1 else { continue }
+            let learners = state.configuration?.members.filter { $0.role == .learner } ?? []
+            return .lastLearnerSlot(in: group, learners.map(\.node), slots)
+        }
+        return nil
+    }
+
+    /// Rule 1.8: the refusal if a new member of the group would get a vote, whatever its role is.
+    package func refusalIfEngineHasOnlyVoters(in group: GroupID, for node: NodeID) -> Refusal? {
+        let capabilities = situation.capabilities(of: group, for: node)
+        guard capabilities.learnersMax == 0 || capabilities.votesOnStart else { return nil }
+        return .unsupported(in: group, node, "an engine without learners has only voters")
+    }
+
+    /// If two nodes announced one disk, the removal of either would count for both.
+    private func refusalIfMemberHasSameDisk(_ known: NodeState) -> Refusal? {
+        let (node, store) = (known.identity.node, known.identity.store)
+        if cluster.isMember(node) { return nil }
+        let other = nodes.first {
+            $0.value.identity.store == store && $0.value.liveness == .up && cluster.isMember($0.key)
+        }
+        return other.map {
+            .unsupported(
+                node, "\($0.key) has the same disk, \(store); give \(node) an empty data directory")
+        }
+    }
+
+    private func refusalIfMemberHasSameAddress(_ known: NodeState) -> Refusal? {
+        let node = known.identity.node
+        if known.address.isEmpty || cluster.isMember(node) { return nil }
+        let other = nodes.first {
+            nodes.shareAddress(node, $0.key) && $0.value.liveness == .up && cluster.isMember($0.key)
+        }
+        return other.map {
+            .unsupported(
+                node, "\($0.key) has the same address, \(known.address); correct the wrong one")
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package import MusterModel
+internal import MusterState
+package import MusterVerdicts
+
+/// Which nodes should have which replicas?
+///
+/// A cluster has one of two strategies. With `EveryNodeInEveryGroup`, the change of a node takes it into all
+/// groups or out of them. With `PlacedReplicas`, each group has a number of replicas, and *moves* bring them to
+/// the right nodes. A join then only admits a node, and a removal waits until the moves have emptied it.
+///
+/// Moves come about in three stages:
+///
+/// 1. `Placement` is a plain value with all nodes and their loads. It chooses the node for one replica.
+/// 2. `Repairs` and `Improvements` ask it for each group that needs something, the weakest group first.
+/// 3. `MoveScheduler` begins these moves, and `CopyTurns` says which of them may copy at the same time.
+///
+/// No global plan exists that could become outdated. Each choice changes one replica, and sees all earlier ones.
+///
+/// It is a class, because it keeps the two values that are expensive in a large cluster.
+package final class Allocator {
+    package let situation: Situation
+    /// Where replicas are and may be.
+    package private(set) lazy var placement = Placement(of: situation.cluster, at: situation.now)
+    /// Which moves may copy.
+    private(set) lazy var turns = CopyTurns(situation)
+
+    package init(_ situation: Situation) { self.situation = situation }
+
+    /// The strategy that the policy of the cluster chooses.
+    package var strategy: any AllocationStrategy {
+        situation.cluster.isPlaced ? PlacedReplicas(self) : EveryNodeInEveryGroup(situation)
+    }
+
+    /// Whether the move of the group may work, because it copies nothing or has its turn to copy.
+    package func hasTurn(_ group: GroupID) -> Bool {
+        !situation.cluster.seats.isCopyWaiting(in: group) || turns.mayBegin(group)
+    }
+}
+
+/// A component whose rules depend on the allocation of replicas.
+package protocol AllocatingComponent: RuleComponent {
+    /// The allocator of the situation.
+    var allocator: Allocator { get }
+}
+
+extension AllocatingComponent {
+    package var situation: Situation { allocator.situation }
+    package var placement: Placement { allocator.placement }
+    package var strategy: any AllocationStrategy { allocator.strategy }
+}

@@ -1,0 +1,59 @@
+internal import MusterChanges
+internal import MusterIntents
+internal import MusterModel
+internal import MusterPlanner
+internal import MusterSafety
+internal import MusterVerdicts
+
+/// Rule 5.5: what follows from an agent's report about a command?
+///
+/// Only the first report of the process that got the command counts. A success is only noted here: the step
+/// ends when its effect is observed.
+struct CommandOutcomes: RuleComponent {
+    let situation: Situation
+
+    init(_ situation: Situation) { self.situation = situation }
+
+    /// What the agent says.
+    enum Outcome {
+        case succeeded
+        case failed(CommandFailure)
+        /// The agent has restarted during the command, or got no answer from its server.
+        case unknown
+
+        /// An unknown outcome counts as a failure where the command is safe to repeat.
+        fileprivate var failure: CommandFailure? {
+            switch self {
+            case .succeeded: nil
+            case .failed(let failure): failure
+            case .unknown: CommandFailure(code: .failed, retryable: true, leaderHint: nil)
+            }
+        }
+    }
+
+    package func events(for report: CommandReport, _ outcome: Outcome) -> [Event] {
+        if let known = nodes[report.executor.node], known.addressCorrection != nil,
+            let events = AddressRepair(situation, known)
+                .events(after: report, hasFailed: outcome.failure != nil)
+        {
+            return events
+        }
+        guard let seat = seats.all.first(where: { $0.step.outstanding?.id == report.command }),
+            let outstanding = seat.step.outstanding, outstanding.succeeded == nil,
+            outstanding.command.executor == report.executor
+        else { return [] }
+        let reported = Event.command(.reported(report.command, seat.node, seat.group))
+        // After the deadline, only a view shows whether the change has had an effect.
+        if case .inDoubt = seat.step.phase { return [reported] }
+        if case .unknown = outcome, outstanding.command.require != nil {
+            return [.command(.inDoubt(report.command, seat.node, seat.group)), reported]
+        }
+        guard let failure = outcome.failure else { return [reported] }
+        let lastCopies = LastCopyGuard(situation, of: seat.node)?
+            .events(after: failure, of: outstanding.command)
+        let attempt = Planner(situation).events(
+            after: failure, of: outstanding, on: seat, SeatTerms(of: seat, in: cluster),
+            said: report.detail)
+        return (lastCopies ?? []) + attempt.all
+    }
+}

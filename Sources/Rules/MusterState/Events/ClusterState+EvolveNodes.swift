@@ -1,0 +1,202 @@
+package import MusterModel
+
+extension ClusterState {
+    package mutating func apply(_ event: NodeEvent) {
+        let now = at
+        if let node = event.subject.node { nodes.update(node) { $0.apply(event, at: now) } }
+        switch event {
+        case .started(let up, let replaced):
+            applyStart(up, replaced: replaced)
+            addAnnounced(to: up.identity.node)
+        case .groupsChanged(let node, _, _): addAnnounced(to: node)
+        case .groupsAdded(let identity, let version, let added):
+            note(added, of: identity, version: version)
+        case .forgotten(let node):
+            drop(Refusal.unknownNode(node)) { $0.node == node }
+            nodes[node] = nil
+            announced[node] = nil
+            forgotten.removeAll { $0 == node }
+            if forgotten.count == Self.forgottenMax { forgotten.removeFirst() }
+            forgotten.append(node)
+        case .joined(let node):
+            endChange(of: node)
+            if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
+        case .removed(let node, let store, let reason): bury(node, store, reason)
+        case .strayAccepted(_, let group): leaveHistory(of: group)
+        case .drained(let node, _, let request):
+            if let request { drains.append(Drain(node: node, request: request)) }
+        case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
+            .seenUp, .refused, .identityConflict, .conflictEnded, .logAccepted, .matchNoted,
+            .syncChanged,
+            .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
+            .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .copiesMissed,
+            .copiesGivenUp:
+            // These change only the state of the node.
+            break
+        }
+    }
+
+    /// The store of the node is removed for good.
+    private mutating func bury(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) {
+        let progress = progress(of: .change(node))
+        let change = progress?.record
+        if let change { takeRole(change) }
+        endChange(of: node)
+        let stopped = progress?.whole?.name == .done || change?.isInPlace ?? false
+        tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
+        nodes.update(node) {
+            $0.removal = nil
+            ($0.isAdmitted, $0.wasInDeletedGroup) = (false, false)
+            $0.drained = nil
+            if change?.kind.isRemoval ?? true { $0.roleIsSet = false }
+        }
+    }
+
+    private mutating func applyStart(_ up: NodeUp, replaced: StoreID?) {
+        let node = up.identity.node
+        if !forgotten.isEmpty { forgotten.removeAll { $0 == node } }
+        guard let old = nodes[node] else {
+            var new = NodeState(up, at: at)
+            new.isAdmitted = isPlaced && isMember(node)
+            nodes[node] = new
+            for group in groups(of: node) { adoptRole(of: node, in: group) }
+            return
+        }
+        var new = NodeState(up, at: at)
+        new.trail = old.trail
+        new.returned = at
+        new.roleIsSet = old.roleIsSet
+        (new.ordinaryHold, new.permits) = (old.ordinaryHold, old.permits)
+        (new.lastPermitEnd, new.plannedStop) = (old.lastPermitEnd, old.plannedStop)
+        (new.isAdmitted, new.wasInDeletedGroup) = (old.isAdmitted, old.wasInDeletedGroup)
+        new.drained = old.drained
+        new.flaps = old.flaps
+        if old.liveness == .suspect && !old.stopAnnounced {
+            new.flaps.add(FlapScore.suspected, at: at)
+        }
+        new.inventory = old.inventory
+        (new.lastCopies, new.addressCorrection) = (old.lastCopies, old.addressCorrection)
+        if replaced != nil {
+            new.inventory?.protected = []
+            // What a person has accepted for one disk does not hold for the next.
+            new.lastCopies?.risks = AcceptedRisks()
+        }
+        if replaced == nil {
+            new.sync = old.sync
+            new.refused = old.refused
+            new.conflict = old.conflict
+            new.conflictStart = old.conflictStart
+            new.regressed = old.regressed
+            (new.notes, new.strays) = (old.notes, old.strays)
+            (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
+            new.problems = old.problems
+            new.space = old.space
+            new.failedCopies = old.failedCopies?.afterStart(at: at)
+            new.failedLeads = old.failedLeads?.afterStart(at: at)
+        }
+        // The role of a member comes from a request or from its group, not from its own settings.
+        let isInside = isMember(node) || changes[node] != nil
+        if old.roleIsSet || isInside { new.role = old.role }
+        if isInside { new.removedFrom = old.removedFrom }
+        nodes[node] = new
+        // A node that started again may run its servers again.
+        tombstones.update(up.identity.store) { $0.stopped = false }
+    }
+
+    package mutating func apply(_ event: GroupEvent) {
+        switch event {
+        case .leaderObserved(let group, let leader, let term):
+            found(group)
+            noteElection(of: leader, in: group, term: term)
+            groups.update(group) { ($0.leader, $0.term) = (leader, term) }
+        case .configurationObserved(let group, let version, let members, let pending):
+            let old = groups[group]?.configuration?.members
+            found(group)
+            groups.update(group) {
+                $0.configuration = GroupState.Configuration(
+                    version: version, members: members, pending: pending)
+                $0.disputed = nil
+            }
+            if old == nil { for member in members { adoptRole(of: member.node, in: group) } }
+            if isPlaced { admit(members) }
+            if old != members { membershipVersion = membershipVersion.next }
+        case .configurationDisputed(let group, let version, _):
+            groups.update(group) { [at] in ($0.disputed, $0.disputedSince) = (version, at) }
+        case .driftDetected where isPlaced: break
+        case .driftDetected(let group, let appeared, let vanished, let changed):
+            for node in appeared + changed { takeOverRole(of: node, in: group) }
+            for node in vanished { buryVanished(node, from: group) }
+        case .deleted(let group):
+            forget(group)
+            // An old report must not create it again.
+            nodes.updateAll { $0.groups.removeAll { $0.group == group } }
+        case .recreated(let group): forget(group)
+        case .incarnationObserved(let group, let incarnation):
+            groups.update(group) { $0.incarnation = incarnation }
+        case .desiredChanged(let group, let count):
+            groups.update(group) { $0.desired = count }
+            membershipVersion = membershipVersion.next
+        case .replicasAsked(let group, let count, let isAtMost):
+            groups.update(group) { ($0.ownReplicas, $0.isAtMost) = (count, isAtMost) }
+        case .sizeObserved(let group, let bytes): groups.update(group) { $0.bytes = bytes }
+        case .majorityPrevailed(let group, _, let overruled):
+            if let overruled { nodes.update(overruled) { $0.overruledIn.append(group) } }
+        case .overrulingEnded(let group, let node):
+            nodes.update(node) { [at] known in
+                known.overruledIn.removeAll { $0 == group }
+                known.overruledUntil = at
+            }
+        case .removalWithdrawn(_, let node): unbury(node)
+        }
+    }
+
+    private mutating func unbury(_ node: NodeID) {
+        guard let store = nodes[node]?.identity.store else { return }
+        tombstones[store] = nil
+        nodes.update(node) { if $0.refused?.code == .tombstoned { $0.refused = nil } }
+    }
+
+    /// Rule 2.6: a learner that existed before Muster stays a learner.
+    private mutating func adoptRole(of node: NodeID, in group: GroupID) {
+        guard !isPlaced, changes[node] == nil, groups[group]?.member(node)?.role == .learner else {
+            return
+        }
+        takeOverRole(of: node, in: group)
+    }
+
+    /// If somebody changes a role by hand, it becomes the desired role.
+    private mutating func takeOverRole(of node: NodeID, in group: GroupID) {
+        guard let member = groups[group]?.member(node) else { return }
+        nodes.update(node) { known in
+            known.removedFrom.removeAll { $0 == group }
+            known.roleIsSet = true
+            switch member.role {
+            case .voter: known.role = .voter
+            case .learner: if known.role == .voter { known.role = .replica }
+            }
+        }
+    }
+
+    /// The node was removed by hand. Automation does not add it to that group again. If it is in no
+    /// group any more, its store counts as removed.
+    private mutating func buryVanished(_ node: NodeID, from group: GroupID) {
+        guard let state = nodes[node] else { return }
+        guard !isMember(node) else {
+            nodes.update(node) { known in
+                if known.removedFrom.contains(group) { return }
+                known.removedFrom.append(group)
+                known.removedFrom.sort()
+            }
+            return
+        }
+        let store = state.identity.store
+        // A renamed member still exists on the same disk.
+        let isRenamed = nodes.contains {
+            $0.key != node && $0.value.identity.store == store && isMember($0.key)
+        }
+        if !isRenamed, tombstones[store] == nil {
+            tombstones[store] = Tombstone(node: node, reason: .external, at: at, stopped: false)
+        }
+        nodes.update(node) { ($0.removal, $0.wasInDeletedGroup) = (nil, false) }
+    }
+}

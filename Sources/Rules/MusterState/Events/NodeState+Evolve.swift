@@ -1,0 +1,102 @@
+package import MusterModel
+
+extension NodeState {
+    /// Applies an event about this node.
+    package mutating func apply(_ event: NodeEvent, at now: Timestamp) {
+        switch event {
+        case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
+        case .problemsChanged(_, let list): problems = list
+        case .spaceObserved(_, let new): space = new
+        case .inventoryChanged(_, let new): inventory = new
+        case .copiesMissed(_, let disks):
+            lastCopies = lastCopies ?? LastCopies()
+            lastCopies?.missing = disks
+        case .copiesGivenUp(_, let waiver):
+            lastCopies = lastCopies ?? LastCopies()
+            lastCopies?.apply(waiver)
+        case .stopAnnounced: stopAnnounced = true
+        case .leaveAnnounced: leaving = true
+        case .suspected: become(.suspect, at: now)
+        case .down:
+            if !stopAnnounced { flaps.add(FlapScore.down, at: now) }
+            become(.down, at: now)
+        case .returned:
+            if liveness != .suspect {
+                returned = now
+            } else if !stopAnnounced {
+                flaps.add(FlapScore.suspected, at: now)
+            }
+            (stopAnnounced, staysByRequest) = (false, false)
+            become(.up, at: now)
+        case .seenUp: seenUp = now
+        case .refused(_, _, let refusal), .joinRefused(_, _, let refusal):
+            refused = refusal
+            if refusal.code == .storeRegressed { regressed = refusal }
+        case .identityConflict(_, let refusal):
+            (conflict, conflictStart) = (refusal, identity.start)
+        case .conflictEnded: (conflict, conflictStart) = (nil, nil)
+        case .logAccepted: (regressed, refused, notes) = (nil, nil, [])
+        case .matchNoted(_, _, let matches): note(matches, at: now)
+        case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released:
+            applyToOldPermit(event, at: now)
+            applyToHolds(event, at: now)
+        case .drained: drained = drained ?? now
+        case .syncChanged(_, let group, let status): sync[group] = status
+        case .strayObserved(_, let stray):
+            strays.removeAll { $0.group == stray.group }
+            strays.insert(stray, at: strays.count { $0.group < stray.group })
+        case .strayEnded(_, let group): strays.removeAll { $0.group == group }
+        case .started, .groupsAdded, .joined, .removed, .forgotten, .strayAccepted:
+            // The cluster applies these.
+            break
+        }
+    }
+
+    private mutating func applyToHolds(_ event: NodeEvent, at now: Timestamp) {
+        switch event {
+        case .held(_, let interval): ordinaryHold = interval
+        case .stopAllowed(_, _, let grant?):
+            permits = permits ?? Permits()
+            permits?.grant(grant)
+        case .wentAway:
+            let isHeld = ordinaryHold != nil
+            permits?.noteStop(at: now, isHeld: isHeld)
+        case .serverSeen(_, let run):
+            // An answer from before this run may still arrive, and must not look like its end.
+            permits?.run = run
+            permits?.watchedSince = now
+        case .permitChanged(_, let permit, _): permits?.replace(permit.id, with: permit)
+        case .released(_, let why, let id?):
+            lastPermitEnd = Permit.End(at: now, why: why)
+            permits?.replace(id, with: nil)
+            if why != .back { permits?.noteDeparture(at: now) }
+            if permits?.all.isEmpty == true { permits = nil }
+        case .released(_, let why, nil):
+            ordinaryHold = nil
+            permits?.noteDeparture(at: now)
+            if why == .request { drained = nil }
+        default: break
+        }
+    }
+
+    /// Applies an event about the pending removal of this node.
+    package mutating func apply(_ event: RemovalEvent, at now: Timestamp) {
+        switch event {
+        case .scheduled(_, let store, let due):
+            removal = PendingRemoval(store: store, since: now, due: due)
+        case .rescheduled(_, let due, let why):
+            if why != .extended { removal?.since = now }
+            removal?.due = due
+            removal?.blocked = nil
+        case .cancelled(_, let why):
+            removal = nil
+            if why == .request { staysByRequest = true }
+        case .blocked(_, let refusal, _): removal?.blocked = refusal
+        }
+    }
+
+    private mutating func become(_ new: Liveness, at moment: Timestamp) {
+        guard liveness != new else { return }
+        (liveness, livenessSince) = (new, moment)
+    }
+}

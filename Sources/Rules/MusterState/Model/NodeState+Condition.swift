@@ -1,0 +1,42 @@
+package import MusterModel
+
+extension NodeState {
+    /// Whether the node has data. A node that was announced as blank may have got some since.
+    package var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
+
+    /// Whether its agent says that its servers do not work. Without data, they may not run yet.
+    package var isInTrouble: Bool { problems.contains { $0.code.isTrouble } && hasData }
+
+    /// What has made its address wrong; nil if its agent reports nothing that a command could correct.
+    package var addressChange: NodeProblem.AddressChange? {
+        problems.lazy.compactMap(\.addressChange).first
+    }
+
+    /// Whether automation has to look at its address.
+    package var needsAddressRepair: Bool {
+        addressCorrection?.outstanding != nil || addressChange == .server
+    }
+
+    /// When the current start of the node was last heard. The start itself and a decision that the node
+    /// has returned count as heartbeats.
+    package func lastHeard(_ evidence: Evidence) -> Timestamp {
+        lastHeard(EvidenceReader(evidence))
+    }
+
+    /// When the current start of the node was last heard, for a decision that stores what it reads.
+    package func lastHeard(_ evidence: EvidenceReader) -> Timestamp {
+        let decided = liveness == .up ? livenessSince : started
+        let sign = max(started, decided)
+        let (store, start) = (identity.store, identity.start)
+        let heard = evidence.look(identity.node) {
+            $0.identity.store == store && $0.identity.start >= start ? $0.heard.appended : sign
+        }
+        return max(sign, heard ?? sign)
+    }
+
+    /// When the node was last heard, or another node last reported it as up.
+    package func lastSignOfLife(_ evidence: EvidenceReader) -> Timestamp {
+        let heard = lastHeard(evidence)
+        return seenUp.map { max(heard, $0) } ?? heard
+    }
+}

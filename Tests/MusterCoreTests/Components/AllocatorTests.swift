@@ -1,0 +1,51 @@
+import MusterAllocator
+import MusterModel
+import MusterVerdicts
+import Testing
+
+@Suite struct AllocatorTests {
+    private let (member, spare) = (VotingGroup.name(2), NodeID(unchecked: "spare"))
+    private var voting = VotingGroup(count: 3, healthy: 0b111, desired: 3)
+
+    init() { voting.outsider = spare }
+
+    private func allocator(replicas: UInt32, _ change: (inout ClusterState) -> Void = { _ in })
+        -> Allocator
+    {
+        Allocator(
+            voting.situation { state in
+                (state.policy?.replicas, state.policy?.placement) = (replicas, .act)
+                change(&state)
+            })
+    }
+
+    @Test func `a removal leaves the groups itself, unless replicas are placed`() {
+        #expect(
+            allocator(replicas: 0).strategy.groupsLeft(byRemovalOf: member) == [VotingGroup.group])
+        #expect(allocator(replicas: 3).strategy.groupsLeft(byRemovalOf: member).isEmpty)
+    }
+
+    @Test func `a placed node cannot go while no other one can take its replica`() {
+        let alone = allocator(replicas: 3).strategy
+        #expect(alone.refusalIfTooFewNodes(without: member, overrides: [])?.code == .floor)
+        let withSpare = allocator(replicas: 3) { $0.nodes.update(spare) { $0.isAdmitted = true } }
+        #expect(withSpare.strategy.refusalIfTooFewNodes(without: member, overrides: []) == nil)
+    }
+
+    @Test func `the replica of a drained node moves to the spare one`() {
+        let allocator = allocator(replicas: 3) { state in
+            state.nodes.update(spare) { $0.isAdmitted = true }
+            state.nodes.update(member) { $0.drained = VotingGroup.now }
+        }
+        var first: Event?
+        MoveScheduler(allocator).judge { _, verdict in
+            first = verdict.events.first
+            return first == nil
+        }
+        guard case .move(.started(_, let move, _))? = first else {
+            Issue.record("no move begins")
+            return
+        }
+        #expect(move.oldNode == member && move.newNode == spare)
+    }
+}

@@ -1,0 +1,33 @@
+import MusterModel
+import MusterSafety
+import Testing
+
+@Suite struct SafetyTests {
+    private func refusal(toRemove voter: Int, healthy: Int) -> Refusal.Code? {
+        let situation = VotingGroup(count: 4, healthy: healthy, desired: 3).situation()
+        let node = VotingGroup.name(voter)
+        return QuorumProver(situation)
+            .prove(.removeVoter, of: node, in: VotingGroup.group, askedBy: node).refusal?.code
+    }
+
+    @Test func `a voter leaves only while a majority is healthy before and after`() {
+        #expect(refusal(toRemove: 3, healthy: 0b0011) == .quorumNow)
+        #expect(refusal(toRemove: 3, healthy: 0b0111) == nil)
+        #expect(refusal(toRemove: 1, healthy: 0b0111) == nil)
+    }
+
+    @Test(arguments: [(0b01111, true), (0b00111, false)])
+    func `one of five may stop while three others are healthy`(healthy: Int, mayStop: Bool) {
+        let situation = VotingGroup(count: 5, healthy: healthy, desired: 5).situation()
+        let conditions = StopConditions(ObservedGroup(situation, VotingGroup.group))
+        let refusal = conditions.refusalToStop(VotingGroup.name(1), evenIfNeeded: false)
+        #expect((refusal == nil) == mayStop)
+    }
+
+    @Test func `an old view proves nothing, and does not show a lost group either`() {
+        let situation = VotingGroup(count: 3, healthy: 0b111, desired: 3).situation(after: 600)
+        let group = ObservedGroup(situation, VotingGroup.group)
+        #expect(group.refusalIfViewIsUnusable?.code == .stale)
+        #expect(GroupOperation(group).condition == .unknown)
+    }
+}
