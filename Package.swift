@@ -52,7 +52,7 @@ let logs = [
     module("Logs/MusterLog", ["MusterRuntime", "MusterModel", "MusterWire", "CLibcrypto"]),
     module("Logs/MusterSQLite", messages, ["CSQLite"]),
     module("Logs/MusterKafka", messages, ["CLibrdkafka"]),
-    module("Logs/MusterRemote", messages, ["CLibcurl"]),
+    module("Logs/MusterRemote", messages, ["MusterCurl", "CLibcurl"]),
     module("Logs/MusterLogChoice", messages, ["MusterSQLite", "MusterKafka", "MusterRemote"]),
 ]
 
@@ -63,10 +63,13 @@ let manager = [
 ]
 
 let agents = [
-    module("Agents/MusterAgent", messages, ["MusterLogChoice", "CLibcurl"]),
+    module("Agents/MusterAgent", messages, ["MusterLogChoice", "MusterCurl", "CLibcurl"]),
     module("Agents/MusterEtcd", messages, ["MusterAgent"]),
-    module("Agents/MusterKraft", messages, ["MusterAgent", "CLibcurl"]),
-    module("Agents/MusterRabbit", messages, ["MusterAgent"]),
+    module("Agents/MusterKraft", messages, ["MusterAgent", "MusterCurl", "CLibcurl"]),
+    module(
+        "Agents/MusterRabbit", messages, ["MusterAgent", "CErlangSources"],
+        exclude: ["Erlang/broker", "Erlang/caller.erl", "CErlangSources"]),
+    .target(name: "CErlangSources", path: "Sources/Agents/MusterRabbit/CErlangSources"),
 ]
 
 let interfaces = [
@@ -88,7 +91,8 @@ let interfaces = [
         "muster", in: "Sources/Interfaces/muster", results, services,
         ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
         ["MusterReading", "MusterHTTP", "MusterAPI", "MusterGateway", "MusterRemote"],
-        ["MusterFleet", "MusterDemos", "MusterSimulateCommand"], usesJemalloc: true),
+        ["MusterFleet", "MusterDemos", "MusterSimulateCommand", "CGlossary"], usesJemalloc: true),
+    .target(name: "CGlossary", path: "Sources/Interfaces/CGlossary"),
 ]
 
 let simulation = [
@@ -108,6 +112,7 @@ let simulation = [
 
 let support = [
     module("Support/MusterRuntime"),
+    module("Support/MusterCurl", ["CLibcurl"]),
     .target(
         name: "CSimdJSON", path: "Sources/Support/CSimdJSON",
         linkerSettings: [.linkedLibrary("simdjson")]),

@@ -9,7 +9,7 @@ internal import MusterTools
 struct ServedClients {
     private let url: String
     private let fingerprint: String?
-    private let tokens: [Holder: String]
+    private let tokens: [CredentialOwner: String]
 
     /// Waits until the server has started.
     init(of path: String, clusters: [ClusterID], nodes: [NodeID]) async throws {
@@ -52,8 +52,8 @@ struct ServedClients {
         ])
     }
 
-    private static func holder(_ node: NodeID, _ cluster: ClusterID) -> Holder {
-        Holder(.node, Principal(unchecked: node.text), of: cluster)
+    private static func holder(_ node: NodeID, _ cluster: ClusterID) -> CredentialOwner {
+        CredentialOwner(.node, Principal(unchecked: node.text), of: cluster)
     }
 
     static func wait(_ what: String, _ isSo: () async throws -> Bool) async throws {

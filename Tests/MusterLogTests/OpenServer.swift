@@ -14,7 +14,7 @@ struct OpenServer: Sendable {
     private let work: Task<Void, Never>
 
     private struct AllRights: Rights {
-        let holder = Holder(.operator, Principal(unchecked: "test"))
+        let holder = CredentialOwner(.operator, Principal(unchecked: "test"))
 
         func mayRead(_ topic: Topic) -> Bool { true }
 
@@ -28,7 +28,7 @@ struct OpenServer: Sendable {
     init(_ log: any EventLog, key: [UInt8]? = nil) async throws {
         let key = try #require(key ?? OwnCertificate.makeKey())
         let certificate = try #require(OwnCertificate.make(key: key, names: ["localhost"]))
-        var settings = Gateway.adjusted(
+        var settings = LogEndpoint.adjusted(
             HTTPSettings(address: ListenAddress(host: "127.0.0.1", port: 0)))
         settings.security = HTTPSettings.Security(certificate: certificate, key: key)
         settings.bodyMax = 16 << 20

@@ -32,7 +32,7 @@ struct EscapedTextTests {
 
     @Test func `JSON text has escapes for control and invisible characters`() {
         #expect(
-            JSONText.quoted("a\"\\\n\u{1B}\u{202E}é\u{E0041}")
+            JSONString.quoted("a\"\\\n\u{1B}\u{202E}é\u{E0041}")
                 == #""a\"\\\n\u001b\u202eé\udb40\udc41""#)
     }
 }

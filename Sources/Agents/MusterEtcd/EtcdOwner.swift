@@ -16,7 +16,7 @@ struct EtcdOwner: Sendable {
     var known: String?
     var data: EtcdData
 
-    enum Verdict: Hashable {
+    enum Ownership: Hashable {
         case own
         /// The server belongs to another node: a sentence, and the option that is wrong.
         case another(String, option: String)
@@ -31,7 +31,7 @@ struct EtcdOwner: Sendable {
     func verdict(
         _ own: EtcdStatus, _ members: [EtcdMember], _ bindings: [UInt64: EtcdBinding],
         here: Set<UInt64>
-    ) -> Verdict {
+    ) -> Ownership {
         let me = members.first { $0.id == own.member }
         let others = members.filter { $0.id != own.member }
         let (isNamed, isHere) = (me?.name == node.text, here.contains(own.member))
@@ -87,7 +87,7 @@ struct EtcdOwner: Sendable {
 
     private func another(
         _ own: EtcdStatus, _ me: EtcdMember?, _ reason: String, option: String = "--etcd"
-    ) -> Verdict {
+    ) -> Ownership {
         .another("\(subject(own, me)), and \(reason)", option: option)
     }
 

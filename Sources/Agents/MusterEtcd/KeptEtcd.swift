@@ -2,8 +2,8 @@ package import MusterAgent
 internal import MusterRuntime
 internal import MusterWire
 
-/// How a `Keeper` starts etcd. etcd takes all other settings from its own variables.
-package struct KeptEtcd: Keeper.Server {
+/// How a `ServerSupervisor` starts etcd. etcd takes all other settings from its own variables.
+package struct KeptEtcd: ServerSupervisor.Server {
     package let settings: KeptEtcdSettings
     private let environment: [String: String]
 
@@ -39,16 +39,16 @@ package struct KeptEtcd: Keeper.Server {
     private var directory: String { disk?.directory(in: settings.data) ?? settings.data }
     private var log: String { directory + "/member/wal" }
 
-    /// As `Keeper.Server` has it.
+    /// As `ServerSupervisor.Server` has it.
     package var isInUse: Bool { EtcdLog(in: log)?.isInUse == true }
 
-    /// As `Keeper.Server` has it.
+    /// As `ServerSupervisor.Server` has it.
     package var hasData: Bool { LocalFile.exists(log) && disk?.isUnused != true }
 
     /// Whether a server of this user has created the data.
     package var isOwn: Bool { LocalFile.isOwn(log) }
 
-    /// As `Keeper.Server` has it.
+    /// As `ServerSupervisor.Server` has it.
     ///
     /// Keepers of release 4 do not mark their server. It is then one that has lost its parent, in the
     /// service of this process.
@@ -66,8 +66,8 @@ package struct KeptEtcd: Keeper.Server {
         }
     }
 
-    /// As `Keeper.Server` has it.
-    package func launch(_ order: [String]) -> Keeper.Launch {
+    /// As `ServerSupervisor.Server` has it.
+    package func launch(_ order: [String]) -> ServerSupervisor.Launch {
         var all = environment.merging([
             "ETCD_LISTEN_CLIENT_URLS": listener(settings.endpoint),
             "ETCD_LISTEN_PEER_URLS": listener(settings.peer),
@@ -83,10 +83,10 @@ package struct KeptEtcd: Keeper.Server {
         all[Self.force] = order.value(of: Self.force)
         // If the data vanishes before a restart, etcd fails and forms nothing.
         all["ETCD_INITIAL_CLUSTER_STATE"] = order.value(of: Self.token) == nil ? "existing" : "new"
-        return Keeper.Launch([settings.program], environment: all)
+        return ServerSupervisor.Launch([settings.program], environment: all)
     }
 
-    /// As `Keeper.Server` has it.
+    /// As `ServerSupervisor.Server` has it.
     package func remember(replacing: Bool) throws(LocalProblem) {
         try KeptEtcdMemory(environment).store(settings, replacing: replacing)
     }

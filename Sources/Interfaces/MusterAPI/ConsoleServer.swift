@@ -15,7 +15,7 @@ package struct ConsoleServer: Sendable {
     /// The persons who may send requests; nil if the server accepts none.
     let tokens: TokenFile?
     /// Nil if the log itself is not served. Otherwise every client needs a credential.
-    private let gateway: Gateway?
+    private let gateway: LogEndpoint?
     private let call: Invocation
     private let cache: AnswerCache
     private let process: ProcessMetrics
@@ -26,7 +26,7 @@ package struct ConsoleServer: Sendable {
 
     package init(
         _ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?,
-        gateway: Gateway? = nil
+        gateway: LogEndpoint? = nil
     ) {
         self.gateway = gateway
         self.call = call
@@ -91,7 +91,7 @@ package struct ConsoleServer: Sendable {
     }
 
     /// What each role may do with each route.
-    private func reply(to route: ServeRouter.Route, for grant: Grant, _ gateway: Gateway)
+    private func reply(to route: ServeRouter.Route, for grant: Grant, _ gateway: LogEndpoint)
         -> HTTPServer.Reply
     {
         let holder = grant.holder

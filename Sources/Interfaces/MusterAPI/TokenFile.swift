@@ -30,8 +30,8 @@ package struct TokenFile: Sendable {
     package func check() throws(CommandError) -> Bool { try !read().isEmpty }
 
     /// The persons as credentials with this role.
-    package func grants(as role: Holder.Role) throws(CommandError) -> [Grant] {
-        try read().map { Grant(Holder(role, $0.value), tokenHash: $0.key, created: .zero) }
+    package func grants(as role: CredentialOwner.Role) throws(CommandError) -> [Grant] {
+        try read().map { Grant(CredentialOwner(role, $0.value), tokenHash: $0.key, created: .zero) }
     }
 
     func owner(of token: String) throws(CommandError) -> Principal? {

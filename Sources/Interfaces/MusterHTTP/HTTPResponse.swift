@@ -45,9 +45,9 @@ package struct HTTPResponse: Sendable, Error {
         _ status: Int, _ detail: String, advice: String? = nil
     ) -> HTTPResponse {
         let title = String(cString: MHD_get_reason_phrase_for(UInt32(status)))
-        var json = "{\"title\":" + JSONText.quoted(title) + ",\"status\":\(status)"
-        json += ",\"detail\":" + JSONText.quoted(detail)
-        if let advice { json += ",\"advice\":" + JSONText.quoted(advice) }
+        var json = "{\"title\":" + JSONString.quoted(title) + ",\"status\":\(status)"
+        json += ",\"detail\":" + JSONString.quoted(detail)
+        if let advice { json += ",\"advice\":" + JSONString.quoted(advice) }
         let type = HTTPRequest.Field("Content-Type", "application/problem+json")
         return HTTPResponse(status, headers: [type], .whole(HTTPBody(Array((json + "}\n").utf8))))
     }

@@ -56,7 +56,7 @@ package enum Table {
                     BackupCommands.backup, BackupCommands.restore,
                     RebaseCommand.command,
                 ]),
-        ], glossary: Glossary.terms)
+        ], glossary: Glossary.terms())
 
     /// The commands that the HTTP API offers.
     package static let api: APICommands = .init(

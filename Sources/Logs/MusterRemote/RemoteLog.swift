@@ -35,7 +35,9 @@ package final class RemoteLog: EventLog {
     package var ownCertificate: String? { servers.ownCertificate }
 
     /// Who the server takes this client for.
-    package func holder() async throws(LogError) -> Holder? { try await ask(.facts).holder }
+    package func holder() async throws(LogError) -> CredentialOwner? {
+        try await ask(.facts).holder
+    }
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {
         appender.submit((record, completion))

@@ -3,7 +3,7 @@ package import MusterModel
 /// The decisions under two policies, side by side.
 package struct BacktestReport: Sendable {
     /// How one thing differs.
-    package enum Verdict: String, CaseIterable, Sendable {
+    package enum Difference: String, CaseIterable, Sendable {
         case same
         case earlier
         case later
@@ -29,7 +29,7 @@ package struct BacktestReport: Sendable {
         package var journal: AutomaticDecision?
         package var recorded: AutomaticDecision?
         package var other: AutomaticDecision?
-        package var verdict: Verdict
+        package var verdict: Difference
         /// Whether the removal was right. Nil for other decisions.
         package var recordedJudgement: Judgement?
         package var otherJudgement: Judgement?
@@ -106,7 +106,7 @@ package struct BacktestReport: Sendable {
         for value in recorded.decisions where value.began <= to {
             let match = take(value, &other)
             let distance = match.map { $0.began - value.began } ?? .zero
-            let verdict: Verdict =
+            let verdict: Difference =
                 match == nil
                 ? .onlyRecorded
                 : distance > tolerance ? .later : distance < .zero - tolerance ? .earlier : .same

@@ -2,17 +2,13 @@
 """Tests that every `muster` command in the documentation exists and has the given options, and that links lead somewhere.
 
   test_guides.py MUSTER      MUSTER is the built program
-
-With MUSTER_REWRITE=1, it copies the terms of docs/GLOSSARY.md to the sources of the program.
 """
 import functools
-import os
 import pathlib
 import re
 import shlex
 import subprocess
 import sys
-import textwrap
 import unittest
 
 from patience import PATIENCE
@@ -145,23 +141,9 @@ def glossary():
     return [(words, re.sub(r"\[(.+?)\]\(.+?\)", r"\1", meaning).replace("*", "")) for words, meaning in rows if words != "term"]
 
 
-def glossary_in_swift():
-    rows = [" \\\n        ".join(textwrap.wrap(" | ".join(row), 90, break_on_hyphens=False)) for row in glossary()]
-    return "\n".join([
-        "// Generated from docs/GLOSSARY.md by `MUSTER_REWRITE=1 scripts/test guides`.", "", "extension Glossary {",
-        "    /// One term on each line: its words, a bar, and its meaning.", '    static let rows = """',
-        *("        " + row for row in rows), '        """', "}", ""])
-
-
 class GlossaryTests(unittest.TestCase):
     def help(self, *words):
         return subprocess.run([MUSTER, "help", *words], capture_output=True, text=True, timeout=PATIENCE, check=False)
-
-    def test_the_sources_have_the_terms_of_the_glossary(self):
-        (file,) = (ROOT / "Sources").rglob("Glossary+Rows.swift")
-        if os.environ.get("MUSTER_REWRITE"):
-            file.write_text(glossary_in_swift())
-        self.assertEqual(file.read_text(), glossary_in_swift(), "run this test with MUSTER_REWRITE=1, and build again")
 
     def test_help_explains_each_word_that_is_no_command(self):
         names = {command[0] for command in commands()}

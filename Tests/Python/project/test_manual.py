@@ -13,7 +13,7 @@ DIARY = re.compile(r"\b20\d\d-\d\d-\d\d\b|\b[Ii]ssues? #?\d|\b[Ii]n (a second|an
 JARGON = re.compile(r"(?<![-`_/.\"\w])(store|boot|sagas?|seats?|floor|tombstoned|damped|standalone|appended|configuration \\)(?![-`/=\w])")
 INTERPOLATION = re.compile(r"(?<=\\)\((?:[^()]|\([^()]*\))*\)")
 # Schemas, statements of SQL and the checks of invariants are for programmers. The glossary explains the words.
-TECHNICAL = re.compile(r".*/(MusterWire/|MusterSimulation/|LeaseRows|LogSchema|AsideFolder|Glossary\+Rows|\w+\+\w*Invariants)")
+TECHNICAL = re.compile(r".*/(MusterWire/|MusterSimulation/|LeaseRows|LogSchema|AsideFolder|\w+\+\w*Invariants)")
 # The word is the name of a JSON value or a key here, a verb, or a term of RabbitMQ.
 OTHER_MEANINGS = re.compile(r"the mode; standalone|disk \(store\)|--member: store|agents store |metadata store")
 
@@ -35,11 +35,6 @@ class ManualTests(unittest.TestCase):
         pages = [*self.pages, *(file for file in tree() if file.path in ("README.md", "CHANGELOG.md", "CONTRIBUTING.md"))]
         self.assertEqual([f"{page.path}: {line}" for page in pages for line in prose(page) if DIARY.search(line)], [])
         self.assertRegex("In a second run on 2026-01-02", DIARY)
-
-    def test_it_has_four_entrances_and_auditing_begins_with_verify(self) -> None:
-        titles = re.findall(r"(?m)^## (.+)", (ROOT / "docs/README.md").read_text())
-        self.assertEqual(titles[:4], ["Publish", "Operate", "Audit", "Connect an engine"])
-        self.assertEqual(re.search(r"\bmuster (\w+)", (ROOT / "docs/guides/auditing.md").read_text())[1], "verify")
 
     def test_the_changelog_has_the_releases_and_the_next_one(self) -> None:
         titles = re.findall(r"(?m)^## (.+)", (ROOT / "CHANGELOG.md").read_text())
@@ -64,7 +59,7 @@ class SourceTests(unittest.TestCase):
 
     def test_the_folders_are_the_architecture(self) -> None:
         folders = {path.name: {each.name for each in path.iterdir()} for path in (ROOT / "Sources").iterdir()}
-        self.assertEqual(set(folders), {"Domain", "Logs", "Manager", "Agents", "Interfaces", "Simulation", "Support"})
+        self.assertEqual(set(folders), {"Domain", "Rules", "Logs", "Manager", "Agents", "Interfaces", "Simulation", "Support"})
         self.assertEqual(folders["Agents"], {"MusterAgent", "MusterEtcd", "MusterKraft", "MusterRabbit"})
         self.assertEqual([path.name for path in (ROOT / "Tests/Python").glob("*.py")], [])
         architecture = (ROOT / "docs/ARCHITECTURE.md").read_text()

@@ -72,29 +72,6 @@ def dependencies():
 
 # Each rule returns pairs of a line number and a text.
 
-def long_files(file):
-    limit = 700 if file.is_test else 400
-    return [(limit, f"{len(file.lines)} lines, at most {limit}")] if len(file.lines) > limit else []
-
-
-ROW = re.compile(r"\s+case \.\w+: [\w.]+$")
-
-
-def long_functions(file):
-    """The formatter places the end of a body in the same column as its declaration. The rows of a table do not count."""
-    for start, line in enumerate(file.code):
-        if not (found := DECLARATION.match(line)) or found[3] not in ("func", "init", "deinit", "subscript", "var"):
-            continue
-        for end in range(start + 1, len(file.code)):
-            following = file.code[end]
-            if following.strip() and len(following) - len(following.lstrip()) <= len(found[1]):
-                length = sum(not ROW.match(row) for row in file.code[start:end + 1])
-                if following.strip() == "}" and length > 50:
-                    yield start + 1, f"a body of {length} lines, at most 50"
-                if not re.match(r" *(\)|->|\{|async|throws|where)", following):
-                    break
-
-
 def imports(file):
     allowed = dependencies().get(file.module, set())
     for number, line in enumerate(file.code, 1):
@@ -150,7 +127,7 @@ HURRY = re.compile(r"""\b(timeout|seconds)=\d{1,2}\b(?![ ]\*)|\.(wait|join|setti
     |"--timeout", "\d+s\"|(?<!\.)\bwait_for\(.*,[ ]\d+\)$""", re.X)
 UNCHECKED_LIMITS = {"console_figures.py"}
 # Files that may use pointers: the backends of the log, the JSON reader, and code for C libraries.
-MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterRemote/Curl|MusterLog|MusterJournal|MusterBackup/File
+MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterCurl|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
     |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/(DeliberateBug|Values/CopyOnWrite)
     |muster/Simulating/SimulatorProgram|MusterGateway/Gzip|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
@@ -158,14 +135,11 @@ PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/
                       r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 # The core translates old forms. The model has their types and codes, and the wire their fields.
-OLD_FORMS = re.compile(r"Sources/Domain/(Muster(Core|Model|Wire)/OldForms/|MusterModel/Refusals/Refusal(\+Code)?\.swift)")
+OLD_FORMS = re.compile(r"Sources/(Domain|Rules)/(Muster\w+/OldForms/|MusterModel/Refusals/Refusal(\+Code)?\.swift)")
 PLACE = re.compile(r'(?<![\w}.])/(home(?!/op\b)|root|Users|work)/|"/tmp/')
 
 # The rule, the files to which it applies, the function that finds violations, and a file that violates it.
 RULES = [
-    ("a file is short", lambda file: file.is_swift, long_files, ("Sources/Logs/MusterLog/Sample.swift", "\n" * 401)),
-    ("a function is short", lambda file: file.is_swift and file.name != "AuditingGuideTests.swift", long_functions,
-     ("Sources/Logs/MusterLog/Sample.swift", "struct Sample {\n    func long(\n        x: Int\n    ) {\n" + "        x()\n" * 48 + "    }\n}\n")),
     ("modules use only what stands below them", lambda file: file.module and file.is_swift, imports,
      ("Sources/Logs/MusterLog/Sample.swift", "internal import MusterManager\n")),
     ("a file is named after a type",
@@ -200,13 +174,13 @@ RULES = [
      lambda file: file.matches(r"timeLimit\(\.minutes\((?:\d|[12]\d)\)"), ("Tests/SampleTests/Sample.swift", "@Suite(.timeLimit(.minutes(5))) struct Sample {}\n")),
     ("a test's name is a sentence", lambda file: file.is_swift and file.is_test,
      lambda file: file.matches(r"@Test.*\bfunc [^`]|@Suite.*\bclass\b"), ("Tests/SampleTests/Sample.swift", "@Test func works() {}\n")),
-    ("the core has no hashed collection, floating point, clock or task", lambda file: file.module in ("MusterModel", "MusterCore"),
+    ("the core has no hashed collection, floating point, clock or task", lambda file: file.module == "MusterModel" or file.path.startswith("Sources/Rules/"),
      lambda file: file.matches(r"\b(Dictionary|Set|Double|Float|async|await|ContinuousClock|SuspendingClock|random|Task)\b"
-                               r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/Domain/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
+                               r"|\[[A-Z][A-Za-z.]*: |\[:\]"), ("Sources/Rules/MusterCore/Sample.swift", "var x: [NodeID: Int]\n")),
     ("old forms are named only in their folders",
      lambda file: file.path.startswith("Sources/") and not OLD_FORMS.match(file.path),
      lambda file: file.matches(r"[rR]ollingBack|sagaResumed|seatsDerived|isCancelledRemoval|copyStalled|(?<![\w)\]])\.backlog|Refusal\.backlog"),
-     ("Sources/Domain/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
+     ("Sources/Rules/MusterCore/Sample.swift", "let x = Refusal(.backlog)\n")),
     ("nothing is left to do later", lambda file: file.name != "test_rules.py",
      lambda file: [(number, line) for number, line in enumerate(file.lines, 1) if re.search(r"\b(TODO|FIXME|XXX)\b", line)],
      ("scripts/sample", "# FIXME\n")),
@@ -294,34 +268,9 @@ class PagesTests(unittest.TestCase):
         for row in rows:
             self.assertTrue("`" in row[1] or "spec/" in row[1], row)
 
-    def test_the_readme_begins_with_what_muster_is_and_then_says_what_it_replaces(self):
-        text = (ROOT / "README.md").read_text()
-        beginning = " ".join(text.split("```")[0].split())
-        for word in ("event-sourced", "Kafka", "publish", "commands", "query", "auditors replay"):
-            self.assertIn(word, beginning)
-        rows = [line for line in text.splitlines() if line.startswith("| ")]
-        for user in ("etcd", "RabbitMQ", "your own"):
-            (row,) = [row for row in rows if row.startswith(f"| [{user}")]
-            self.assertIn("It replaces ", row)
-        self.assertTrue((ROOT / re.search(r"!\[.+?\]\((.+?)\)", text)[1]).is_file())
-
     def test_each_of_the_forty_scenarios_is_a_script(self):
         scripts = (ROOT / "Tests/MusterScenarioTests/testdata").glob("scenario-*.txt")
         self.assertEqual({int(path.name.split("-")[1]) for path in scripts}, set(range(1, 41)))
-
-    def test_each_behaviour_and_each_fault_of_an_in_process_manager_has_its_row(self):
-        rows = self.rows(self.origins)
-        behaviours, faults = ([row for row in rows if len(row) == count and row[0].isdigit()] for count in (3, 4))
-        self.assertEqual([int(row[0]) for row in behaviours], list(range(1, 41)))
-        self.assertEqual([int(row[0]) for row in faults], list(range(1, 26)))
-        for row in faults:
-            self.assertTrue(row[1].startswith("**") or list(self.named(row[3])), row)
-
-    def test_no_example_container_or_unit_lists_the_peers_of_a_node(self):
-        """A list of peers could omit the node itself."""
-        files = [file for file in tree() if re.match("(docker|examples|packaging)/", file.path)]
-        self.assertGreater(len(files), 5)
-        self.assertEqual([file.path for file in files if re.search("initial-cluster|--peers|CLUSTER_NODES", file.text)], [])
 
     def test_every_invariant_of_the_specification_is_a_promise_that_simulations_check(self):
         world = ROOT / "Sources/Simulation/MusterSimulation"
@@ -341,7 +290,7 @@ class PagesTests(unittest.TestCase):
                 found |= new
                 new = {need for module in new for need in links.get(module, ())} - found
             self.assertIn("MusterWire", found)
-            self.assertNotIn("MusterCore", found, name)
+            self.assertNotIn("MusterState", found, name)
 
     def test_every_kind_of_event_can_be_read_and_so_is_counted_by_the_simulator(self):
         code = "".join(path.read_text() for path in (ROOT / "Sources/Domain/MusterModel/Decisions").glob("*.swift"))

@@ -72,7 +72,7 @@ package struct HookCall: Sendable {
     static func list(_ members: SortedMap<NodeID, String>) -> [String] {
         if members.isEmpty { return [] }
         let pairs = members.map { name, address in
-            "\(MusterRuntime.JSONText.quoted(name.text)):\(MusterRuntime.JSONText.quoted(address))"
+            "\(JSONString.quoted(name.text)):\(JSONString.quoted(address))"
         }
         return ["MUSTER_MEMBERS={" + pairs.joined(separator: ",") + "}"]
     }
@@ -103,9 +103,9 @@ package struct HookCall: Sendable {
         }
         let members = roles.map { name, role in
             let address = name == node ? work.address : work.members[name]
-            let place = address.map { ",\"address\":\(MusterRuntime.JSONText.quoted($0))" } ?? ""
+            let place = address.map { ",\"address\":\(JSONString.quoted($0))" } ?? ""
             return
-                "{\"node\":\(MusterRuntime.JSONText.quoted(name.text)),\"role\":\"\(role.rawValue)\"\(place)}"
+                "{\"node\":\(JSONString.quoted(name.text)),\"role\":\"\(role.rawValue)\"\(place)}"
         }
         return "[" + members.joined(separator: ",") + "]"
     }

@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// A file with variables, `NAME=VALUE`, that an agent or its `Keeper` has written.
+/// A file with variables, `NAME=VALUE`, that an agent or its `ServerSupervisor` has written.
 ///
 /// Its heading proves that. A file without the heading is never obeyed, replaced or removed.
 package struct KeeperFile: Sendable {

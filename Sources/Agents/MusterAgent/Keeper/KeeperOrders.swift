@@ -2,7 +2,7 @@ internal import Glibc
 package import MusterModel
 internal import MusterRuntime
 
-/// What an agent tells its `Keeper`, by files in the data directory.
+/// What an agent tells its `ServerSupervisor`, by files in the data directory.
 ///
 /// An order to start counts once, so a disk that is emptied later never starts as the old member. An
 /// order to stop lasts for as long as the data, also after a restart.

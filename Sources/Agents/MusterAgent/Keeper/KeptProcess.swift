@@ -1,7 +1,7 @@
 internal import Glibc
 internal import MusterRuntime
 
-/// A process of a `Keeper`. If it ends again and again, the pauses before its starts grow.
+/// A process of a `ServerSupervisor`. If it ends again and again, the pauses before its starts grow.
 struct KeptProcess {
     private let name: String
     private let logger: Logger
@@ -29,7 +29,7 @@ struct KeptProcess {
     /// It shares the output of this process, and gets signals only through it.
     ///
     /// - Parameter ignored: a signal that it ignores.
-    mutating func start(_ launch: Keeper.Launch, ignoring ignored: Int32? = nil) {
+    mutating func start(_ launch: ServerSupervisor.Launch, ignoring ignored: Int32? = nil) {
         (started, told) = (.now, nil)
         do {
             id = try ChildProcess.start(

@@ -1,13 +1,13 @@
 internal import Glibc
 package import MusterRuntime
 
-/// The server of a `Keeper`. It follows the agent's orders, and otherwise runs whenever it has data.
+/// The server of a `ServerSupervisor`. It follows the agent's orders, and otherwise runs whenever it has data.
 ///
 /// A server outlives its keeper, and the next keeper adopts it. Only the keeper that has the lock of
 /// the data directory does anything, so a second one neither takes orders nor stops the server.
 package struct KeptServer: Sendable {
-    private let given: any Keeper.Server
-    private let fallback: (any Keeper.Server)?
+    private let given: any ServerSupervisor.Server
+    private let fallback: (any ServerSupervisor.Server)?
     private let orders: KeeperOrders
     private let logger: Logger
     private var lock: KeeperLock
@@ -27,7 +27,8 @@ package struct KeptServer: Sendable {
     ///     take turns until one has opened the data.
     ///   - folder: the agent's data directory.
     package init(
-        _ given: any Keeper.Server, fallback: (any Keeper.Server)?, in folder: String,
+        _ given: any ServerSupervisor.Server, fallback: (any ServerSupervisor.Server)?,
+        in folder: String,
         logger: Logger
     ) {
         self.given = given
@@ -45,7 +46,7 @@ package struct KeptServer: Sendable {
         return given.hasData && lock.take() && (!given.isInUse || given.keptProcess != nil)
     }
 
-    private var engine: any Keeper.Server { (usesFallback ? fallback : nil) ?? given }
+    private var engine: any ServerSupervisor.Server { (usesFallback ? fallback : nil) ?? given }
 
     var isRunning: Bool { process.isRunning }
 

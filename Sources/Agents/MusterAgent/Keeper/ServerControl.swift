@@ -1,6 +1,6 @@
 package import MusterModel
 
-/// Starts, stops and clears the server of a node for a built-in engine: hooks, or a `Keeper`.
+/// Starts, stops and clears the server of a node for a built-in engine: hooks, or a `ServerSupervisor`.
 package protocol ServerControl: Sendable {
     /// The same with additional variables, `NAME=VALUE`.
     func with(_ variables: [String]) -> Self

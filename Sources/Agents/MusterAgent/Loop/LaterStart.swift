@@ -13,7 +13,7 @@ struct LaterStart: Sendable {
     /// The start that the cluster suspects, since when by the log's clock, and when that was read.
     private var suspicion: (start: Incarnation, since: Timestamp, read: Duration)?
 
-    enum Verdict: Sendable {
+    enum SignOfLife: Sendable {
         /// It is too early to tell.
         case open
         /// The cluster has not missed that start yet.
@@ -38,7 +38,7 @@ struct LaterStart: Sendable {
     }
 
     /// - Parameter record: the last one that was read.
-    func verdict(on record: MemberRecord, now: Duration) -> Verdict {
+    func verdict(on record: MemberRecord, now: Duration) -> SignOfLife {
         if now - read < Self.settling { return .open }
         guard record.isDown else { return .heard }
         guard let suspicion, suspicion.start == record.start else { return .ended }

@@ -1,6 +1,6 @@
 internal import CLibcurl
 internal import Glibc
-internal import MusterModel
+internal import MusterCurl
 internal import MusterRuntime
 
 /// One HTTP/1.1 request and its answer by libcurl, on its own connection, with limits for time and
@@ -31,7 +31,6 @@ package struct HTTPExchange: Sendable {
         self.security = security
     }
 
-    private static let headMax = 64 * 1024
     private static let bodyMax = 16 << 20
 
     /// A complete answer, whatever its status is.
@@ -52,63 +51,26 @@ package struct HTTPExchange: Sendable {
     package func run() async throws(Failure) -> Answer { try await BlockingThread.run(exchange) }
 
     private func exchange() throws(Failure) -> Answer {
-        guard let handle = curl_easy_init() else {
+        guard let curl = CurlHandle(url: place.url, limit: limit, bodyMax: Self.bodyMax) else {
             throw Failure(description: "libcurl cannot be used")
         }
-        defer { curl_easy_cleanup(handle) }
-        if let code = options(of: handle).first(where: { $0 != CURLE_OK }) {
-            throw Failure(description: "libcurl: \(String(cString: curl_easy_strerror(code)))")
-        }
-        let list = headers.reduce(nil) { curl_slist_append($0, $1) }
-        defer { curl_slist_free_all(list) }
-        let (head, body) = (Received(max: Self.headMax), Received(max: Self.bodyMax))
-        var reason = [UInt8](repeating: 0, count: Int(CURL_ERROR_SIZE))
-        let result = withExtendedLifetime((head, body)) {
-            muster_curl_perform(
-                handle, list, Received.take, Unmanaged.passUnretained(head).toOpaque(),
-                Unmanaged.passUnretained(body).toOpaque(), &reason)
-        }
-        if result.code == CURLE_OK { return Answer(status: result.status, body: body.bytes) }
-        throw failure(result, String(decoding: reason.prefix { $0 != 0 }, as: UTF8.self))
+        curl.add(headers: headers)
+        if let body { curl.post(body) }
+        curl.set(CURLOPT_CUSTOMREQUEST, method)
+        security.apply(to: curl)
+        if let refusal = curl.refusal { throw Failure(description: refusal) }
+        let result = place.scheme == "tcp" ? curl.connect() : curl.perform()
+        guard result.code == CURLE_OK else { throw failure(result) }
+        return Answer(status: result.status, body: curl.body)
     }
 
-    private func options(of handle: UnsafeMutableRawPointer) -> [CURLcode] {
-        func set(_ option: CURLoption, _ value: Int) -> CURLcode {
-            muster_curl_set(handle, option, value)
+    private func failure(_ result: CurlHandle.Outcome) -> Failure {
+        if let text = result.connectionErrorText {
+            return Failure(description: text, wasRefused: result.connectionError == ECONNREFUSED)
         }
-        func set(_ option: CURLoption, _ value: String?) -> CURLcode {
-            muster_curl_set_text(handle, option, value)
-        }
-        return [
-            set(CURLOPT_URL, place.url),
-            set(CURLOPT_CONNECT_ONLY, place.scheme == "tcp" ? 1 : 0),
-            set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1),
-            set(CURLOPT_PROTOCOLS_STR, "http,https"),
-            // No proxy, whatever the environment says.
-            set(CURLOPT_PROXY, ""),
-            body == nil ? CURLE_OK : set(CURLOPT_COPYPOSTFIELDS, body),
-            set(CURLOPT_CUSTOMREQUEST, method),
-            // 0 would be no limit.
-            set(CURLOPT_TIMEOUT_MS, Int(max(1, limit.milliseconds))),
-            // When the time is over, a name lookup goes on without us.
-            set(CURLOPT_QUICK_EXIT, 1),
-            set(CURLOPT_NOSIGNAL, 1),
-            set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2),
-            muster_curl_trust(handle, security.authority, nil, 0),
-            set(CURLOPT_SSLCERT, security.certificate),
-            set(CURLOPT_SSLKEY, security.key),
-            // Nobody is asked for the password of a key.
-            set(CURLOPT_KEYPASSWD, ""),
-        ]
-    }
-
-    private func failure(_ result: muster_curl_result, _ reason: String) -> Failure {
+        let reason = result.text
         switch result.code {
-        case CURLE_COULDNT_CONNECT where result.error != 0:
-            let code = Int32(result.error)
-            return Failure(
-                description: String(cString: strerror(code)), wasRefused: code == ECONNREFUSED)
-        case CURLE_OPERATION_TIMEDOUT where result.lookup == 0:
+        case CURLE_OPERATION_TIMEDOUT where !result.wasNameFound:
             return Failure(description: "the name \(place.host) is not looked up in time")
         case CURLE_OPERATION_TIMEDOUT: return Failure(description: "it does not answer in time")
         case CURLE_PEER_FAILED_VERIFICATION:
@@ -120,28 +82,7 @@ package struct HTTPExchange: Sendable {
             return Failure(description: "it closed the connection without an answer")
         case CURLE_PARTIAL_FILE: return Failure(description: "its answer is cut off")
         case CURLE_WRITE_ERROR: return Failure(description: "its answer is too large")
-        default:
-            return Failure(
-                description: reason.isEmpty
-                    ? String(cString: curl_easy_strerror(result.code)) : reason)
+        default: return Failure(description: reason)
         }
-    }
-}
-
-/// The received bytes of an answer's headers or body. Only the thread of the request uses it.
-private final class Received {
-    private(set) var bytes: [UInt8] = []
-    private let max: Int
-
-    init(max: Int) { self.max = max }
-
-    /// Called by libcurl with an object of this class, which lives longer than the call of
-    /// `muster_curl_perform`. Any result but `count` ends the request.
-    static let take: curl_write_callback = { start, _, count, object in
-        guard let object else { return 0 }
-        let received = Unmanaged<Received>.fromOpaque(object).takeUnretainedValue()
-        guard received.bytes.count + count <= received.max else { return 0 }
-        received.bytes += UnsafeRawBufferPointer(start: start, count: count)
-        return count
     }
 }

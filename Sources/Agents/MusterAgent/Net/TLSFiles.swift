@@ -1,10 +1,11 @@
 internal import CLibcurl
+internal import MusterCurl
 
 /// The files for `https`. They are read for each connection, so renewed ones are used at once.
 package struct TLSFiles: Sendable {
-    private(set) var authority: String?
+    private var authority: String?
     package private(set) var certificate: String?
-    private(set) var key: String?
+    private var key: String?
 
     /// The authorities of the system, and no certificate of our own.
     package init() {}
@@ -32,5 +33,12 @@ package struct TLSFiles: Sendable {
         guard SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) == 1,
             SSL_CTX_check_private_key(context) == 1
         else { throw LocalProblem("\(key) holds no key that belongs to \(certificate)") }
+    }
+
+    /// Makes a connection use these files.
+    func apply(to curl: CurlHandle) {
+        curl.trust(file: authority)
+        curl.set(CURLOPT_SSLCERT, certificate)
+        curl.set(CURLOPT_SSLKEY, key)
     }
 }

@@ -1,12 +1,12 @@
 internal import CLibcurl
 internal import Glibc
+internal import MusterCurl
 internal import MusterModel
 
 /// A connection to one Kafka server by libcurl, which brings TLS. Each call blocks its thread until
 /// there is an answer or the time is over. Only one thread may use it.
 final class KafkaConnection {
-    private let handle: UnsafeMutableRawPointer
-    private var socket: curl_socket_t = -1
+    private let curl: CurlHandle
     private let address: KafkaAddress
     /// When everything must be finished.
     private let end: ContinuousClock.Instant
@@ -20,8 +20,11 @@ final class KafkaConnection {
     init(
         to address: KafkaAddress, _ security: KafkaSecurity, limit: Duration
     ) throws(KafkaProblem) {
-        guard let handle = curl_easy_init() else { throw .failed("libcurl cannot be used") }
-        self.handle = handle
+        let url = "\(security.isEncrypted ? "https" : "http")://\(address)"
+        guard let curl = CurlHandle(url: url, limit: limit) else {
+            throw .failed("libcurl cannot be used")
+        }
+        self.curl = curl
         self.address = address
         end = .now + limit
         try connect(security)
@@ -29,58 +32,36 @@ final class KafkaConnection {
         if let login = security.login { try logIn(login) }
     }
 
-    deinit { curl_easy_cleanup(handle) }
-
     private func connect(_ security: KafkaSecurity) throws(KafkaProblem) {
-        if let code = options(security).first(where: { $0 != CURLE_OK }) {
-            throw .failed("libcurl: \(String(cString: curl_easy_strerror(code)))")
+        apply(security)
+        if let refusal = curl.refusal { throw .failed(refusal) }
+        let result = curl.connect()
+        if let text = result.connectionErrorText {
+            throw result.connectionError == ECONNREFUSED ? .absent(text) : .failed(text)
         }
-        var reason = [UInt8](repeating: 0, count: Int(CURL_ERROR_SIZE))
-        let result = muster_curl_connect(handle, &socket, &reason)
-        if result.code == CURLE_OK { return }
-        let text = String(decoding: reason.prefix { $0 != 0 }, as: UTF8.self)
         switch result.code {
-        case CURLE_COULDNT_CONNECT where result.error != 0:
-            let (code, name) = (Int32(result.error), String(cString: strerror(Int32(result.error))))
-            throw code == ECONNREFUSED ? .absent(name) : .failed(name)
+        case CURLE_OK: return
         case CURLE_OPERATION_TIMEDOUT: throw .silent("it does not answer in time")
         case CURLE_SSL_CONNECT_ERROR:
             throw .refused(
-                .accessRefused, "no TLS connection is possible (security.protocol): \(text)")
+                .accessRefused, "no TLS connection is possible (security.protocol): \(result.text)")
         case CURLE_PEER_FAILED_VERIFICATION:
-            throw .refused(.certificateInvalid, "its certificate is not trusted: \(text)")
-        default:
-            throw .failed(text.isEmpty ? String(cString: curl_easy_strerror(result.code)) : text)
+            throw .refused(.certificateInvalid, "its certificate is not trusted: \(result.text)")
+        default: throw .failed(result.text)
         }
     }
 
-    private func options(_ security: KafkaSecurity) -> [CURLcode] {
-        func set(_ option: CURLoption, _ value: Int) -> CURLcode {
-            muster_curl_set(handle, option, value)
+    private func apply(_ security: KafkaSecurity) {
+        curl.set(CURLOPT_SSL_ENABLE_ALPN, 0)
+        curl.set(CURLOPT_SSL_VERIFYHOST, security.checksHost ? 2 : 0)
+        curl.trust(text: security.authorities)
+        guard let certificate = security.certificate else { return }
+        curl.set(CURLOPT_SSLCERTTYPE, certificate.isPKCS12 ? "P12" : "PEM")
+        curl.set(CURLOPT_SSLCERT_BLOB, content: certificate.content)
+        if !certificate.isPKCS12 {
+            curl.set(CURLOPT_SSLKEY_BLOB, content: certificate.key ?? certificate.content)
         }
-        func set(_ option: CURLoption, _ data: [UInt8]?) -> CURLcode {
-            data.map { muster_curl_set_data(handle, option, $0, $0.count) } ?? CURLE_OK
-        }
-        let scheme = security.isEncrypted ? "https" : "http"
-        let certificate = security.certificate
-        return [
-            muster_curl_set_text(handle, CURLOPT_URL, "\(scheme)://\(address)"),
-            // No proxy, whatever the environment says.
-            muster_curl_set_text(handle, CURLOPT_PROXY, ""),
-            set(CURLOPT_TIMEOUT_MS, Int(max(1, left.milliseconds))),
-            set(CURLOPT_QUICK_EXIT, 1), set(CURLOPT_NOSIGNAL, 1),
-            set(CURLOPT_SSL_ENABLE_ALPN, 0), set(CURLOPT_SSLVERSION, CURL_SSLVERSION_TLSv1_2),
-            set(CURLOPT_SSL_VERIFYHOST, security.checksHost ? 2 : 0),
-            muster_curl_trust(handle, nil, security.authorities, security.authorities?.count ?? 0),
-            muster_curl_set_text(
-                handle, CURLOPT_SSLCERTTYPE, certificate?.isPKCS12 ?? false ? "P12" : "PEM"),
-            set(CURLOPT_SSLCERT_BLOB, certificate?.content),
-            set(
-                CURLOPT_SSLKEY_BLOB,
-                certificate.flatMap { $0.isPKCS12 ? nil : $0.key ?? $0.content }),
-            // Nobody is asked for the password of a key.
-            muster_curl_set_text(handle, CURLOPT_KEYPASSWD, certificate?.password ?? ""),
-        ]
+        curl.set(CURLOPT_KEYPASSWD, certificate.password ?? "")
     }
 
     private func logIn(_ login: KafkaLogin) throws(KafkaProblem) {
@@ -148,7 +129,7 @@ final class KafkaConnection {
         while done < bytes.count {
             var count = 0
             let rest = Array(bytes[done...])
-            let code = curl_easy_send(handle, rest, rest.count, &count)
+            let code = curl_easy_send(curl.raw, rest, rest.count, &count)
             done += count
             if code == CURLE_AGAIN {
                 try wait(for: Int16(POLLOUT))
@@ -164,7 +145,7 @@ final class KafkaConnection {
         while bytes.count < count {
             var received = 0
             let code = curl_easy_recv(
-                handle, &chunk, min(chunk.count, count - bytes.count), &received)
+                curl.raw, &chunk, min(chunk.count, count - bytes.count), &received)
             if code == CURLE_AGAIN {
                 try wait(for: Int16(POLLIN))
             } else if code != CURLE_OK || received == 0 {
@@ -180,7 +161,7 @@ final class KafkaConnection {
     private func wait(for event: Int16) throws(KafkaProblem) {
         let left = left.milliseconds
         if left == 0 { throw .silent("it does not answer in time") }
-        var state = pollfd(fd: socket, events: event, revents: 0)
+        var state = pollfd(fd: curl.socket, events: event, revents: 0)
         // An interrupted wait is repeated by the caller.
         _ = poll(&state, 1, Int32(clamping: left))
     }

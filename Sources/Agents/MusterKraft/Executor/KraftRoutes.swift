@@ -8,7 +8,7 @@ internal import Synchronization
 /// for its vote, however, or follow it. The fault shows only at the next election.
 final class KraftRoutes: Sendable {
     private let client: KraftClient
-    private let verdicts = Mutex<[Route: Verdict]>([:])
+    private let verdicts = Mutex<[Route: LastCheck]>([:])
 
     /// How the other controllers call one of them.
     struct Route: Hashable, Sendable {
@@ -29,7 +29,7 @@ final class KraftRoutes: Sendable {
         var isLasting: Bool
     }
 
-    private struct Verdict {
+    private struct LastCheck {
         var fault: String?
         var since: ContinuousClock.Instant
         var checked: ContinuousClock.Instant
@@ -74,7 +74,7 @@ final class KraftRoutes: Sendable {
                 $0.fault != nil && now - $0.checked < Self.validity * 4 ? $0.since : nil
             }
             verdicts = verdicts.filter { $0.key.id != route.id }
-            verdicts[route] = Verdict(fault: fault, since: earlier ?? now, checked: now)
+            verdicts[route] = LastCheck(fault: fault, since: earlier ?? now, checked: now)
         }
     }
 

@@ -61,9 +61,9 @@ struct ChartSecrets: Sendable {
     }
 
     private func grants(_ seed: String) throws -> [Grant] {
-        let reader = ("reader", Holder(.reader, try Principal("reader")))
+        let reader = ("reader", CredentialOwner(.reader, try Principal("reader")))
         let agents = try nodes.map {
-            ($0.pod, Holder(.node, try Principal($0.node.text), of: cluster))
+            ($0.pod, CredentialOwner(.node, try Principal($0.node.text), of: cluster))
         }
         return ([reader] + agents).map { key, holder in
             Grant(holder, tokenHash: Grant.hash(of: Self.token(of: key, seed)), created: .zero)

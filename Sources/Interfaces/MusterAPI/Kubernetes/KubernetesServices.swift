@@ -94,11 +94,11 @@ package enum KubernetesServices {
         let limit = call.duration("gate-hold") ?? Interval.lengthDefault
         let permits = PodPermits(api: api, cluster: cluster, limit: limit, logger: call.logger)
         let reminder = RolloutReminder(api, cluster, logger: call.logger)
-        let gate = PodGate(
+        let gate = PodStopWebhook(
             api: api, cluster: id,
             stops: StopJudge(permits, size: size, container: call.text("gate-probe")),
-            reminder: reminder, secret: PodGate.hash(ofSecret: secret), logger: call.logger)
-        settings.bodyMax = PodGate.bodyMax
+            reminder: reminder, secret: PodStopWebhook.hash(ofSecret: secret), logger: call.logger)
+        settings.bodyMax = PodStopWebhook.bodyMax
         let server = try HTTPServer.start(settings, option: "gate", gate.reply)
         var services = [
             Service("gate") { await server.run() }, Service("rollouts") { await reminder.run() },

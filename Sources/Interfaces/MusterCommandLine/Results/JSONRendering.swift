@@ -25,7 +25,7 @@ package enum JSONRendering {
             json += "{"
             for (index, member) in members.enumerated() {
                 json += (index > 0 ? "," : "") + inner
-                JSONText.append(member.name, to: &json)
+                JSONString.append(member.name, to: &json)
                 json += lineBreak.isEmpty ? ":" : ": "
                 append(member.value, lineBreak: inner, to: &json)
             }
@@ -37,11 +37,11 @@ package enum JSONRendering {
                 append(element, lineBreak: inner, to: &json)
             }
             json += (elements.isEmpty ? "" : lineBreak) + "]"
-        case .text(let text): JSONText.append(text, to: &json)
+        case .text(let text): JSONString.append(text, to: &json)
         case .id(let number): json += "\"\(number)\""
         case .number(let number), .duration(let number): json += String(number)
         case .flag(let flag): json += String(flag)
-        case .time(let time): JSONText.append(RFC3339.text(milliseconds: time), to: &json)
+        case .time(let time): JSONString.append(RFC3339.text(milliseconds: time), to: &json)
         }
     }
 }

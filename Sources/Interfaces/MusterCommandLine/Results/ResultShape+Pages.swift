@@ -27,7 +27,8 @@ extension ResultShape {
         case .object(let fields):
             let inner = fields.enumerated().flatMap { index, field in
                 field.shape.lines(
-                    JSONText.quoted(field.name) + ": ", after: index == fields.count - 1 ? "" : ",",
+                    JSONString.quoted(field.name) + ": ",
+                    after: index == fields.count - 1 ? "" : ",",
                     note: field.summary + (field.isOptional ? " (if any)" : ""), known)
             }
             return block("{", inner, "}")
@@ -46,7 +47,7 @@ extension ResultShape {
         case .named(let name, let shape): known.contains(name) ? name : shape.word(known)
         case .object, .array: nil
         case .text: "TEXT"
-        case .word(let words): words.map { JSONText.quoted($0) }.joined(separator: "|")
+        case .word(let words): words.map { JSONString.quoted($0) }.joined(separator: "|")
         case .id: "\"DIGITS\""
         case .number: "NUMBER"
         case .flag: "true|false"

@@ -33,20 +33,22 @@ package struct Program: Sendable {
     package let options: [CommandOption]
     package let sections: [Section]
     /// The terms that `help WORD` explains.
-    package let glossary: [Term]
+    package var glossary: [Term] { readGlossary() }
+    /// Only `help` needs the terms, so other commands do not spend time on reading them.
+    private let readGlossary: @Sendable () -> [Term]
 
     /// Adds the standard options and the built-in commands.
     package init(
         _ name: String, _ summary: String, version: String, discussion: String = "",
         examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section],
-        glossary: [Term] = []
+        glossary: @escaping @autoclosure @Sendable () -> [Term] = []
     ) {
         self.name = name
         self.summary = summary
         self.version = version
         self.discussion = discussion
         self.examples = examples
-        self.glossary = glossary
+        readGlossary = glossary
         self.options = options + StandardOptions.all
         self.sections = sections + [Section("About \(name)", BuiltInCommands.all)]
     }

@@ -7,7 +7,7 @@ package import MusterWire
 package struct Grant: Hashable, Sendable {
     /// Names it in lists and in the journal.
     package private(set) var id: String
-    package private(set) var holder: Holder
+    package private(set) var holder: CredentialOwner
     package private(set) var created: Timestamp
     /// The hash of its token; nil for a certificate.
     private(set) var tokenHash: Hash?
@@ -15,7 +15,7 @@ package struct Grant: Hashable, Sendable {
     package private(set) var certificateName: String?
 
     /// A grant for whoever knows the token with this hash.
-    package init(_ holder: Holder, tokenHash: Hash, created: Timestamp) {
+    package init(_ holder: CredentialOwner, tokenHash: Hash, created: Timestamp) {
         id = String("\(tokenHash)".prefix(12))
         self.holder = holder
         self.created = created
@@ -23,7 +23,7 @@ package struct Grant: Hashable, Sendable {
     }
 
     /// A grant for the certificates with this name.
-    package init(_ holder: Holder, certificateName: String, created: Timestamp) {
+    package init(_ holder: CredentialOwner, certificateName: String, created: Timestamp) {
         self.init(holder, tokenHash: Self.hash(of: Self.newToken()), created: created)
         tokenHash = nil
         self.certificateName = certificateName

@@ -6,7 +6,7 @@ package import MusterWire
 /// What a client may read and write.
 package protocol Rights: Sendable {
     /// The client.
-    var holder: Holder { get }
+    var holder: CredentialOwner { get }
 
     /// Whether it may know the offsets of a topic, and read some of its records.
     func mayRead(_ topic: Topic) -> Bool

@@ -35,13 +35,13 @@ struct AuditView: ResultObject {
         return faults.isEmpty ? .ok : .altered
     }
 
-    private enum Verdict: String, CaseIterable, ResultConvertible {
+    private enum Integrity: String, CaseIterable, ResultConvertible {
         case intact
         case harmless = "intact, see below"
         case altered
     }
 
-    private var verdict: Verdict {
+    private var verdict: Integrity {
         if audit.findings.contains(where: { !$0.isHarmless }) { return .altered }
         return audit.findings.isEmpty ? .intact : .harmless
     }

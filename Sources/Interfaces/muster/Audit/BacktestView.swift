@@ -219,5 +219,5 @@ private struct ComparedSpare: ResultObject {
     ])
 }
 
-extension BacktestReport.Verdict: ResultConvertible {}
+extension BacktestReport.Difference: ResultConvertible {}
 extension BacktestReport.Judgement: ResultConvertible {}

@@ -44,7 +44,7 @@ struct Checkup: ResultObject {
 
     struct Finding: ResultObject {
         let check: String
-        let verdict: Verdict
+        let verdict: CheckResult
         let sentence: String
 
         static let form = ResultForm<Finding>([
@@ -57,7 +57,7 @@ struct Checkup: ResultObject {
         ])
     }
 
-    enum Verdict: String, CaseIterable, ResultConvertible {
+    enum CheckResult: String, CaseIterable, ResultConvertible {
         case ok
         /// The subject works, but the user should change something.
         case warning
@@ -154,7 +154,7 @@ struct Checkup: ResultObject {
         }
     }
 
-    private mutating func note(_ check: String, _ verdict: Verdict, _ sentence: String) {
+    private mutating func note(_ check: String, _ verdict: CheckResult, _ sentence: String) {
         findings.append(Finding(check: check, verdict: verdict, sentence: sentence))
     }
 
@@ -226,7 +226,7 @@ struct Checkup: ResultObject {
                 finding.severity == .missing
                 ? "\(topic) does not exist"
                 : "\(topic) has \(finding.found), wanted is \(finding.wanted)"
-            let verdict: Verdict =
+            let verdict: CheckResult =
                 switch finding.severity {
                 case .blocking, .suspending, .missing: .failed
                 case .unchecked: .skipped

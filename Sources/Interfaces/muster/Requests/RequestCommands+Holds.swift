@@ -31,13 +31,17 @@ extension RequestCommands {
             .init("hold n3 --dry-run", "check whether the groups work without n3"),
         ],
         options: [
-            lasting, StopGate.untilBack, StopGate.untilFinished, StopGate.wait,
+            lasting, PatientPermitRequest.untilBack, PatientPermitRequest.untilFinished,
+            PatientPermitRequest.wait,
             RequestOptions.protected, RequestOptions.riskGroup, RequestOptions.alreadyDown,
         ]
     ) { call in
-        let endings = [StopGate.untilBack.name, StopGate.untilFinished.name].filter(call.flag)
+        let endings = [
+            PatientPermitRequest.untilBack.name, PatientPermitRequest.untilFinished.name,
+        ].filter(call.flag)
         guard let ending = endings.first else {
-            for option in [StopGate.wait, RequestOptions.alreadyDown] where call.flag(option.name) {
+            for option in [PatientPermitRequest.wait, RequestOptions.alreadyDown]
+            where call.flag(option.name) {
                 throw CommandError.usage("--\(option.name) needs --until-back or --until-finished")
             }
             return try nodes(call).map { .hold(node: $0, lasting: length(call)) }
@@ -49,7 +53,7 @@ extension RequestCommands {
             throw CommandError.usage("--\(ending) needs the answer", advice: "omit --no-wait")
         }
         return try nodes(call).map {
-            ending == StopGate.untilBack.name
+            ending == PatientPermitRequest.untilBack.name
                 ? .holdUntilBack(node: $0, lasting: length(call))
                 : .holdUntilFinished(node: $0, lasting: length(call))
         }

@@ -31,7 +31,8 @@ extension RequestRun {
         } else {
             for run in runs where outcomes.allSatisfy({ $0.exitCode == .ok }) {
                 if run.request.action.asksForPermit, isWaiting {
-                    let gate = StopGate(run: run, patience: StopGate.patience(of: call))
+                    let gate = PatientPermitRequest(
+                        run: run, patience: PatientPermitRequest.patience(of: call))
                     outcomes.append(try await gate.outcome())
                 } else {
                     outcomes.append(try await run.outcome())

@@ -177,7 +177,7 @@ extension HookFinding: ResultObject {
     ])
 }
 
-extension HookFinding.Verdict: ResultConvertible {}
+extension HookFinding.Readiness: ResultConvertible {}
 
 extension HookTrial {
     /// A shell command that runs the hook with the same environment and input.

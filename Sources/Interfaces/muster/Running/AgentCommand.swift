@@ -192,14 +192,15 @@ enum AgentCommand {
 
     /// Checks the name of the cluster, and that a credential is the right one.
     private static func check(
-        _ log: any EventLog, isFor role: Holder.Role, _ node: NodeID?, of cluster: ClusterID,
+        _ log: any EventLog, isFor role: CredentialOwner.Role, _ node: NodeID?,
+        of cluster: ClusterID,
         _ call: Invocation
     ) async throws {
         guard let holder = try await (log as? RemoteLog)?.holder() else {
             return try await ClusterNames.check(cluster, call, log)
         }
         let name = node.map { Principal(unchecked: $0.text) } ?? holder.name
-        let wanted = Holder(role, name, of: cluster)
+        let wanted = CredentialOwner(role, name, of: cluster)
         guard holder == wanted else {
             throw CommandError(
                 .notPermitted,

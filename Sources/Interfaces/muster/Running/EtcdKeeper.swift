@@ -4,7 +4,7 @@ import MusterCommandLine
 import MusterEtcd
 import MusterRuntime
 
-/// The first process of `muster agent --etcd-run`: a `Keeper` that runs the same command as its child.
+/// The first process of `muster agent --etcd-run`: a `ServerSupervisor` that runs the same command as its child.
 ///
 /// A mistake in the settings stops only that child. A server with data then gets the settings with
 /// which it has last worked, or else those that can still be read.
@@ -91,8 +91,8 @@ struct EtcdKeeper {
         variables[Self.processVariable] = "\(getpid())"
         variables[Self.dataVariable] = data
         let words = [try LocalFile.resolve("/proc/self/exe")] + context.words
-        let agent = Keeper.Launch(words, environment: variables)
-        let keeper = Keeper(server, agent: agent, leaves: leaves, logger: logger)
+        let agent = ServerSupervisor.Launch(words, environment: variables)
+        let keeper = ServerSupervisor(server, agent: agent, leaves: leaves, logger: logger)
         let supervisor = Supervisor(environment: context.environment)
         await BlockingThread.run {
             var keeper = keeper

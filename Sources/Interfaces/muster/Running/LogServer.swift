@@ -41,8 +41,8 @@ enum LogServer {
         if call.text(address.name) == nil { return [] }
         let folder = try folder(call)
         guard let settings = try using({ try settings(call, folder) }) else { return [] }
-        let keeper = Gatekeeper(folder, logger: call.logger, persons: try persons(call))
-        let gateway = Gateway(keeper) {
+        let keeper = ClientAdmission(folder, logger: call.logger, persons: try persons(call))
+        let gateway = LogEndpoint(keeper) {
             do throws(CommandError) {
                 return try log.log(for: .publish)
             } catch {
@@ -115,7 +115,7 @@ enum LogServer {
         _ = try folder.grants()
         return try ListenOptions.settings(call, option: address.name) {
             try folder.security(names: names(call, $0))
-        }.map(Gateway.adjusted)
+        }.map(LogEndpoint.adjusted)
     }
 
     /// The names by which clients may know this server, the likeliest first.
@@ -128,7 +128,7 @@ enum LogServer {
     private static func persons(_ call: Invocation) throws -> @Sendable () -> [Grant] {
         guard let path = call.text("tokens") else { return { [] } }
         let file = TokenFile(path, call.context)
-        let role: Holder.Role = call.flag("allow-requests") ? .operator : .reader
+        let role: CredentialOwner.Role = call.flag("allow-requests") ? .operator : .reader
         _ = try file.check()
         // While the file cannot be read, none of its tokens counts.
         return { (try? file.grants(as: role)) ?? [] }

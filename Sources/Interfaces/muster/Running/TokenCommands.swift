@@ -130,22 +130,24 @@ enum TokenCommands {
         return .ok
     }
 
-    private static func role(_ role: Holder.Role, _ summary: String) -> CommandOption {
+    private static func role(_ role: CredentialOwner.Role, _ summary: String) -> CommandOption {
         CommandOption(role.rawValue, value: "NAME", .text, summary)
     }
 
-    private static func holder(_ call: Invocation) async throws -> Holder {
-        let roles = Holder.Role.allCases.filter { call.text($0.rawValue) != nil }
+    private static func holder(_ call: Invocation) async throws -> CredentialOwner {
+        let roles = CredentialOwner.Role.allCases.filter { call.text($0.rawValue) != nil }
         guard roles.count == 1, let name: Principal = try call.name(option: roles[0].rawValue)
         else {
             throw CommandError.usage("give one of --node, --observer, --reader and --operator")
         }
-        if roles[0].isOfCluster { return Holder(roles[0], name, of: try await cluster(call)) }
+        if roles[0].isOfCluster {
+            return CredentialOwner(roles[0], name, of: try await cluster(call))
+        }
         if case .line = call.configuration[CommonOptions.cluster.name].origin {
             throw CommandError.usage(
                 "readers and operators are not limited to a cluster", advice: "omit --cluster")
         }
-        return Holder(roles[0], name)
+        return CredentialOwner(roles[0], name)
     }
 
     private static func cluster(_ call: Invocation) async throws -> ClusterID {

@@ -92,8 +92,10 @@ final class NodeRestart {
         let request = journal.request(.holdUntilFinished(node: node, lasting: limits.permit))
         tether?.note(request.id, of: node)
         let run = RequestRun(call: journal.call, request: request, limit: request.validFor)
-        let outcome = try await StopGate(run: run, patience: min(limits.step, .seconds(60)))
-            .outcome()
+        let outcome = try await PatientPermitRequest(
+            run: run, patience: min(limits.step, .seconds(60))
+        )
+        .outcome()
         if outcome.exitCode != .ok { throw Obstacle(outcome.sentence) }
         tether?.note(outcome.request.id, of: node)
         say("is held")

@@ -1,4 +1,5 @@
 import CLibcurl
+import MusterCurl
 import MusterRuntime
 import Synchronization
 
@@ -76,7 +77,7 @@ final class Connections: Sendable {
                 if code == CURLE_SSL_PINNEDPUBKEYNOTMATCH || transfer.isUnknownToServer {
                     credential.readAgain()
                 }
-                if let left = transfer.certificateLeft {
+                if let left = transfer.curl.certificateLeft {
                     state.withLock { $0.certificateLeft = left }
                 }
             }
@@ -93,14 +94,14 @@ private final class Running {
 
     func begin(_ order: Transfer.Order, _ credential: Credential) {
         guard let transfer = Transfer(order, credential),
-            curl_multi_add_handle(handle, transfer.handle) == CURLM_OK
+            curl_multi_add_handle(handle, transfer.curl.raw) == CURLM_OK
         else { return order.completion(.failed("libcurl cannot be used", wasSent: false)) }
         transfers.append(transfer)
     }
 
     func end(with outcome: Transfer.Outcome, where isMeant: (Transfer.Order) -> Bool) {
         for transfer in transfers where isMeant(transfer.order) {
-            curl_multi_remove_handle(handle, transfer.handle)
+            curl_multi_remove_handle(handle, transfer.curl.raw)
             transfer.order.completion(outcome)
         }
         transfers.removeAll { isMeant($0.order) }
@@ -113,7 +114,7 @@ private final class Running {
         var count: Int32 = 0
         curl_multi_perform(handle, &count)
         while let message = curl_multi_info_read(handle, &count)?.pointee {
-            guard let done = transfers.first(where: { $0.handle == message.easy_handle }) else {
+            guard let done = transfers.first(where: { $0.curl.raw == message.easy_handle }) else {
                 continue
             }
             willEnd(done, message.data.result)

@@ -8,7 +8,7 @@ package struct LogAnswer: Sendable {
     package var failure: LogFailure?
     package var facts: LogFacts?
     /// Whose credential the client has shown.
-    package var holder: Holder?
+    package var holder: CredentialOwner?
     /// Whether the disk of the log is full. It comes with the facts.
     package var isFull = false
     package var topics: [TopicSettings] = []

@@ -107,16 +107,16 @@ package struct Logger: Sendable {
         _ time: String, _ level: LogLevel, _ message: String, _ values: Values
     ) -> String {
         var line = "{\"time\":\"" + time + "\",\"level\":\"" + level.rawValue + "\",\"message\":"
-        JSONText.append(message, to: &line)
+        JSONString.append(message, to: &line)
         var taken: Set<String> = ["time", "level", "message"]
         for (key, value) in values {
             var key = key
             while !taken.insert(key).inserted { key += "_" }
             line += ","
-            JSONText.append(key, to: &line)
+            JSONString.append(key, to: &line)
             line += ":"
             switch value {
-            case .text(let text): JSONText.append(text, to: &line)
+            case .text(let text): JSONString.append(text, to: &line)
             case .number(let number) where number.magnitude <= 1 << 53: line += String(number)
             case .number(let number): line += "\"" + String(number) + "\""
             }

@@ -49,7 +49,6 @@ static inline const char *muster_curl_certificate(CURL *handle) {
 }
 
 struct muster_curl_result {
-    CURLcode code;
     long status;
     // The system's error code (errno) of a failed connection.
     long error;
@@ -59,19 +58,25 @@ struct muster_curl_result {
     long sent;
 };
 
-// `take` gets the parts of the response's body with `body`. `reason` has CURL_ERROR_SIZE bytes. libcurl uses these
-// pointers until the request has ended.
-static inline void muster_curl_prepare(CURL *handle, struct curl_slist *headers, curl_write_callback take, void *body, void *reason) {
-    curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
+// The callbacks get the parts of the answer, with `object`. `reason` has CURL_ERROR_SIZE bytes. libcurl uses these pointers
+// until the handle is cleaned up.
+static inline void muster_curl_prepare(CURL *handle, curl_write_callback head, curl_write_callback body, void *object, void *reason) {
     curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, muster_curl_open);
-    curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, take);
-    curl_easy_setopt(handle, CURLOPT_WRITEDATA, body);
+    curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, head);
+    curl_easy_setopt(handle, CURLOPT_HEADERDATA, object);
+    curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, body);
+    curl_easy_setopt(handle, CURLOPT_WRITEDATA, object);
     curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, reason);
 }
 
-// What libcurl knows of a request that has ended with this code.
-static inline struct muster_curl_result muster_curl_outcome(CURL *handle, CURLcode code) {
-    struct muster_curl_result result = {code, 0, 0, 0, 0};
+// libcurl does not copy the list.
+static inline CURLcode muster_curl_set_headers(CURL *handle, struct curl_slist *headers) {
+    return curl_easy_setopt(handle, CURLOPT_HTTPHEADER, headers);
+}
+
+// What libcurl knows of a request that has ended.
+static inline struct muster_curl_result muster_curl_outcome(CURL *handle) {
+    struct muster_curl_result result = {0, 0, 0, 0};
     curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &result.status);
     curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &result.error);
     curl_easy_getinfo(handle, CURLINFO_NAMELOOKUP_TIME_T, &result.lookup);
@@ -92,34 +97,15 @@ static inline int muster_curl_certificate_left(CURL *handle, long *left) {
     return 1;
 }
 
-// Runs the request. `take` also gets the headers of the response, with `head`.
-static inline struct muster_curl_result muster_curl_perform(
-    CURL *handle, struct curl_slist *headers, curl_write_callback take, void *head, void *body, void *reason) {
-    muster_curl_prepare(handle, headers, take, body, reason);
-    curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, take);
-    curl_easy_setopt(handle, CURLOPT_HEADERDATA, head);
-    struct muster_curl_result result = muster_curl_outcome(handle, curl_easy_perform(handle));
-    curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, NULL);
-    curl_easy_setopt(handle, CURLOPT_HTTPHEADER, NULL);
-    return result;
-}
-
 // libcurl copies the data.
 static inline CURLcode muster_curl_set_data(CURL *handle, CURLoption option, const void *data, size_t length) {
     struct curl_blob blob = {(void *)data, length, CURL_BLOB_COPY};
     return curl_easy_setopt(handle, option, &blob);
 }
 
-// Connects, with TLS if the URL says so, and sends nothing. `reason` has CURL_ERROR_SIZE bytes.
-static inline struct muster_curl_result muster_curl_connect(CURL *handle, curl_socket_t *connection, void *reason) {
-    struct muster_curl_result result = {CURLE_OK, 0, 0, 0, 0};
-    curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, 1L);
-    curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, muster_curl_open);
-    curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, reason);
-    result.code = curl_easy_perform(handle);
-    curl_easy_getinfo(handle, CURLINFO_ACTIVESOCKET, connection);
-    curl_easy_getinfo(handle, CURLINFO_OS_ERRNO, &result.error);
-    curl_easy_getinfo(handle, CURLINFO_NAMELOOKUP_TIME_T, &result.lookup);
-    curl_easy_setopt(handle, CURLOPT_ERRORBUFFER, NULL);
-    return result;
+// The socket of a connection; -1 if there is none.
+static inline curl_socket_t muster_curl_socket(CURL *handle) {
+    curl_socket_t connection = CURL_SOCKET_BAD;
+    curl_easy_getinfo(handle, CURLINFO_ACTIVESOCKET, &connection);
+    return connection;
 }

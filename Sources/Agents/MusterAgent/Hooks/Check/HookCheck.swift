@@ -119,7 +119,7 @@ package struct HookCheck: Sendable {
     // MARK: Results
 
     mutating func note(
-        _ verdict: HookFinding.Verdict, _ hook: String, _ sentence: String,
+        _ verdict: HookFinding.Readiness, _ hook: String, _ sentence: String,
         _ trial: HookTrial? = nil
     ) {
         let isKnown = findings.contains { $0.hook == hook && $0.sentence == sentence }

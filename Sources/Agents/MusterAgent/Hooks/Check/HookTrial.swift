@@ -22,14 +22,14 @@ package struct HookTrial: Sendable {
     var output: String { lines.joined(separator: "\n") }
 
     /// What the exit code says about the effect.
-    enum Verdict: Hashable {
+    enum ExitMeaning: Hashable {
         case succeeded
         case failed(isRetryable: Bool)
         case unsupported
         case unknown
     }
 
-    var verdict: Verdict {
+    var verdict: ExitMeaning {
         switch end {
         case .exited(0): .succeeded
         case .exited(75): .failed(isRetryable: true)
@@ -51,13 +51,13 @@ package struct HookTrial: Sendable {
 package struct HookFinding: Sendable {
     /// The kind of command, or `observe`.
     package var hook: String
-    package var verdict: Verdict
+    package var verdict: Readiness
     package var sentence: String
     /// The run that shows it; nil if there was none.
     package var trial: HookTrial?
 
     /// The result for one hook.
-    package enum Verdict: String, CaseIterable, Hashable, Sendable {
+    package enum Readiness: String, CaseIterable, Hashable, Sendable {
         /// The hook keeps its promises.
         case ready
         case broken

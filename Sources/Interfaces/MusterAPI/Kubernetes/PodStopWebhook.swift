@@ -6,7 +6,7 @@ import MusterRuntime
 import MusterWire
 
 /// Answers the admission reviews of Kubernetes. Whatever it cannot find out is a refusal.
-struct PodGate: Sendable {
+struct PodStopWebhook: Sendable {
     let api: KubernetesAPI
     let cluster: ClusterID
     let stops: StopJudge

@@ -1,5 +1,5 @@
 /// Writes JSON that any parser can read and that is safe to show on a terminal.
-package enum JSONText {
+package enum JSONString {
     /// Appends the text as a JSON string with its quotes. Characters that `EscapedText` escapes are
     /// written as `\uXXXX`, so a parser gets exactly the original text.
     package static func append(_ text: String, to json: inout String) {

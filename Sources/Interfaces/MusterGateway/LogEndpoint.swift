@@ -7,8 +7,8 @@ import MusterRuntime
 import Synchronization
 
 /// Serves a log over HTTPS, while it has a whole journal. At other times, clients are told to wait.
-package final class Gateway: Sendable {
-    package let keeper: Gatekeeper
+package final class LogEndpoint: Sendable {
+    package let keeper: ClientAdmission
     private let open: @Sendable () throws -> any EventLog
     private let state = Mutex(State())
 
@@ -19,7 +19,7 @@ package final class Gateway: Sendable {
     }
 
     /// - Parameter open: returns the log, or throws why it is not open yet.
-    package init(_ keeper: Gatekeeper, open: @escaping @Sendable () throws -> any EventLog) {
+    package init(_ keeper: ClientAdmission, open: @escaping @Sendable () throws -> any EventLog) {
         self.keeper = keeper
         self.open = open
     }

@@ -9,7 +9,7 @@ import MusterViews
 ///
 /// Programs ask again and again while it is not their turn. So a request is sent only if a dry run does
 /// not refuse it for good, and such refusals do not fill the journal.
-struct StopGate {
+struct PatientPermitRequest {
     let run: RequestRun
     /// How long it asks again after a refusal.
     let patience: Duration

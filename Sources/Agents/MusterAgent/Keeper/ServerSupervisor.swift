@@ -13,7 +13,7 @@ internal import Synchronization
 /// | SIGHUP | starts again | runs on | runs on |
 /// | SIGALRM | ends | runs on, for the next keeper | ends |
 /// | SIGQUIT, SIGUSR1, SIGUSR2 | runs on | gets the signal | runs on |
-package struct Keeper: Sendable {
+package struct ServerSupervisor: Sendable {
     /// A program with its arguments and all of its variables.
     package struct Launch: Sendable {
         let words: [String]
@@ -127,7 +127,7 @@ package struct Keeper: Sendable {
         signal(SIGCHLD, SIG_DFL)
         signal(SIGPIPE, SIG_IGN)
         for number in Self.passedOn + [SIGHUP, SIGALRM, SIGTERM, SIGINT] {
-            signal(number) { Keeper.signals.bitwiseOr(1 << $0, ordering: .relaxed) }
+            signal(number) { ServerSupervisor.signals.bitwiseOr(1 << $0, ordering: .relaxed) }
         }
     }
 }

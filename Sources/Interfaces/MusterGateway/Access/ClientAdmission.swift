@@ -10,7 +10,7 @@ import Synchronization
 ///
 /// Every request and every answer is checked against the present files, so a revocation needs no
 /// message to the server.
-package final class Gatekeeper: Sendable {
+package final class ClientAdmission: Sendable {
     private let folder: AccessFolder
     private let persons: @Sendable () -> [Grant]
     private let logger: Logger

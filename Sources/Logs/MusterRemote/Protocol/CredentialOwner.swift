@@ -2,7 +2,7 @@ package import MusterModel
 package import MusterWire
 
 /// Who has a credential.
-package struct Holder: Hashable, Sendable, CustomStringConvertible {
+package struct CredentialOwner: Hashable, Sendable, CustomStringConvertible {
     package private(set) var role: Role
     package private(set) var name: Principal
     /// The cluster of a node or an observer; nil for the other roles.
@@ -28,11 +28,11 @@ package struct Holder: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-extension Holder.Role: WireWord {
+extension CredentialOwner.Role: WireWord {
     package static let words = JSONWords(allCases.map { ($0.rawValue, $0) })
 }
 
-extension Holder: WireObject {
+extension CredentialOwner: WireObject {
     package static var zero: Self { Self(.node, .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

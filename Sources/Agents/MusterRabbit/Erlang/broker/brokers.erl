@@ -1,0 +1,116 @@
+%%% The brokers of RabbitMQ's cluster: what has to happen before a broker starts on a new disk, and
+%%% after it has left.
+
+%% Removes a broker whose disk is lost from the queues that this one leads, if a majority of the
+%% other members answers. The result is the number of queues that still name it.
+release(Text) ->
+  Node = binary_to_atom(Text, utf8),
+  each(fun(Q) -> release(Q, Node) end, [Q || Q <- naming(Node), leads(Q)]),
+  length(needing(Node)).
+
+release(Q, Node) ->
+  Id = {element(1, amqqueue:get_pid(Q)), node()},
+  case view_now(Id, hd(confirm([Id]))) of
+    {Term, _, Index, IndexTerm, _, true, Members} ->
+      Others = [Other || {Other, voter, _, _} <- Members, Other =/= Node],
+      Least = length(Others) div 2 + 1,
+      attempt(Q, Id, remove, Node, {Term, Index, IndexTerm, Least}, 10);
+    _ -> unconfirmed
+  end.
+
+naming(Node) -> [Q || Q <- queues(), is_quorum(Q), lists:member(Node, recorded(Q))].
+
+%% Without the queues that are being deleted. RabbitMQ waits several seconds for their dead members.
+needing(Node) ->
+  Queues = naming(Node),
+  Ending = each(fun(Q) -> is_ending(Q, Node) end, Queues),
+  [Q || {Q, IsEnding} <- lists:zip(Queues, Ending), IsEnding =/= true].
+
+is_ending(Q, Node) ->
+  Running = running(recorded(Q), Node),
+  States = erpc:multicall(Running, ets, lookup, [ra_state, element(1, amqqueue:get_pid(Q))], 2000),
+  lists:any(fun
+    ({ok, [Entry]}) -> lists:member(element(2, Entry), [terminating_leader, terminating_follower]);
+    (_) -> false
+  end, States).
+
+running(Nodes, But) ->
+  [Each || Each <- Nodes, Each =/= But, lists:member(Each, [node() | nodes()])].
+
+leads(Q) -> is_leader(element(1, amqqueue:get_pid(Q))).
+
+%% The number of classic queues and streams that need the data of a broker.
+held(Text) -> length(held_by(binary_to_atom(Text, utf8))).
+
+held_by(Node) -> durable_classics(Node) ++ streams_needing(Node).
+
+durable_classics(Node) -> [Q || Q <- durable_queues(), is_classic_on(Q, Node)].
+
+%% With Mnesia, the other list lacks the classic queues of a stopped broker.
+durable_queues() ->
+  case code:ensure_loaded(rabbit_db_queue) of
+    {module, _} -> rabbit_db_queue:get_all_durable();
+    _ -> mnesia:dirty_match_object(rabbit_durable_queue, amqqueue:pattern_match_all())
+  end.
+
+%% Removes a stopped broker from its streams, and from the cluster if no queue needs it. RabbitMQ
+%% would delete its classic queues with it. If its disk is lost, it returns and keeps its streams.
+forget({Text, IsLost}) ->
+  Node = binary_to_atom(Text, utf8),
+  Held = case IsLost of true -> durable_classics(Node); false -> held_by(Node) end,
+  HasLeft = IsLost orelse leave_streams(Node, Held),
+  case {lists:member(Node, nodes_known()), needing(Node), Held} of
+    _ when not HasLeft -> has_replicas;
+    {false, _, []} -> ok;
+    {false, _, _} -> needed;
+    {true, [], []} ->
+      Result = keeping_streams(Node, fun() -> forget_known(Node) end),
+      Result =:= ok andalso not IsLost andalso leave_coordinator(Node),
+      Result;
+    {true, [], _} -> needed;
+    {true, _, _} -> has_members
+  end.
+
+%% Early releases delete each stream whose record names a writer on the broker that they forget.
+keeping_streams(Node, Forget) ->
+  Streams = [Q || Q <- streams(queues()), writer(Q) =:= Node],
+  Ended = spawn(fun() -> ok end),
+  [replace_pid(Q, amqqueue:get_pid(Q), Ended) || Q <- Streams],
+  try Forget() after [replace_pid(Q, Ended, amqqueue:get_pid(Q)) || Q <- Streams] end.
+
+replace_pid(Q, Old, New) ->
+  change_record(Q, fun(Now) ->
+    case amqqueue:get_pid(Now) of Old -> amqqueue:set_pid(Now, New); _ -> Now end
+  end).
+
+forget_known(Node) ->
+  case is_new() of
+    true -> result(erpc:call(node(), rabbit_db_cluster, forget_member, [Node, false], 20000));
+    false -> result(erpc:call(node(), rabbit_mnesia, forget_cluster_node, [Node, false], 20000))
+  end.
+
+%% Lets this broker, which is alone and has no queues, join the cluster of another one.
+join(Text) ->
+  Other = binary_to_atom(Text, utf8),
+  case {nodes_known(), queues()} of
+    {[Own], []} when Own =:= node() ->
+      %% A stop in the last moment of its start would end the whole broker.
+      Boot = monitor(process, rabbit_boot),
+      receive {'DOWN', Boot, _, _, _} -> ok end,
+      rabbit:stop(),
+      Result = (catch join_stopped(Other)),
+      rabbit:start(),
+      case Result of {kept, Why} -> Why; _ -> result(Result) end;
+    {[_], _} -> has_queues;
+    _ -> ok
+  end.
+
+%% The cluster may know an earlier disk of this broker. If that stayed, RabbitMQ could forget it
+%% during the join, whatever queues it has.
+join_stopped(Other) ->
+  Earlier = {atom_to_binary(node(), utf8), true},
+  case {erpc:call(Other, module(), forget, [Earlier], 60000), is_new()} of
+    {ok, true} -> rabbit_db_cluster:join(Other, disc);
+    {ok, false} -> rabbit_mnesia:join_cluster(Other, disc);
+    {Why, _} -> {kept, Why}
+  end.

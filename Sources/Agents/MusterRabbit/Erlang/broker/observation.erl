@@ -1,0 +1,153 @@
+%%% `observe`: the broker, and all quorum queues with a member on it. Other brokers are not asked
+%%% about their queues, because a frozen one would delay every answer.
+
+-export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
+  forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
+  make_up/1]).
+
+%% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
+%% pile up, and none would end in time.
+observe(Limit) ->
+  {ok, End} = timer:kill_after(Limit + 1000),
+  Sight = case rabbit:is_booted() of true -> sight(); false -> stopped end,
+  timer:cancel(End),
+  Sight.
+
+%% The records of disks say on which disks the members are only if they were valid all the time.
+sight() ->
+  mark_queues(),
+  Globals = globals(),
+  Sight = sight(Globals),
+  case lists:sort(records(globals())) =:= lists:sort(records(Globals)) of
+    true -> Sight;
+    false -> sight()
+  end.
+
+sight(Globals) ->
+  All = queues(),
+  Queues = [Q || Q <- All, is_quorum(Q)],
+  Queues =/= [] andalso check_release(),
+  Owners = owners(node(), Queues),
+  Here = lists:append([here(Q, server(Q)) || Q <- Queues, not is_taken(Q, Owners)]),
+  Led = [{Name, node()} || {_, {Name, leader, _}} <- Here],
+  Sure = confirm(Led),
+  Led =/= [] andalso timer:sleep(50),
+  Views = maps:from_list([{Name, view(Id, State, Confirmed)}
+    || {{Name, _} = Id, Confirmed, State} <- lists:zip3(Led, Sure, look(Led))]),
+  Seen = [{Q, queue(Q, Entry, maps:get(Name, Views, none))}
+    || {Q, {Name, _, _} = Entry} <- Here],
+  {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
+    has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
+    nodes(), partitions(), records(Globals), alarms(),
+    [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
+    is_in_maintenance(node()), stream_sights(All), [classic(Q) || Q <- classic_queues(All)],
+    own_groups(nodes_known())}.
+
+%% Without these functions, a queue would only seem to have no majority, or to refuse each change.
+check_release() ->
+  Needed = [{ra, consistent_query, [3]}, {ra, members, [2]}, {rabbit_amqqueue, update, [2]},
+    {rabbit_quorum_queue, add_member, [5, 4]}, {rabbit_quorum_queue, delete_member, [3]},
+    {rabbit_quorum_queue, transfer_leadership, [2]}],
+  [error({lacks, Module, Function, hd(Arities)}) || {Module, Function, Arities} <- Needed,
+    not lists:any(fun(Arity) -> has(Module, Function, Arity) end, Arities)].
+
+%% Between `rabbitmq-upgrade drain` and `revive`.
+is_in_maintenance(Node) ->
+  (catch rabbit_maintenance:is_being_drained_local_read(Node)) =:= true.
+
+%% Differs after each start, also after `stop_app` and `start_app`.
+started(_) ->
+  erlang:phash2({os:getpid(), erlang:system_info(creation), whereis(rabbit_sup)}, 1 bsl 32).
+
+names(_) -> true = rabbit:is_booted(), [name(Q) || Q <- queues(), is_quorum(Q)].
+
+%% The brokers that answer, and the quorum queues that any of them knows.
+witnesses(_) ->
+  Brokers = running(nodes_known(), none) -- partitions(),
+  {Nodes, Names} = lists:unzip(answers_of(Brokers, module(), names, [[]], fun erlang:is_list/1)),
+  {Nodes, lists:usort(lists:append(Names))}.
+
+is_quorum(Q) -> amqqueue:get_type(Q) =:= rabbit_quorum_queue.
+
+name(Q) -> {resource, VHost, queue, Queue} = amqqueue:get_name(Q), {VHost, Queue}.
+
+server(Q) -> element(1, amqqueue:get_pid(Q)).
+
+%% The name of a server joins virtual host and queue with "_", so two queues may have the same. On
+%% one broker, it belongs to the queue that has a member there.
+owners(Node, Queues) ->
+  maps:from_list([{server(Q), name(Q)} || Q <- Queues, lists:member(Node, recorded(Q))]).
+
+is_taken(Q, Owners) -> maps:get(server(Q), Owners, name(Q)) =/= name(Q).
+
+queues() ->
+  case code:ensure_loaded(rabbit_db_queue) of
+    {module, _} -> rabbit_db_queue:get_all();
+    _ -> rabbit_amqqueue:list()
+  end.
+
+nodes_known() ->
+  case is_new() of
+    true -> rabbit_db_cluster:members();
+    false -> rabbit_mnesia:cluster_nodes(all)
+  end.
+
+%% RabbitMQ 3.13 and later.
+is_new() -> code:ensure_loaded(rabbit_db_cluster) =:= {module, rabbit_db_cluster}.
+
+has_learners() ->
+  has(rabbit_quorum_queue, add_member, 5) andalso
+    (catch rabbit_feature_flags:is_enabled(quorum_queue_non_voters)) =:= true.
+
+%% The brokers that have another copy of the metadata since a partition of the network.
+partitions() -> case catch rabbit_node_monitor:partitions() of {'EXIT', _} -> []; L -> L end.
+
+alarms() ->
+  [What || {{resource_limit, What, _}, _} <- rabbit_alarm:get_local_alarms(2000)].
+
+here(Q, Name) ->
+  case ets:lookup(ra_state, Name) of
+    [{_, State}] -> [{Q, {Name, State, voter}}];
+    [Entry] -> [{Q, Entry}];
+    [] -> [{Q, {Name, noproc, voter}} || lists:member(node(), recorded(Q))]
+  end.
+
+recorded(Q) ->
+  case maps:get(nodes, amqqueue:get_type_state(Q), []) of
+    Nodes when is_map(Nodes) -> maps:keys(Nodes);
+    Nodes -> Nodes
+  end.
+
+queue(Q, {Name, State, Role}, View) ->
+  {VHost, Queue} = name(Q),
+  {Term, Applied} = case has(ra, key_metrics, 2) of
+    true ->
+      Seen = ra:key_metrics({Name, node()}, 1000),
+      {maps:get(term, Seen, 0), maps:get(last_applied, Seen, 0)};
+    false ->
+      case ets:lookup(ra_metrics, amqqueue:get_name(Q)) of
+        [Seen] -> {element(2, Seen), element(4, Seen)};
+        [] -> {0, 0}
+      end
+  end,
+  Wanted = case View of none -> {0, false}; _ -> wanted(Q) end,
+  %% A broker that missed the deletion of a queue still runs its server, under the same name.
+  IsMember = lists:member(node(), recorded(Q)) orelse is_tuple(View) andalso element(6, View),
+  case IsMember of
+    true -> {VHost, Queue, State, Role, Term, Applied, View, Wanted, incarnation(Q)};
+    false -> {VHost, Queue, State, Role, 0, Applied, none, {0, false}, undefined}
+  end.
+
+%% The number of members that the queue's policies or its declaration ask for (0: none), and
+%% whether it is an upper limit. Policies that a version does not know are undefined.
+wanted(Q) ->
+  Policy = fun(Name) -> number((catch rabbit_policy:get(Name, Q))) end,
+  Own = fun(Name) ->
+    lists:max([0 | [number(N) || {Each, _, N} <- amqqueue:get_arguments(Q), Each =:= Name]])
+  end,
+  Target = max(Policy(<<"target-group-size">>), Own(<<"x-quorum-target-group-size">>)),
+  Initial = [Own(<<"x-quorum-initial-group-size">>), Policy(<<"initial-group-size">>)],
+  hd([{Target, false} || Target > 0] ++ [{N, true} || N <- Initial, N > 0] ++ [{0, false}]).
+
+number(N) when is_integer(N), N > 0 -> min(N, 1000);
+number(_) -> 0.

@@ -1,0 +1,122 @@
+Lacks = fun(Node, Module, Function, Arity) ->
+  Release = case erpc:call(Node, application, get_key, [rabbit, vsn], 5000) of
+    {ok, Version} -> "RabbitMQ " ++ Version;
+    _ -> "this server"
+  end,
+  Form = "this agent does not know the functions of ~ts, which lacks ~w:~w/~w",
+  {failed, unicode:characters_to_binary(io_lib:format(Form, [Release, Module, Function, Arity]))}
+end,
+Call = fun(Node, Module, Function, Input, Limit) ->
+  try {value, erpc:call(Node, Module, Function, [Input], Limit)}
+  catch
+    error:{exception, undef, [{Module, Function, _, _} | _]} -> unknown;
+    error:{exception, undef, [{M, F, As, _} | _]} when is_list(As) ->
+      Lacks(Node, M, F, length(As));
+    error:{exception, {lacks, M, F, Arity}, _} -> Lacks(Node, M, F, Arity);
+    error:{erpc, timeout} -> {silent, <<"it does not answer in time">>};
+    error:{erpc, noconnection} -> {silent, <<"the connection was lost">>};
+    Class:Reason ->
+      Said = io_lib:format("~0tP", [{Class, Reason}, 40]),
+      {failed, unicode:characters_to_binary(Said)}
+  end
+end,
+Parse = fun
+  Next([], _, Forms) -> lists:reverse(Forms);
+  Next([{dot, _} = Dot | Rest], Words, Forms) ->
+    {ok, Form} = erl_parse:parse_form(lists:reverse([Dot | Words])),
+    Next(Rest, [], [Form | Forms]);
+  Next([Word | Rest], Words, Forms) -> Next(Rest, [Word | Words], Forms)
+end,
+Load = fun(Node, Module, Text) ->
+  {ok, Words, _} = erl_scan:string(unicode:characters_to_list(Text)),
+  Forms = [{attribute, 1, module, Module} | Parse(Words, [], [])],
+  {ok, Module, Code} = erpc:call(Node, compile, forms, [Forms, [return_errors]], 60000),
+  {module, Module} = erpc:call(Node, code, load_binary, [Module, "muster", Code], 60000)
+end,
+Knock = fun(Address, Port) ->
+  case gen_tcp:connect(Address, Port, [], 2000) of
+    {ok, Socket} -> gen_tcp:close(Socket), open;
+    {error, timeout} -> {silent, <<"it does not accept connections">>};
+    {error, Why} -> {absent, atom_to_binary(Why)}
+  end
+end,
+Probe = fun(Node, Family) ->
+  [Name, Host] = string:split(atom_to_list(Node), "@"),
+  case inet:getaddr(Host, Family, 2000) of
+    {ok, {0, 0, 0, 0, 0, 16#ffff, _, _}} -> {absent, <<"its host has no address of IPv6">>};
+    {ok, Address} ->
+      case erl_epmd:port_please(Name, Address, 2000) of
+        {port, Port, _} -> Knock(Address, Port);
+        _ ->
+          case Knock(Address, list_to_integer(os:getenv("ERL_EPMD_PORT", "4369"))) of
+            open -> unlisted;
+            _ -> {absent, <<"epmd does not know it">>}
+          end
+      end;
+    _ -> {absent, <<"its host has no address">>}
+  end
+end,
+{Own, Other} = case init:get_argument(proto_dist) of
+  {ok, [["inet6" ++ _]]} -> {inet6, inet};
+  _ -> {inet, inet6}
+end,
+%% One epmd serves both versions of IP. A broker may begin to listen between two probes.
+Unreached = fun(Node, Waited) ->
+  case Probe(Node, Own) of
+    open when Waited >= 3000 -> {silent, <<"it accepts connections and does not answer">>};
+    open -> {refused, <<"it refuses the connection">>};
+    unlisted -> {absent, <<"epmd does not know it">>};
+    Failure ->
+      case Probe(Node, Other) =:= open andalso Probe(Node, Own) =/= open of
+        true -> {value, muster_other_family};
+        false -> Failure
+      end
+  end
+end,
+Handle = fun({_, Node, Cookie, Text, Function, Input, Limit}) ->
+  erlang:set_cookie(Node, Cookie),
+  Begin = erlang:monotonic_time(millisecond),
+  case net_kernel:connect_node(Node) of
+    true ->
+      Module = list_to_atom("muster_" ++ integer_to_list(erlang:phash2(Text), 16)),
+      case Call(Node, Module, Function, Input, Limit) of
+        unknown ->
+          Load(Node, Module, Text),
+          Call(Node, Module, Function, Input, Limit);
+        Answer -> Answer
+      end;
+    _ -> Unreached(Node, erlang:monotonic_time(millisecond) - Begin)
+  end
+end,
+%% Before Erlang 26, a client trusts every server unless its options say `verify`.
+Named = [Options || ets:info(ssl_dist_opts) =/= undefined,
+  {_, Options} <- ets:lookup(ssl_dist_opts, client), not lists:keymember(verify, 1, Options),
+  lists:keymember(cacertfile, 1, Options) orelse lists:keymember(cacerts, 1, Options)],
+%% Only the owner of the table may change it.
+[sys:replace_state(ets:info(ssl_dist_opts, owner), fun(State) ->
+  ets:insert(ssl_dist_opts, {client, [{verify, verify_peer} | Options]}),
+  State
+end) || Options <- Named],
+Serve = fun() ->
+  Pipe = open_port({fd, 3, 4}, [binary, {packet, 4}, eof]),
+  Me = self(),
+  Loop = fun Again() ->
+    receive
+      {Pipe, eof} -> halt(0, [{flush, false}]);
+      {Pipe, {data, Bytes}} ->
+        Message = binary_to_term(Bytes),
+        spawn(fun() ->
+          Answer = try Handle(Message) catch _:Why ->
+            {failed, unicode:characters_to_binary(io_lib:format("~0tP", [Why, 40]))}
+          end,
+          Me ! {answer, element(1, Message), Answer}
+        end),
+        Again();
+      {answer, Number, Answer} ->
+        port_command(Pipe, term_to_binary({Number, Answer})),
+        Again()
+    end
+  end,
+  Loop()
+end,
+spawn(Serve).

@@ -1,0 +1,7 @@
+#ifndef C_GLOSSARY_H
+#define C_GLOSSARY_H
+
+/// The text of docs/GLOSSARY.md.
+const unsigned char *_Nonnull glossary_page(void);
+
+#endif
