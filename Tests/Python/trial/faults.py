@@ -4,6 +4,7 @@ import signal
 import threading
 import time
 
+from clients import Clients
 from installation import Installation
 from judge import Judge
 from machines import Disk, Machine
@@ -23,22 +24,26 @@ class Faults:
     disk_at_risk = threading.Lock()
     last_disk_fault = 0.0
 
-    def __init__(self, installation: Installation, judge: Judge, kinds: list[str], chance: random.Random, is_over: threading.Event):
+    def __init__(self, installation: Installation, judge: Judge, clients: Clients, kinds: list[str], chance: random.Random, is_over: threading.Event):
         self.installation, self.judge, self.chance, self.is_over = installation, judge, chance, is_over
-        self.kinds, self.program = kinds, installation.engine.program
+        self.clients, self.kinds, self.program = clients, kinds, installation.engine.program
 
     def run(self) -> None:
         # Muster changes little while several faults last, so some of the pauses are long.
         while not self.is_over.wait(self.chance.uniform(5, 25) * self.chance.choice((1, 1, 3))):
             kind, seconds = self.chance.choice(self.kinds), self.chance.choice((3, 10, 20, 45, 70))
-            # Most faults meet a voter.
-            voters = {name for group in list(self.judge.groups.values()) for name in group.voters}
-            machines = sorted(self.installation.machines, key=lambda each: self.chance.random() * (1 if each.name in voters else 3))
+            machines = sorted(self.installation.machines, key=lambda each: self.chance.random() / self.weight(each))
             with self.installation.take([self.installation.manager] if kind in OF_MANAGER else machines) as machine:
                 if machine and kind in OF_DISKS:
                     self.risk_disk(getattr(self, kind), machine, seconds)
                 elif machine:
                     getattr(self, kind)(machine, seconds)
+
+    def weight(self, machine: Machine) -> int:
+        """Most faults meet a machine that the clients need: a voter, and above all one with the only copy of a store."""
+        if any(store.home == (machine, machine.disk) for store in list(self.clients.stores)):
+            return 9
+        return 3 if any(machine.name in group.voters for group in list(self.judge.groups.values())) else 1
 
     def tell(self, text: str) -> None:
         self.installation.timeline.note("fault", text)

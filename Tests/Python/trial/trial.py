@@ -79,7 +79,7 @@ class Trial:
     def disturb(self) -> None:
         kinds = choose_kinds(self.chance("kinds"))
         self.timeline.note("set-up", f"the faults are {', '.join(kinds)}")
-        faults = [Faults(self.installation, self.judge, kinds, self.chance(f"faults {number}"), self.faults_end) for number in range(2)]
+        faults = [Faults(self.installation, self.judge, self.clients, kinds, self.chance(f"faults {number}"), self.faults_end) for number in range(2)]
         actors = [self.person("one"), self.person("two"), *faults]
         threads, began = [self.begin(each.run) for each in actors], time.monotonic()
         while time.monotonic() - began < self.seconds and not self.judge.findings:
