@@ -81,7 +81,8 @@ extension EtcdExecutor {
         if problem.code == .serverSilent { return nil }
         if problem.code != .other { return problem }
         if case .refused = failure { return nil }
-        problem.advice = "check --etcd-other, --tls-certificate and --tls-key"
+        problem.advice =
+            "start the other members; if they run, check --etcd-other, --tls-certificate and --tls-key"
         return problem
     }
 }

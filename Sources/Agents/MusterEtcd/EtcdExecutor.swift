@@ -18,6 +18,7 @@ package final class EtcdExecutor: Executor {
     let folder: NodeFolder
     let hooks: (any ServerControl)?
     let client: EtcdClient
+    private let revisions: EtcdRevisionCheck
     let state = Mutex(State())
 
     struct State {
@@ -51,6 +52,7 @@ package final class EtcdExecutor: Executor {
         client = EtcdClient(
             limit: options.limit, security: options.security, credentials: options.credentials,
             others: (options.others + remembered).filter { $0 != options.endpoint })
+        revisions = EtcdRevisionCheck(client, endpoint: options.endpoint)
         let past = EtcdPast(in: folder.path)
         let start = EtcdStart(in: folder.path)
         state.withLock { ($0.past, $0.saved, $0.start) = (past, past, start) }
@@ -105,6 +107,13 @@ package final class EtcdExecutor: Executor {
             list: isMember ? [entry] : [], groups: isMember ? [view.report] : [],
             member: String(view.own.member, radix: 16), problems: view.problems)
         seen.remarks = view.remarks
+        if view.me != nil {
+            let (own, node) = (view.own.member, folder.mark.identity.node)
+            revisions.compareIfDue(
+                own, with: view.members.filter { $0.id != own }.map { ($0, urls(of: $0)) })
+            seen.problems +=
+                revisions.problem(of: own, node: node, in: options.group).map { [$0] } ?? []
+        }
         return seen
     }
 

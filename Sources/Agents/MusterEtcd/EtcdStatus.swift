@@ -13,6 +13,8 @@ struct EtcdStatus: Hashable, Sendable {
     /// The last entry that it knows to be committed.
     var index: UInt64
     var applied: UInt64
+    /// The number of changes of its keys.
+    var revision: UInt64
     var isLearner: Bool
     /// The version of the server, for example `3.5.30`; empty if it does not say it.
     var version: String
@@ -24,6 +26,7 @@ struct EtcdStatus: Hashable, Sendable {
         var header = try object.required("header").object()
         cluster = try header.required("cluster_id").integer()
         member = try header.required("member_id").integer()
+        revision = try header.member("revision")?.integer() ?? 0
         leader = try object.member("leader")?.integer() ?? 0
         index = try object.member("raftIndex")?.integer() ?? 0
         term = try object.member("raftTerm")?.integer() ?? 0
@@ -49,14 +52,18 @@ struct EtcdStatus: Hashable, Sendable {
                 NodeProblem(
                     .noSpace, group: group,
                     text + ": its space is used up, and it accepts no writes",
-                    advice: "free space with `etcdctl compact` and `etcdctl defrag`, or raise "
+                    advice:
+                        "free space with `etcdctl compact REVISION` (`etcdctl endpoint status -w json` "
+                        + "shows the revision) and `etcdctl defrag --cluster`, or raise "
                         + "--quota-backend-bytes, then run `etcdctl alarm disarm`")
             case "CORRUPT":
                 NodeProblem(
                     isOwn ? .corrupt : .alarm, group: group,
                     text + ": the data of the members differs",
-                    advice: "replace the member whose data is wrong, then run "
-                        + "`etcdctl alarm disarm`")
+                    advice:
+                        "etcd adds no member while it is on, so remove the member whose data is wrong "
+                        + "(`etcdctl endpoint hashkv --cluster` compares them), then run "
+                        + "`etcdctl alarm disarm`, and then add a node")
             default: NodeProblem(.alarm, group: group, text)
             }
         }

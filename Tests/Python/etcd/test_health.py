@@ -205,6 +205,23 @@ class HealthTests(unittest.TestCase):
             victim.start(it.etcd.servers, "existing")
             wait_for("the problem ends by itself", lambda: it.health == "well")
 
+    def test_a_member_that_has_skipped_entries_is_named_and_no_good_copy_gives_way_to_it(self) -> None:
+        """etcd has lost writes in this way after a crash: its database claimed entries that it had not applied."""
+        with world() as it:
+            leader = it.etcd.leader()
+            damaged, good = (server for server in it.etcd.servers if server is not leader)
+            damaged.kill()
+            for number in range(30):
+                it.etcd.control("put", f"key{number}", "value")
+            database = damaged.folder / "member/snap/db"
+            database.write_bytes(re.sub(rb"(?s)(?<=consistent_index)\0{5}.{3}", lambda found: (int.from_bytes(found[0]) + 20).to_bytes(8), database.read_bytes()))
+            damaged.start(it.etcd.servers, "existing")
+            it.says(f"{damaged.name}: its etcd lacks writes", f"muster replace {damaged.name} --with {damaged.name}")
+            self.assertEqual(it.problems.count("lacks writes"), 1)
+            for request in (["remove", good.name, "--below-floor", "--reason", "test"], ["hold", good.name], ["transfer", "etcd", damaged.name]):
+                self.assertEqual(it.run(*request).returncode, 6, request)
+            self.assertEqual(it.run("replace", damaged.name, "--with", damaged.name, "--dry-run").returncode, 0)
+
     def test_the_cause_is_named_if_an_agent_has_had_the_wrong_server_from_its_first_start(self) -> None:
         with EtcdCluster(3) as etcd, tempfile.TemporaryDirectory(prefix="muster-health-") as folder:
             it, leader = World(etcd, folder), etcd.leader()

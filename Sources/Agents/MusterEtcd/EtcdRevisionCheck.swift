@@ -1,0 +1,99 @@
+internal import MusterModel
+internal import Synchronization
+
+/// Does this member lack writes that another member has, although it has applied the same entries?
+///
+/// A member can skip entries after a crash, and Raft does not notice. It then counts as caught up, a newcomer may
+/// copy its data, and a replacement would remove a good copy. The revision shows it: every member has the same
+/// revision after the same entry.
+///
+/// For example, e1 has committed entry 1158 and has the revision 1027. This member has applied entry 1159, and has
+/// the revision 1008 afterwards. It lacks at least 19 writes.
+///
+/// Writes go on during a comparison, so it can miss a difference, but it never finds one that does not exist.
+/// A finding therefore stays until all other members were compared without a write in between.
+final class EtcdRevisionCheck: Sendable {
+    private static let interval = Duration.seconds(5)
+
+    private let client: EtcdClient
+    private let endpoint: String
+    private let state = Mutex(State())
+
+    private struct State {
+        /// The member that was found to lack writes, and the name of one that has them.
+        var finding: (member: UInt64, other: String)?
+        var isRunning = false
+        var next = ContinuousClock.now
+    }
+
+    private enum Comparison {
+        case lacksWrites(other: String)
+        case equal
+        case unknown
+    }
+
+    init(_ client: EtcdClient, endpoint: String) {
+        self.client = client
+        self.endpoint = endpoint
+    }
+
+    /// The problem that earlier comparisons have found for this member; nil if there is none.
+    func problem(of member: UInt64, node: NodeID, in group: GroupID) -> NodeProblem? {
+        guard let finding = state.withLock({ $0.finding }), finding.member == member else {
+            return nil
+        }
+        return NodeProblem(
+            .corrupt, group: group,
+            "its etcd lacks writes that \(finding.other) has: it has a lower revision after the same entries",
+            advice: "`muster replace \(node) --with \(node)` gives it the data of the leader, so "
+                + "first transfer the leadership to a member without this problem")
+    }
+
+    /// Begins the next comparison if it is due. It runs beside the observations, because a frozen member
+    /// would delay them.
+    ///
+    /// - Parameter others: the other members, each with the URLs at which it may answer.
+    func compareIfDue(_ own: UInt64, with others: [(member: EtcdMember, urls: [String])]) {
+        let isDue = state.withLock { state in
+            if state.isRunning || .now < state.next { return false }
+            (state.isRunning, state.next) = (true, .now + Self.interval)
+            return true
+        }
+        guard isDue else { return }
+        Task {
+            await withTaskGroup { group in
+                for other in others {
+                    group.addTask { await self.compare(with: other.member, at: other.urls) }
+                }
+                var areAllEqual = true
+                for await comparison in group {
+                    if case .equal = comparison { continue }
+                    areAllEqual = false
+                    guard case .lacksWrites(let other) = comparison else { continue }
+                    state.withLock { if $0.finding?.member != own { $0.finding = (own, other) } }
+                }
+                if areAllEqual { state.withLock { $0.finding = nil } }
+            }
+            state.withLock { $0.isRunning = false }
+        }
+    }
+
+    /// etcd reads the revision of a status before its indexes. So the other member's revision is at most that of its
+    /// committed entry, and the second status of this member has at least the revision of what the first has applied.
+    private func compare(with member: EtcdMember, at urls: [String]) async -> Comparison {
+        for url in urls {
+            // A member that does not answer cannot be compared.
+            guard let other = try? await client.status(url), other.member == member.id,
+                let first = try? await client.status(endpoint),
+                let second = try? await client.status(endpoint)
+            else { continue }
+            // During a restore, servers with different data have the same ids, but not the same leader.
+            guard other.leader != 0, other.cluster == second.cluster, other.leader == second.leader,
+                other.term == second.term, first.term == second.term, first.applied >= other.index
+            else { return .unknown }
+            if second.revision < other.revision { return .lacksWrites(other: member.name) }
+            return second.index == other.applied ? .equal : .unknown
+        }
+        return .unknown
+    }
+}
