@@ -4,8 +4,10 @@ package import MusterVerdicts
 
 /// Rules 1.1 to 1.8 and 4.5: may this node join?
 ///
-/// These rules hold for automation and for requests alike, and they need no evidence: they look only at what
-/// the node has announced. Whether the group can take a new member *now* is a question for `QuorumProver`.
+/// The join policy limits only automation. The other rules also hold for requests, and for the successor in a
+/// replacement. They read the state, and no heartbeats.
+///
+/// Whether the group can take a new member *now* is a question for `QuorumProver`.
 ///
 /// A new rule for joins belongs here:
 ///
@@ -13,9 +15,10 @@ package import MusterVerdicts
 /// |---|---|
 /// | the node, its disk or its address | `refusalIfNodeIsUnfit` |
 /// | the role that the node wants in a group | `refusalIfRoleHasNoPlace` |
-/// | only what automation may do by itself | `refusalByJoinPolicy` |
+/// | only what automation may do by itself | `isInvited` |
+/// | only clusters that place replicas | `PlacedReplicas.refusalToJoin` in `MusterAllocator` |
 ///
-/// For example, n5 announces the same address as the living member n2. The group would get the server of n2 a
+/// For example, n5 announces the same host and port as the living member n2. The group would get the server of n2 a
 /// second time, so n5 is refused, also if a person asks for it.
 package struct JoinAdmission: RuleComponent {
     package let situation: Situation
@@ -31,8 +34,7 @@ package struct JoinAdmission: RuleComponent {
 
     /// The refusal if the node may join only by request.
     package func refusalByJoinPolicy(_ node: NodeID) -> Refusal? {
-        let isListOnly = situation.isManaged && policy.joinPolicy == .listed
-        return isListOnly && !policy.listed.contains(node) ? .notListed(node) : nil
+        situation.isManaged && !isInvited(node) ? .notListed(node) : nil
     }
 
     /// Whether the policy lets automation add the node.

@@ -11,8 +11,17 @@ package import MusterVerdicts
 /// Moves come about in three stages:
 ///
 /// 1. `Placement` is a plain value with all nodes and their loads. It chooses the node for one replica.
-/// 2. `Repairs` and `Improvements` ask it for each group that needs something, the weakest group first.
+/// 2. `Repairs` and `Improvements` ask it for each group that needs something. The weakest group comes first,
+///    unless its moves keep failing.
 /// 3. `MoveScheduler` begins these moves, and `CopyTurns` says which of them may copy at the same time.
+///
+/// A node gets a replica only if it is an admitted voter that stays, is up, is neither held nor damped, reports no
+/// trouble, and has room on its disk. For a repair, the first of these differences decides among such nodes:
+///
+/// 1. A node that has lost its disk gets its own replica back, and a learner of the group is promoted.
+/// 2. A node that has not failed to take replicas comes before one that has.
+/// 3. The zone with the fewest other replicas of the group comes first.
+/// 4. The node that is furthest below its share of all replicas comes first.
 ///
 /// No global plan exists that could become outdated. Each choice changes one replica, and sees all earlier ones.
 ///

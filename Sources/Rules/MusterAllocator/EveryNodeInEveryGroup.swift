@@ -21,7 +21,7 @@ struct EveryNodeInEveryGroup: AllocationStrategy, RuleComponent {
     func isNeedless(_ join: Change, wanting seats: [Seat]) -> Bool { seats.isEmpty }
 
     /// A learner that should vote is promoted by another join.
-    package func verdict(onJoined known: NodeState) -> Verdict? { nil }
+    func verdict(onJoined known: NodeState) -> Verdict? { nil }
 
     /// The proof for each group checks its minimum size instead.
     func refusalIfTooFewNodes(without node: NodeID, overrides: [Request.Override]) -> Refusal? {

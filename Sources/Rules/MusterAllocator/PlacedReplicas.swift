@@ -25,7 +25,7 @@ struct PlacedReplicas: AllocationStrategy, AllocatingComponent {
 
     /// An admitted node needs nothing, unless its disk has lost entries. Then its replicas move away, and it
     /// gets none until a person has removed it and added it again.
-    package func verdict(onJoined known: NodeState) -> Verdict? {
+    func verdict(onJoined known: NodeState) -> Verdict? {
         guard known.isAdmitted else { return nil }
         guard let lostEntries = known.regressed else { return .settled }
         let node = known.identity.node

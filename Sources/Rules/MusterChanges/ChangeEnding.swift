@@ -29,7 +29,7 @@ struct ChangeEnding: AllocatingComponent {
     private var change: Change { intent.change }
     private var node: NodeID { intent.change.node }
 
-    package var verdict: Verdict {
+    var verdict: Verdict {
         switch change.kind {
         case .promote, .demote, .transfer: .act(intent.end(nil))
         case .join: endOfJoin
@@ -52,7 +52,7 @@ struct ChangeEnding: AllocatingComponent {
         let commanded = seats.all.filter {
             $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
         }
-        if let outcome = waits.forSeats(commanded) { return outcome }
+        if let outcome = waits.forActiveSeats(commanded) { return outcome }
         if wholeNode == nil, let refusal = strategy.refusalToFinish(removal: change) {
             return .wait(waits.wait(for: refusal, since: change.began))
         }

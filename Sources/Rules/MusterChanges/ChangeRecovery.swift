@@ -63,7 +63,8 @@ struct ChangeRecovery: AllocatingComponent {
                 step.name != .done && !failed.contains(group)
                     && (step.removed || step.blocked == nil)
             }
-            let others = change.kind == .replace && isReplacingElsewhere ? waits.forSeats(own) : nil
+            let others =
+                change.kind == .replace && isReplacingElsewhere ? waits.forActiveSeats(own) : nil
             return others ?? .act(giveUp(refusal))
         }
         return nil

@@ -59,7 +59,7 @@ package struct ChangeTriggers: AllocatingComponent {
             $0.node == node && ($0.owner == nil || cluster.isOpen($0) && $0.isCleanup)
         }
         if let wait = waits.forChange(of: node) ?? waits.forAcceptedGroups
-            ?? waits.forSeats(leftovers)
+            ?? waits.forActiveSeats(leftovers)
         {
             return wait
         }

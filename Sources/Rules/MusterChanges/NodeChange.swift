@@ -45,7 +45,7 @@ package struct NodeChange: Intent, AllocatingComponent {
 
     /// A change that has failed first takes back what it has added.
     package func waitBeforeJudging(_ own: [Seat]) -> Verdict? {
-        change.isStalled ? waits.forSeats(own, where: cluster.isOpen) : nil
+        change.isStalled ? waits.forActiveSeats(own, where: cluster.isOpen) : nil
     }
 
     /// Why the change is not needed any more, or is not tried again.
@@ -69,7 +69,7 @@ package struct NodeChange: Intent, AllocatingComponent {
 
     /// A wait for its seats in groups.
     package func waitForSeats(_ own: [Seat]) -> Verdict? {
-        waits.forSeats(own) { $0.group != nil && cluster.isOpen($0) }
+        waits.forActiveSeats(own) { $0.group != nil && cluster.isOpen($0) }
     }
 
     /// What remains to be done with the node itself.

@@ -36,8 +36,8 @@ struct RemovalByOthers: RuleComponent {
         if let doubt = known.groups.lazy.map(\.group).compactMap(doubt).first {
             return waits.wait(for: doubt, since: removed)
         }
-        // A server that has no leader for a moment looks like a removed one, and so does one that has just returned.
-        // A group that was said to be deleted may be reported again.
+        // Wait for one lease, because a server that has no leader or has just restarted looks like a removed one.
+        // After the deletion of a group, wait longer, because the group may be reported again.
         let isBackSince = max(known.started, known.livenessSince, removed)
         let heard = (hasReported ? removed : isBackSince) + policy.lease
         let deletion = breaks.last { $0.at > removed }.map {

@@ -9,7 +9,8 @@ package import MusterVerdicts
 
 /// Rule 6.8: how a removal begins: for silence, because the node leaves, or by request.
 ///
-/// A removal begins only with a proof for each group that it takes the node out of. So it does not take a node
+/// A removal begins only with a proof for each group that it takes the node out of, unless a command for the node is
+/// in progress there. So it does not take a node
 /// out of some groups and then find that another one cannot spare it. Each later step is proved again.
 ///
 /// If a group would become too small and a spare node is there, automation replaces the node instead.

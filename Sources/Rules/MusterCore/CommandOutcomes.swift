@@ -31,7 +31,7 @@ struct CommandOutcomes: RuleComponent {
         }
     }
 
-    package func events(for report: CommandReport, _ outcome: Outcome) -> [Event] {
+    func events(for report: CommandReport, _ outcome: Outcome) -> [Event] {
         if let known = nodes[report.executor.node], known.addressCorrection != nil,
             let events = AddressRepair(situation, known)
                 .events(after: report, hasFailed: outcome.failure != nil)

@@ -49,12 +49,13 @@ struct Decider: AllocatingComponent {
             return []
         }
         switch input.content {
-        case .fact(let fact): return withUnrecorded(events(for: fact, said: input.said ?? now))
+        case .fact(let fact):
+            return prependingUnrecordedEvent(events(for: fact, said: input.said ?? now))
         case .request(let request):
             let answer = situation.decidingRequest(correlation: input.correlation) {
                 RequestDesk(allocator).answer(request, said: input.said)
             }
-            return withUnrecorded(answer)
+            return prependingUnrecordedEvent(answer)
         case .wake(let subject): return decideWake(subject)
         }
     }
@@ -68,10 +69,10 @@ struct Decider: AllocatingComponent {
         }
         // A state with an unrecorded event has only this subject, so the event is recorded even alone.
         if subject == .liveness, let unrecorded { return [unrecorded] + events }
-        return withUnrecorded(events)
+        return prependingUnrecordedEvent(events)
     }
 
-    private func withUnrecorded(_ events: [Event]) -> [Event] {
+    private func prependingUnrecordedEvent(_ events: [Event]) -> [Event] {
         guard let unrecorded, !events.isEmpty else { return events }
         return [unrecorded] + events
     }

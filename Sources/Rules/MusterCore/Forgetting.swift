@@ -17,7 +17,7 @@ struct Forgetting: AllocatingComponent {
     init(_ allocator: Allocator) { self.allocator = allocator }
 
     /// Forgets a node. The record of its removed disk stays, so that the disk is not admitted again.
-    package func forget(_ node: NodeID, by request: RequestID) throws(Obstacle) -> [Event] {
+    func forget(_ node: NodeID, by request: RequestID) throws(Obstacle) -> [Event] {
         let admission = RequestAdmission(situation)
         try refuse(admission.refusalIfUnknown(node))
         let isMember = cluster.isMember(node)

@@ -44,7 +44,7 @@ struct RequestDesk: AllocatingComponent {
     }
 
     /// Rule 7.12: decides a request again that waits for evidence.
-    package func verdict(on waiting: WaitingRequest) -> Verdict {
+    func verdict(on waiting: WaitingRequest) -> Verdict {
         let (request, hasExpired) = (waiting.request, situation.hasCome(waiting.until))
         do {
             let events = try situation.decidingRequest(correlation: waiting.correlation) {

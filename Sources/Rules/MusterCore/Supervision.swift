@@ -19,7 +19,7 @@ struct Supervision: RuleComponent {
     init(_ situation: Situation) { self.situation = situation }
 
     /// The events of the first part that has any.
-    package var verdict: Verdict {
+    var verdict: Verdict {
         let expired = Holds(situation).expirations
         let resized = situation.isManaged ? Drift(situation).raisedGroupSizes : []
         if let events = Events(expired + resized) { return .act(events) }
@@ -43,7 +43,7 @@ struct Supervision: RuleComponent {
             case .returned(let change), .scheduled(let change): events += change.all
             case .none: events += entries.continueNotes(of: known)
             }
-            events += IdentityConflicts(situation).beginningOrEnd(on: known)
+            events += IdentityConflicts(situation).eventsIfConflictBeginsOrEnds(for: known)
             events += Dissent(situation).endOfOverruling(of: node, in: known.overruledIn)
             // The acceptance of a stray view changes a configuration, so it is a decision of its own.
             if events.isEmpty, let own = Events(StrayViews(situation).endOrAcceptance(on: known)) {

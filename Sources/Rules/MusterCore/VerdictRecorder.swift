@@ -12,7 +12,7 @@ struct VerdictRecorder: RuleComponent {
     init(_ situation: Situation) { self.situation = situation }
 
     /// The events for a verdict; empty if there is nothing new to record.
-    package func events(for verdict: Verdict) -> [Event] {
+    func events(for verdict: Verdict) -> [Event] {
         switch verdict {
         case .settled: return []
         case .act(let events): return events.all
@@ -55,7 +55,7 @@ struct VerdictRecorder: RuleComponent {
         if refusal.isSaid(by: recorded, anyGroup: anyGroup) {
             return DeliberateBug.reasonRecordedAgain.isOn
         }
-        let isLate = refusal.code.isAboutMissingView && !refusal.code.isOnlyChangeInFlight
+        let isLate = refusal.code.mayEndWithLaterView && !refusal.code.isOnlyChangeInFlight
         return recorded == nil || !isLate || now < waits.overdue(since)
     }
 }

@@ -26,11 +26,11 @@ package import MusterVerdicts
 package protocol Intent: RuleComponent {
     /// Its record: who wants what, and which requests wait.
     var change: Change { get }
-    /// How its seats name it.
+    /// The value of `Seat.owner` in the seats of this intent.
     var owner: Seat.Owner { get }
     /// The seats that it would ask for if it began now.
     var wantedSeats: [Seat] { get }
-    /// Its earlier beginnings without success, and what it aims at now.
+    /// The earlier failed attempts of this intent, and the goal of the present attempt.
     var repetition: (series: Repetition?, aim: Repetition.Aim) { get }
 
     /// The event that records its beginning.

@@ -13,10 +13,11 @@ package import MusterVerdicts
 /// 3. It is neither held nor damped, and automation is not paused.
 /// 4. Its removal delay is over.
 /// 5. Removals are not suspended because the manager may be blind (`BlindnessGuard`).
-/// 6. The leaders of its groups have reported, during the whole delay, that they cannot reach it.
+/// 6. The leaders of its groups have reported, during the whole delay, that they cannot reach it. Where
+///    replicas are placed, one leader is enough if no other one objects.
 ///
 /// After that, the removal still needs its proofs (`QuorumProver`), and the mode of removals must be `act`.
-/// When an obstacle of 2 or 3 ends, the delay starts again in full.
+/// When the contact, the hold, the damping or the pause ends, the delay starts again in full.
 ///
 /// For example, the delay is 5 minutes, and n4 is down since 10:00. Its leader reached its server until 10:03,
 /// so only its agent was away until then. n4 is removed at 10:08.
@@ -55,7 +56,7 @@ package struct PendingRemovals: RuleComponent {
         if let refusal = cluster.refusalIfRemovalsAreSuspended { return blocked(by: refusal) }
         guard let refusal = refusalIfLeadersHaveNotConfirmed(node) else { return nil }
         // A recorded obstacle would end the proposal, although a view is only late.
-        let isLate = refusal.code.isAboutMissingView && automation.proposal(.removal, node) != nil
+        let isLate = refusal.code.mayEndWithLaterView && automation.proposal(.removal, node) != nil
         return isLate ? .wait(waits.wait(for: refusal, since: now)) : blocked(by: refusal)
     }
 

@@ -17,7 +17,8 @@ package struct Holds: RuleComponent {
 
     private var admission: RequestAdmission { RequestAdmission(situation) }
 
-    /// Holds a node, if its groups can do without it.
+    /// Holds a node, unless a group would lose its majority. A group whose own settings ask for only one or two
+    /// replicas pauses instead.
     package func hold(_ request: Request, _ node: NodeID, for length: Duration) throws(Obstacle)
         -> [Event]
     {

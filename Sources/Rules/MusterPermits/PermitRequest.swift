@@ -79,8 +79,8 @@ package struct PermitRequest: RuleComponent {
             return waiting.refused(.supersededBy(node, request.id.text)).all
         }
         guard let permit = known.permits?[id] else {
-            let wasGranted = cluster.requests.contains { $0.id == id }
-            if wasGranted { return [] }
+            let isKnownRequest = cluster.requests.contains { $0.id == id }
+            if isKnownRequest { return [] }
             throw Obstacle(.noPermit(node, id.text))
         }
         return permit.end(on: node, .request)

@@ -6,7 +6,7 @@ package import MusterVerdicts
 /// Rule 7.13: when do the permits of a node end, before they expire?
 ///
 /// It first records what the server does: each stop, and each run after a stop. A permit then ends if
-/// no further stop can be its owner's, and the node is healthy by reports from after that moment. The
+/// its owner has no stop left to make, and the node is healthy by reports from after that moment. The
 /// end of a permit proves nothing for the next one, which has its own `StopProof`.
 package struct PermitWatch: RuleComponent {
     package let situation: Situation
@@ -93,8 +93,8 @@ package struct PermitWatch: RuleComponent {
         return answer.machine.shutsDown || sight.server(after: moment).run == nil
     }
 
-    /// Whether the node is healthy in all its groups, by reports from after its last stop and its
-    /// owner's word.
+    /// Whether the node is healthy in all its groups. The reports must be newer than its last stop, and than the
+    /// owner's request to finish.
     private func hasCaughtUp(for permit: Permit) -> Bool {
         let since = max(permit.lastStop ?? .zero, permit.finish?.at ?? .zero)
         if ProtectedCopies(situation).groups(on: node).contains(where: { $0.behind.contains(node) })
@@ -106,7 +106,7 @@ package struct PermitWatch: RuleComponent {
             let observed = ObservedGroup(situation, group, subject: node)
             // Where groups come and go all the time, some are always too new to tell.
             let isNew = observed.recorded.wasFirstDecided(after: permit.granted)
-            return isNew && observed.refusalIfViewIsUnusable?.code.isAboutMissingView == true
+            return isNew && observed.refusalIfViewIsUnusable?.code.mayEndWithLaterView == true
                 || StopConditions(observed).isHealthyAgain(node, since: since)
         }
     }

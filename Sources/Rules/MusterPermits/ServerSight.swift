@@ -57,7 +57,8 @@ struct ServerSight: RuleComponent {
         if heard.answersQuestions {
             return answer(after: moment).map { heard.heard.appended - $0.age }
         }
-        // A heartbeat repeats `serverStart` of the last observation, which the last report dates.
+        // A heartbeat repeats the last observed `serverStart`. The last report about a group gives the time of that
+        // observation.
         let own = known.groups.first.flatMap {
             ObservedGroup(situation, $0.group).recentOwnReport(of: node)
         }
@@ -66,7 +67,7 @@ struct ServerSight: RuleComponent {
         return latest > moment && isCurrent ? latest : nil
     }
 
-    /// What the server does, by an observation after that moment.
+    /// The state of the server, according to an observation after `moment`.
     func server(after moment: Timestamp) -> State {
         let answer = answer(after: moment)
         var run = ServerRun(store: known.identity.store, machineStart: answer?.machine.start)

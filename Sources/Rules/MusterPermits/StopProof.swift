@@ -7,7 +7,8 @@ internal import MusterVerdicts
 ///
 /// The proof has three parts, and each can refuse:
 ///
-/// 1. Each group in which the node votes has a healthy majority of other voters that are not held.
+/// 1. Each group in which the node votes has a healthy majority of other voters that are not held. A group
+///    whose own settings ask for only one or two replicas pauses instead.
 /// 2. The reports behind that are newer than the request. So a restart or a failure from before the
 ///    request is known, however late the agents have noticed it.
 /// 3. Neither the protected groups nor the engine's own check show a harm that the request does not
@@ -30,14 +31,15 @@ struct StopProof: RuleComponent {
 
     private var node: NodeID { known.identity.node }
     private var asked: Timestamp { waiting?.since ?? now }
-    /// The same for the node's own server, whose last stop may have been another owner's.
+    /// Reports about the node's own server must be newer than this. That is after the request, and after the node's
+    /// last permit has ended.
     private var askedOfNode: Timestamp {
         max(known.reportsCount(after: asked), known.permits?.watchedSince ?? asked)
     }
     private var sight: ServerSight { ServerSight(situation, known) }
 
     /// The grant of the permit, if the node may stop.
-    package func grant(_ permit: Permit) throws(Obstacle) -> PermitGrant {
+    func grant(_ permit: Permit) throws(Obstacle) -> PermitGrant {
         let groups = groupsOfNode.map {
             StopConditions(ObservedGroup(situation, $0, askedBy: node))
         }
@@ -49,7 +51,7 @@ struct StopProof: RuleComponent {
         let answer = situation.isDryRun ? nil : sight.answer(after: askedOfNode)
         let check = answer?.check ?? .unavailable(whyUnchecked)
         let proved = (groups.compactMap { $0.pause(without: node) } + protectedHarms)
-            .compactMap { besides(check, $0) }
+            .compactMap { withoutPausesKnownTo(check, $0) }
         try refuse(refusal(for: proved, and: check))
 
         var grant = PermitGrant(permit, run: sight.server(after: askedOfNode).run)
@@ -69,7 +71,7 @@ struct StopProof: RuleComponent {
 
     /// The refusal if the node may vote in a group whose members nobody has reported, as in a new log.
     private var refusalIfVotesAreUnknown: Refusal? {
-        if acceptsOutage { return nil }
+        if isStoppedAndOverridden { return nil }
         let unreported = cluster.unreportedGroups(of: node).first {
             waiting?.isOlder(than: $0, in: cluster) != true
         }
@@ -87,7 +89,7 @@ struct StopProof: RuleComponent {
         // Most clusters have neither, and a node may have thousands of groups.
         guard
             cluster.tombstones[known.identity.store] != nil
-                || cluster.nodes.hasValue({ !$0.strays.isEmpty }), !acceptsOutage
+                || cluster.nodes.hasValue({ !$0.strays.isEmpty }), !isStoppedAndOverridden
         else { return nil }
         return known.groups.map(\.group).first { group in
             cluster.groups[group] != nil
@@ -98,7 +100,9 @@ struct StopProof: RuleComponent {
     }
 
     /// Whether the server is stopped, and the request accepts that its groups may need it.
-    private var acceptsOutage: Bool { request.overrides.contains(.alreadyDown) && sight.isStopped }
+    private var isStoppedAndOverridden: Bool {
+        request.overrides.contains(.alreadyDown) && sight.isStopped
+    }
 
     /// The refusal of the first group that needs the node. It names all others, and the protected ones.
     private func refusal(by groups: [StopConditions]) -> Refusal? {
@@ -114,9 +118,9 @@ struct StopProof: RuleComponent {
         return first
     }
 
-    /// The harm without the pauses of groups that the engine names itself, in its own words. It may know
+    /// The harm without those paused groups for which the engine reports another effect or kind. The engine may know
     /// that more than a pause happens to them.
-    private func besides(_ check: EngineCheck, _ harm: Harm) -> Harm? {
+    private func withoutPausesKnownTo(_ check: EngineCheck, _ harm: Harm) -> Harm? {
         guard harm.effect == .pause else { return harm }
         let named = check.harms.filter { $0.effect != .pause || $0.kind != harm.kind }
             .flatMap(\.names)
@@ -156,7 +160,7 @@ struct StopProof: RuleComponent {
     // MARK: Protected groups and the engine
 
     private var protectedHarms: [Harm] {
-        if acceptsOutage { return [] }
+        if isStoppedAndOverridden { return [] }
         let harms = ProtectedCopies(situation).harms(ofRestarting: node)
         // Groups that can never do without the server are away already.
         return sight.isStopped ? harms.filter { $0.effect == .majority } : harms

@@ -135,7 +135,7 @@ struct EntrySteps: StepRule {
         let coming = observed.wantedSeats.filter { other in
             guard other.node != node, other.want == .voter, other.instead == nil,
                 cluster.isOpen(other), let known = nodes[other.node], known.liveness != .down,
-                known.started <= step.since || !situation.hasCome(endOfPatience)
+                known.started <= step.since || !situation.hasCome(restartDeadline)
             else { return false }
             if other.step.name != .promote {
                 return hasFreeSlot || observed.view(of: other.node) != nil

@@ -57,7 +57,7 @@ struct ExitSteps: StepRule {
             let learners = seats.all.filter {
                 $0.node == node && $0.want == .givenUp && cluster.isOpen($0)
             }
-            if let wait = waits.forSeats(learners) { return wait }
+            if let wait = waits.forActiveSeats(learners) { return wait }
             if cluster.isMember(node) { return .act(fail(.alreadyMember(node))) }
             if !situation.canReceiveStop(seat.who) { return .act(fail(.nodeDown(node))) }
         }

@@ -45,7 +45,7 @@ extension StepRule {
     }
 
     /// Until when a node that restarts is waited for.
-    var endOfPatience: Timestamp { step.since + policy.catchUpTimeout }
+    var restartDeadline: Timestamp { step.since + policy.catchUpTimeout }
 
     /// When the learner last came closer to the leader or got bytes of a snapshot, or else when the step began.
     var lastProgress: Timestamp {

@@ -23,7 +23,7 @@ struct StepMachine: StepRule {
     init(_ work: SeatWork) { self.work = work }
 
     /// What the step does next.
-    package var verdict: Verdict {
+    var verdict: Verdict {
         switch step.phase {
         case .ready: ready()
         case .issued(let outstanding): CommandWatch(work, outstanding).whileIssued
@@ -65,10 +65,11 @@ struct StepMachine: StepRule {
             return try attempt()
         } catch {
             let needsServer = error.refusal.code == .notHealthy || error.refusal.code == .notSeeded
-            // An agent that had watched another node's server never reports that its own has ended.
-            // So the server is also started again when the patience is over.
+            // An agent that watched the wrong server never reports the exit of the right one. So the server is also
+            // started again after `catchUpTimeout`.
             let starts =
-                needsServer && mayStartAgain && (hasServerEnded || situation.hasCome(endOfPatience))
+                needsServer && mayStartAgain
+                && (hasServerEnded || situation.hasCome(restartDeadline))
             return starts ? begin(.start) : blocked(by: error)
         }
     }

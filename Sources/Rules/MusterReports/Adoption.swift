@@ -52,7 +52,7 @@ package struct Adoption: RuleComponent {
     private func otherIdentity(of node: NodeID) throws(Obstacle) -> EngineIdentity? {
         guard let known = nodes[node],
             cluster.isMember(node) || cluster.isLeftBehind(known) || !known.strays.isEmpty
-                || cluster.isAbandoned && cluster.refusalIfForeignData(known) != nil
+                || cluster.hasNoGroupsAndNoLiveData && cluster.refusalIfForeignData(known) != nil
         else {
             throw Obstacle(.notMember(node))
         }

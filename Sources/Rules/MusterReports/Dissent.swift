@@ -140,7 +140,7 @@ package struct Dissent: RuleComponent {
         nodes[node]?.overruledUntil.map { view.heard > $0 } ?? true
     }
 
-    /// The events that put the view in place of a wrong leader, term or version.
+    /// The events that correct the recorded leader, term or version to match the view.
     private func corrections(by view: UnheededView, _ known: GroupState) -> [Event] {
         let (node, entry) = (view.observer.node, view.report)
         var events: [Event] = []

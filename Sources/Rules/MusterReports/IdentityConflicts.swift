@@ -20,7 +20,7 @@ package struct IdentityConflicts: RuleComponent {
     }
 
     /// The event if the heartbeats show that a conflict of the node has begun or ended.
-    package func beginningOrEnd(on known: NodeState) -> [Event] {
+    package func eventsIfConflictBeginsOrEnds(for known: NodeState) -> [Event] {
         let node = known.identity.node
         guard let heard = evidence.node(node), heard.identity == known.identity else { return [] }
         let rival = heard.rival.flatMap { $0.heard.appended > known.started ? $0 : nil }

@@ -63,8 +63,8 @@ package struct NodeReports: RuleComponent {
         return [.node(.leaveAnnounced(identity.node, reason: reason))]
     }
 
-    /// Whether the disk was replaced, or is being replaced and has already left a group. Such a disk
-    /// does not return, unless it is heard after the node's other disk has become silent.
+    /// Whether the disk was replaced, or is being replaced and has already left a group. Muster accepts such a disk
+    /// again only if it is announced after the node went down on its present disk.
     private func isOnReplacedDisk(_ identity: NodeIdentity, said: Timestamp) -> Bool {
         let known = nodes[identity.node]
         let isAlone = known.map { $0.liveness == .down && said > $0.livenessSince } ?? false

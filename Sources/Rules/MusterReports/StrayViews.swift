@@ -104,7 +104,7 @@ package struct StrayViews: RuleComponent {
         let group = ObservedGroup(situation, stray.group)
         // The group has arrived at the configuration of the stray view.
         let members = stray.configuration.members.map { $0.named(by: known.identity) }
-        if group.recorded.configuration?.isAbandoned(by: members) != true,
+        if group.recorded.configuration?.hasMajorityMissing(from: members) != true,
             !cluster.isStranger(node, to: stray.group)
         {
             return true

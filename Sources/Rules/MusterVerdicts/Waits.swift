@@ -58,12 +58,13 @@ package struct Waits: RuleComponent {
     }
 
     /// A wait for those of the seats that match and are worked on; nil if there is no such seat.
-    package func forSeats(_ own: [Seat], where isMeant: (Seat) -> Bool = { _ in true }) -> Verdict?
+    package func forActiveSeats(_ own: [Seat], where matches: (Seat) -> Bool = { _ in true })
+        -> Verdict?
     {
         let all = own.span
         var first: Int?
         var matters: [Matter] = []
-        for place in all.indices where isMeant(all[place]) && cluster.isWorkedOn(all[place]) {
+        for place in all.indices where matches(all[place]) && cluster.isWorkedOn(all[place]) {
             first = first ?? place
             matters.append(Matter(all[place]))
         }

@@ -64,7 +64,8 @@ extension ProblemSearch {
     /// Rule 1.7: a node that is back after its disk was given up may need a request.
     mutating func checkReturn(of id: NodeID) {
         let advice = advice(on: .node(id))
-        guard !advice.isEmpty, state.waitsForReturn(id), let refusal = state.standingRefusal(of: id)
+        guard !advice.isEmpty, state.hasReturnedAndNeedsRequest(id),
+            let refusal = state.standingRefusal(of: id)
         else { return }
         add(
             "\(id.text) is up, but is no member: \(Messages.sentence(refusal))"

@@ -122,7 +122,7 @@ struct CopyTurns {
     }
 
     /// What a move waits for that does not have its turn.
-    package func wait(of move: Move, _ policy: Policy) -> Wait {
+    func wait(of move: Move, _ policy: Policy) -> Wait {
         let sameNode = running.filter { $0.node == move.newNode }
         guard let node = move.newNode, running.count < Int(policy.movesMax), !sameNode.isEmpty
         else {

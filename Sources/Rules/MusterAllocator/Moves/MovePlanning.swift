@@ -105,7 +105,7 @@ struct MovePlanning: AllocatingComponent {
         let changing = seats.of(group).filter {
             cluster.isOpen($0) || $0.step.outstanding?.command.require != nil
         }
-        if let others = waits.forSeats(changing) { return others.wait }
+        if let others = waits.forActiveSeats(changing) { return others.wait }
         if starter == .automation, let halted = waitUnlessActing,
             !(choice.old.map(cluster.isAskedToBeEmptied) ?? false)
         {

@@ -111,7 +111,7 @@ package struct ReplicaMove: Intent, AllocatingComponent {
 
     /// A wait for its seats, or for its turn to copy.
     package func waitForSeats(_ own: [Seat]) -> Verdict? {
-        waits.forSeats(own).map { allocator.hasTurn(group) ? $0 : waitForTurn }
+        waits.forActiveSeats(own).map { allocator.hasTurn(group) ? $0 : waitForTurn }
     }
 
     /// A move ends as soon as its seats are reality.

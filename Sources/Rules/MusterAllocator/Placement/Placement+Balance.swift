@@ -4,18 +4,22 @@ internal import MusterState
 extension Placement {
     /// A replica that should move because that spreads the zones of the group, or makes the nodes more
     /// even; nil if there is none.
-    package func balance(_ group: [NodeID], of replicas: Int, _ demand: Demand = Demand())
+    package func balance(_ replicaNodes: [NodeID], of replicas: Int, _ demand: Demand = Demand())
         -> Choice?
     {
-        if group.count != replicas || isEven && isSpread(group) { return nil }
+        if replicaNodes.count != replicas || isEven && isSpread(replicaNodes) { return nil }
         var best: (choice: Choice, spread: Int, even: Int)?
-        for node in group {
-            let rest = group.filter { $0 != node }
-            let new = newcomer(beside: rest, to: group, demand) { isOpenForBalance($1) ? 0 : nil }
+        for node in replicaNodes {
+            let rest = replicaNodes.filter { $0 != node }
+            let new = newcomer(beside: rest, to: replicaNodes, demand) {
+                isOpenForBalance($1) ? 0 : nil
+            }
             guard let new else { continue }
             let spread = spread(from: node, to: new, beside: rest)
             let even = excess(of: node) - excess(of: new)
-            guard spread > 0 || spread == 0 && even > slack * Self.replica else { continue }
+            guard spread > 0 || spread == 0 && even > slack * Self.loadOfOneReplica else {
+                continue
+            }
             if let best, (best.spread, best.even) >= (spread, even) { continue }
             let why: Move.Why = spread > 0 ? .zones : .load
             best = (Choice(old: node, new: new, why: why), spread, even)
@@ -25,11 +29,11 @@ extension Placement {
 
     /// A replica that should leave a nearly full disk; nil if there is none. No zone gets more crowded
     /// for that.
-    func relief(_ group: [NodeID], of replicas: Int, _ demand: Demand) -> Choice? {
-        guard group.count == replicas, demand.bytes > 0 else { return nil }
-        for node in group where hosts.look(node, { $0.disk?.isNearlyFull }) == true {
-            let rest = group.filter { $0 != node }
-            let new = newcomer(beside: rest, to: group, demand) { _, _ in 0 }
+    func relief(_ replicaNodes: [NodeID], of replicas: Int, _ demand: Demand) -> Choice? {
+        guard replicaNodes.count == replicas, demand.bytes > 0 else { return nil }
+        for node in replicaNodes where hosts.look(node, { $0.disk?.isNearlyFull }) == true {
+            let rest = replicaNodes.filter { $0 != node }
+            let new = newcomer(beside: rest, to: replicaNodes, demand) { _, _ in 0 }
             if let new, spread(from: node, to: new, beside: rest) >= 0 {
                 return Choice(old: node, new: new, why: .space)
             }
@@ -44,9 +48,9 @@ extension Placement {
     }
 
     /// Whether every replica of the group has a zone of its own.
-    private func isSpread(_ group: [NodeID]) -> Bool {
+    private func isSpread(_ replicaNodes: [NodeID]) -> Bool {
         if !hasZones { return true }
-        let zones = group.map(zone)
+        let zones = replicaNodes.map(zone)
         return zones.indices.allSatisfy { !zones[..<$0].contains(zones[$0]) }
     }
 
@@ -58,13 +62,13 @@ extension Placement {
 
     /// The voter that should lead the group instead; nil if there is none. It leads fewer groups than
     /// the leader, even after it has taken over this one.
-    package func leader(of group: [NodeID], insteadOf leader: NodeID) -> NodeID? {
-        let now = hosts.look(leader) { $0.leads } ?? 0
-        let able = group.filter { node in
+    package func leader(of replicaNodes: [NodeID], insteadOf leader: NodeID) -> NodeID? {
+        let ledByLeader = hosts.look(leader) { $0.leads } ?? 0
+        let able = replicaNodes.filter { node in
             node != leader && hosts.look(node) { $0.takes && $0.trustToLead.allowsAttempt } ?? false
         }
         func leads(_ node: NodeID) -> Int { hosts.look(node) { $0.leads } ?? 0 }
         guard let best = able.min(by: { (leads($0), $0) < (leads($1), $1) }) else { return nil }
-        return now - leads(best) > max(1, slack) ? best : nil
+        return ledByLeader - leads(best) > max(1, slack) ? best : nil
     }
 }

@@ -12,7 +12,8 @@ extension Placement {
         package var keeps: Bool
         /// Whether it can get more replicas now.
         package var takes: Bool
-        /// Whether it can still vote.
+        /// Whether the node can still vote: it is not down, its name is not used twice, and its disk has lost no
+        /// entries.
         package var isUp: Bool
         /// Whether its replicas are given up even if no other node can take them.
         var isGivenUp = false
@@ -24,9 +25,9 @@ extension Placement {
         package var leads = 0
         /// How many replicas are on their way to it.
         package var coming = 0
-        /// Whether it has failed to take replicas.
+        /// How far placement trusts the node with a new replica.
         package var trust = Trust.full
-        /// Whether it has failed to keep leaderships.
+        /// How far placement trusts the node with a leadership.
         package var trustToLead = Trust.full
         /// Nil if its agent does not report the space.
         package var disk: Disk?
@@ -42,7 +43,7 @@ extension Placement {
         }
 
         /// How much more than its share it has.
-        var excess: Int { replicas * Placement.replica - share }
+        var excess: Int { replicas * Placement.loadOfOneReplica - share }
 
         /// Whether automation may give it a replica of that size now.
         package func accepts(bytes: UInt64) -> Bool {
@@ -52,14 +53,16 @@ extension Placement {
         /// Whether a replica of that size leaves its disk below the limit.
         func hasRoom(for bytes: UInt64) -> Bool { disk.map { $0.room > bytes } ?? true }
 
-        mutating func expect(bytes: UInt64) {
+        mutating func countIncomingReplica(bytes: UInt64) {
             coming += 1
             if let arriving = disk?.coming { disk?.coming = arriving.saturating(plus: bytes) }
             if trust == .trial { trust = .onTrial }
         }
 
-        package mutating func giveUp(bytes: UInt64) {
-            if let going = disk?.going { disk?.going = going.saturating(plus: bytes) }
+        mutating func countOutgoing(bytes: UInt64) {
+            if let outgoingBytes = disk?.outgoingBytes {
+                disk?.outgoingBytes = outgoingBytes.saturating(plus: bytes)
+            }
         }
     }
 
@@ -68,10 +71,11 @@ extension Placement {
         package let space: DiskSpace
         private let limit: UInt64
         private let relieved: UInt64
-        /// The bytes on their way to it. A part may be counted twice, because it has arrived.
+        /// The bytes that moves are bringing. The part that has arrived is also in the reported space, so it counts
+        /// twice.
         var coming: UInt64 = 0
-        /// The bytes on their way from it. They make no room before they have left.
-        var going: UInt64 = 0
+        /// The bytes that moves are taking away. `isNearlyFull` subtracts them, and `room` does not.
+        var outgoingBytes: UInt64 = 0
 
         package init(_ space: DiskSpace, _ policy: Policy) {
             self.space = space
@@ -83,7 +87,7 @@ extension Placement {
         package var room: UInt64 { limit.saturating(minus: space.used.saturating(plus: coming)) }
 
         /// Whether more replicas have to leave it.
-        package var isNearlyFull: Bool { space.used.saturating(minus: going) > relieved }
+        package var isNearlyFull: Bool { space.used.saturating(minus: outgoingBytes) > relieved }
     }
 }
 

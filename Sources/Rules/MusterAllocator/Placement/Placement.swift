@@ -22,7 +22,8 @@ package struct Placement: Sendable {
         package var bytes: UInt64
         /// A node that could not get it recently, and is left out.
         package var failed: NodeID?
-        /// Nodes that could not get it, the latest last. All others come first.
+        /// The nodes that have failed to take this replica, in the order of their failures. A repair prefers nodes
+        /// outside this list.
         var tried: [NodeID] = []
 
         package init(bytes: UInt64 = 0, failed: NodeID? = nil) {
@@ -32,7 +33,7 @@ package struct Placement: Sendable {
     }
 
     /// The load of one replica. A node's share of all replicas is rarely a whole number.
-    static let replica = 1000
+    static let loadOfOneReplica = 1000
 
     package private(set) var hosts: SortedMap<NodeID, Host>
     private let copiesPerNode: Int
@@ -60,8 +61,8 @@ package struct Placement: Sendable {
 
     /// Counts the data of a move, until that ends.
     mutating func countData(from old: NodeID?, to new: NodeID?, bytes: UInt64) {
-        if let old, old != new { hosts.update(old) { $0.giveUp(bytes: bytes) } }
-        if let new { hosts.update(new) { $0.expect(bytes: bytes) } }
+        if let old, old != new { hosts.update(old) { $0.countOutgoing(bytes: bytes) } }
+        if let new { hosts.update(new) { $0.countIncomingReplica(bytes: bytes) } }
     }
 
     /// Counts a change that was decided.
@@ -107,7 +108,7 @@ package struct Placement: Sendable {
             if host.accepts(bytes: 0), isOpenForBalance(host) { least = min(least, host.excess) }
         }
         slack = max(1, all / max(1, keeping.count * 20))
-        isEven = most <= least || most - least <= slack * Self.replica
+        isEven = most <= least || most - least <= slack * Self.loadOfOneReplica
     }
 
     /// Rule 8.8: if all nodes report their space, their shares follow the sizes of their disks.
@@ -121,12 +122,13 @@ package struct Placement: Sendable {
             return Int(min(total / unit, 256))
         }
         let weights = max(1, keeping.reduce(0) { $0 + weight($1) })
-        hosts.updateAll { $0.share = all * Self.replica * weight($0) / weights }
+        hosts.updateAll { $0.share = all * Self.loadOfOneReplica * weight($0) / weights }
     }
 
-    /// While the emptiest node is busy, replicas only go where they would go in any case.
+    /// Whether balance may give the host a replica. The host needs a free place for a copy. If any node is at its
+    /// limit of copies, the host must also be a whole replica below its share.
     func isOpenForBalance(_ host: borrowing Host) -> Bool {
-        host.coming < copiesPerNode && (!isOneBusy || host.excess <= -Self.replica)
+        host.coming < copiesPerNode && (!isOneBusy || host.excess <= -Self.loadOfOneReplica)
     }
 
     // MARK: Members
@@ -167,12 +169,12 @@ package struct Placement: Sendable {
 
     func excess(of node: NodeID) -> Int { hosts.look(node) { $0.excess } ?? 0 }
 
-    /// The best node for a replica; nil if none can take it. Of equal ones, the emptiest zone of the
-    /// group comes first, and then the emptiest node.
+    /// The best node for a replica; nil if none can take it. The lowest rank wins. Among equal ranks, the zone with
+    /// the fewest remaining replicas wins, and then the node with the lowest `excess`.
     ///
-    /// - Parameter rank: lower ranks come first; nil leaves the node out.
+    /// - Parameter rank: returns nil to leave the node out.
     func newcomer(
-        beside rest: [NodeID], to group: [NodeID], _ demand: Demand,
+        beside rest: [NodeID], to replicaNodes: [NodeID], _ demand: Demand,
         rank: (NodeID, borrowing Host) -> Int?
     ) -> NodeID? {
         let zones = rest.map(zone)
@@ -185,7 +187,7 @@ package struct Placement: Sendable {
                 let zone = host.zone
                 return (rank, zones.count { $0 == zone }, host.excess)
             }
-            guard let order, !group.contains(node), node != demand.failed else { continue }
+            guard let order, !replicaNodes.contains(node), node != demand.failed else { continue }
             if let best, best.order <= order { continue }
             best = (node, order)
         }

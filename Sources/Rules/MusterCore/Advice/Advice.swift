@@ -9,7 +9,7 @@ package struct Advice: Hashable, Sendable {
     package var overrides: [Request.Override]
     /// The protected groups whose loss it accepts.
     package var riskedGroups: [String] = []
-    /// What the request does, after "to".
+    /// The words that follow "to" in a sentence, such as "end the pause".
     package var purpose: String
 
     package init(

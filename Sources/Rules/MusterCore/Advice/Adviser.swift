@@ -9,8 +9,8 @@ internal import MusterVerdicts
 /// Advice is never only a sentence. It is a request that the rules have just decided as a dry run, so a manager
 /// would accept it at this moment. If no request would be accepted, there is no advice.
 ///
-/// For example, the removal of n3 is refused, because the group would become too small. The candidates are the
-/// replacement of n3 by each node that is up, and the same removal with an override. Those that pass remain.
+/// For example, the removal of n3 is refused, because the group would become too small. The advice is the
+/// first replacement of n3 that would be accepted, and the same removal with an override.
 struct Adviser: AllocatingComponent {
     let allocator: Allocator
 
@@ -41,7 +41,9 @@ struct Adviser: AllocatingComponent {
         answer(to: advice).lazy.compactMap(\.rejection).first
     }
 
-    /// - Parameter id: a request with an id that was used before is not decided again.
+    /// Decides the advice as a dry run.
+    ///
+    /// - Parameter id: must be unused in the state, because a known id is not decided again.
     func answer(to advice: Advice, id: String = "advice") -> [Event] {
         var request = Request(
             id: RequestID(unchecked: id), principal: Principal(unchecked: "muster"),
@@ -76,8 +78,8 @@ struct Adviser: AllocatingComponent {
         return found
     }
 
-    /// The request with that override. It names the groups that a removal would lose, if that is enough,
-    /// because `--risk-protected` also gives up those that nobody has seen yet.
+    /// The request that accepts the risk. If naming the groups at risk gets it accepted, it names them. Otherwise it
+    /// gets the override, which also gives up groups that nobody has seen yet.
     func overriding(_ override: Request.Override, in asked: Advice) -> Advice {
         var advice = asked
         advice.purpose = override.purpose(

@@ -39,7 +39,7 @@ package struct OpenAdvice: Hashable, Sendable {
 extension ClusterState {
     /// All advice about the nodes and their changes. For each subject, the best comes first.
     ///
-    /// - Parameter verdicts: those of that moment, if the caller has them.
+    /// - Parameter verdicts: the verdicts at `moment`. They are computed if this is nil.
     package func openAdvice(evidence: Evidence, at moment: Timestamp, _ verdicts: Verdicts? = nil)
         -> [OpenAdvice]
     {
@@ -49,7 +49,7 @@ extension ClusterState {
         func add(_ subject: OpenAdvice.Subject, _ refusal: Refusal?, _ advice: [Advice]) {
             found += advice.map { OpenAdvice(subject: subject, refusal: refusal, advice: $0) }
         }
-        let ways = { self.ways(to: $0, evidence: evidence, at: moment) }
+        let requestOrRemedies = { self.ways(to: $0, evidence: evidence, at: moment) }
         for (node, known) in nodes {
             let remove = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
             if let refusal = verdicts.obstacle(toRemovalOf: node) {
@@ -62,9 +62,11 @@ extension ClusterState {
                 add(.node(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
             if let refusal = refusalIfLastCopiesAreMissing(on: node) {
-                add(.lastCopies(node), refusal, [givingUp(known, adviser)].filter(adviser.accepts))
+                add(
+                    .lastCopies(node), refusal,
+                    [adviceToGiveUpLastCopies(known, adviser)].filter(adviser.accepts))
             }
-            add(.server(node), nil, adviceOnServer(of: node, adviser, ways))
+            add(.server(node), nil, adviceOnServer(of: node, adviser, requestOrRemedies))
             if let refusal = known.strays.first?.refusal(of: node) {
                 add(.stray(node), refusal, advice(on: refusal, evidence: evidence, at: moment))
             }
@@ -72,7 +74,7 @@ extension ClusterState {
                 let accept = Advice(.adopt(node: node), to: "let \(node.text) count again")
                 add(.shortLog(node), known.regressed, [accept].filter(adviser.accepts))
             }
-            add(.disk(node), nil, adviceOnDisk(of: known, evidence, adviser, ways))
+            add(.disk(node), nil, adviceOnDisk(of: known, evidence, adviser, requestOrRemedies))
         }
         for (node, change) in changes {
             guard case .stalled(let refusal, _) = change.phase else { continue }
@@ -91,11 +93,12 @@ extension ClusterState {
     ///
     /// - Parameter ways: gives a request, or those that help with its refusal.
     private func adviceOnDisk(
-        of known: NodeState, _ evidence: Evidence, _ adviser: Adviser, _ ways: (Advice) -> [Advice]
+        of known: NodeState, _ evidence: Evidence, _ adviser: Adviser,
+        _ requestOrRemedies: (Advice) -> [Advice]
     ) -> [Advice] {
         let node = known.identity.node
         if groupOnUnknownDisk(of: node) != nil {
-            return ways(Advice(.remove(node: node), to: "remove \(node.text)"))
+            return requestOrRemedies(Advice(.remove(node: node), to: "remove \(node.text)"))
         }
         guard
             isVoterWithoutData(known, evidence, at: adviser.now) || awaitsReplacementByRequest(node)
@@ -140,7 +143,7 @@ extension ClusterState {
             return known.listed(group)?.applied != nil
                 || isPlaced && own?.identity == known.identity && own?.state != .stopped
         }
-        // Where replicas are placed, the disk may still have those that are older than its snapshot.
+        // Where replicas are placed, a disk that was set back may have some replicas and lack others.
         guard isPlaced || !known.groups.map(\.group).contains(where: hasData) else { return false }
         return groups(of: node).contains { group in
             isVoter(node, in: group) && isMember(known.identity, of: group) && !hasData(of: group)
@@ -148,7 +151,7 @@ extension ClusterState {
         }
     }
 
-    private func givingUp(_ known: NodeState, _ adviser: Adviser) -> Advice {
+    private func adviceToGiveUpLastCopies(_ known: NodeState, _ adviser: Adviser) -> Advice {
         let node = known.identity.node
         var advice = Advice(
             .replace(node: node, with: node),
@@ -161,17 +164,21 @@ extension ClusterState {
     ///
     /// - Parameter ways: gives a request, or those that help with its refusal.
     private func adviceOnServer(
-        of node: NodeID, _ adviser: Adviser, _ ways: (Advice) -> [Advice]
+        of node: NodeID, _ adviser: Adviser, _ requestOrRemedies: (Advice) -> [Advice]
     ) -> [Advice] {
         if nodes[node]?.addressChange != nil {
             let purpose = "write the address at which its server listens to the list"
             return [Advice(.readdress(node: node), to: purpose)].filter(adviser.accepts)
         }
-        guard hasBrokenServer(node), let asked = leaveServer(of: node) else { return [] }
+        guard hasBrokenServer(node), let asked = adviceToDrainOrRemove(node: node) else {
+            return []
+        }
         // A server may fail because of its data, for example on a disk that was set back.
         let inPlace = replacementInPlace(of: node)
-        return ways(inPlace).filter { $0.action == inPlace.action && $0.overrides.isEmpty }
-            + ways(asked)
+        return requestOrRemedies(inPlace).filter {
+            $0.action == inPlace.action && $0.overrides.isEmpty
+        }
+            + requestOrRemedies(asked)
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {
@@ -181,7 +188,7 @@ extension ClusterState {
     }
 
     /// The request that a group needs if the server of a member cannot return; nil if it was made.
-    private func leaveServer(of node: NodeID) -> Advice? {
+    private func adviceToDrainOrRemove(node: NodeID) -> Advice? {
         guard isMember(node), changeOwner(occupying: node) == nil, nodes[node]?.drained == nil
         else {
             return nil

@@ -47,10 +47,10 @@ package struct MemberPoll: RuleComponent {
             }
     }
 
-    /// Whether the group may still exist, although that member has said at the poll's moment that it is deleted.
+    /// Whether other members contradict this member's word that the group is deleted.
     ///
-    /// A leader's word needs a majority against it. That of another member needs only the leader, which gets a
-    /// lease to speak.
+    /// A majority that follows another leader contradicts any member. The leader alone contradicts a follower, so
+    /// Muster waits for the leader's report for one lease.
     package func doubtsDeletion(by node: NodeID) -> Bool {
         if leader(beside: node) != nil { return true }
         guard let leader = voters.first(where: { $0.node == groups[group]?.leader }),
@@ -103,7 +103,7 @@ package struct MemberPoll: RuleComponent {
     /// A leader names itself only when a majority has just confirmed it. That counts unless it leads other voters.
     package func isNamedAsLeader(_ node: NodeID) -> Bool {
         let stray = cluster.stray(node, in: group)?.configuration.members
-        let isApart = stray.flatMap { groups[group]?.configuration?.isAbandoned(by: $0) }
+        let isApart = stray.flatMap { groups[group]?.configuration?.hasMajorityMissing(from: $0) }
         return nodes.keys.filter { $0 != node || isApart != true }.contains {
             allegiance(of: Member(node: $0, store: nil, role: .voter))?.leader == node
         }
@@ -117,7 +117,7 @@ package struct MemberPoll: RuleComponent {
 
     private func leadership(beside node: NodeID) -> Allegiance? {
         // Usually nobody disagrees, and the decision needs none of these reports.
-        guard seen.namesLeader(beside: node), evidence.searching({ rival(of: node) }) != nil
+        guard seen.namesLeader(otherThan: node), evidence.searching({ rival(of: node) }) != nil
         else { return nil }
         return rival(of: node)
     }

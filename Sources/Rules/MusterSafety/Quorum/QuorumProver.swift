@@ -4,16 +4,20 @@ package import MusterVerdicts
 
 /// Section 4 of the rules: does this step keep the majority of its group?
 ///
-/// No command is issued without a `Proof`, and the journal stores the proof with the command. A proof
+/// No command that changes members, starts a server or clears a disk is issued without a `Proof`, and
+/// the journal stores the proof with the command. A proof
 /// holds if all of this is true:
 ///
 /// 1. The newest view of the group is usable: fresh, confirmed by a majority, equal to the journal, and
 ///    without another change in flight (`ObservedGroup.refusalIfViewIsUnusable`).
 /// 2. A majority of the present voters is healthy.
-/// 3. A majority of the voters *after* the step is healthy. A new voter counts as failed, because it may
-///    fail at once (`ChangeConditions`).
+/// 3. A majority of the voters *after* the step is healthy. The group must not depend on a new voter, which may fail
+///    at once. Only the second voter of a group is exempt. `ChangeConditions` has these conditions.
 /// 4. No policy forbids the step, such as the minimum number of voters. A request can override these, but
 ///    never the first three.
+///
+/// `ObservedGroup` defines *usable* and *healthy*. The stop of a server that has left the group needs neither 1 nor 2,
+/// because a removed server may be what prevents an election.
 ///
 /// For example, g1 has the voters n1 to n4, and n3 and n4 are down. The removal of n4 fails at 2: only two
 /// of four are healthy, and three are needed. When n3 is back, three of four are healthy now, and three of
@@ -58,7 +62,7 @@ package struct QuorumProver: RuleComponent {
         return relying
     }
 
-    /// The refusal if a group would have too few voters after this voter and those that are leaving already.
+    /// The refusal if too few voters remain after this removal and the removals in progress.
     package func refusalIfBelowMinimumVoters(
         after proofs: [Proof], overrides: [Request.Override]
     ) -> Refusal? {

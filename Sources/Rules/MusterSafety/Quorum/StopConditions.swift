@@ -32,7 +32,7 @@ package struct StopConditions: RuleComponent {
         else { return nil }
         guard isProvedToBeOut(node) else { return refusal }
         if evenIfNeeded { return nil }
-        // The node may come back and give the group a majority, and be stopped only then.
+        // The node could return before it is stopped, and the group would then depend on it. So it may not stop.
         return PendingEvidence(situation).isAboutToCome(after: refusal)
             ? refusal : .neededWhenBack(in: group.id, node)
     }
@@ -58,7 +58,7 @@ package struct StopConditions: RuleComponent {
     /// Whether the group was created after the request, and nothing can be proved for it yet.
     package func isTooYoung(for request: WaitingRequest?) -> Bool {
         request?.isOlder(than: group.id, in: cluster) == true
-            && (refusalIfHealthIsUnknown?.code.isAboutMissingView == true
+            && (refusalIfHealthIsUnknown?.code.mayEndWithLaterView == true
                 || group.observation?.commitBefore == nil)
     }
 

@@ -1,7 +1,7 @@
 package import MusterModel
 
 extension ClusterState {
-    /// For how many nodes such groups are remembered.
+    /// The maximum number of nodes whose lists of groups wait for an announcement.
     static let announcedMax = 1024
 
     /// The groups that the node has stated for an announcement with that version.

@@ -1,7 +1,7 @@
 package import MusterModel
 
 extension ClusterState {
-    package mutating func apply(_ event: ChangeEvent) {
+    mutating func apply(_ event: ChangeEvent) {
         let now = at
         switch event {
         case .started(let change, _):
@@ -20,7 +20,9 @@ extension ClusterState {
         case .ended(let node, let refusal):
             guard let progress = progress(of: .change(node)) else { return }
             let change = progress.record
-            if change.kind == .replace ? hasReplaced(progress) : refusal == nil { takeRole(change) }
+            if change.kind == .replace ? hasReplaced(progress) : refusal == nil {
+                setRoleFromChange(change)
+            }
             if change.kind.isRemoval, progress.whole?.name == .done, refusal == nil {
                 tombstones.update(change.store) { $0.stopped = true }
             }
@@ -81,7 +83,7 @@ extension ClusterState {
     }
 
     /// A role that a request has set is kept when the node starts again.
-    mutating func takeRole(_ change: Change) {
+    mutating func setRoleFromChange(_ change: Change) {
         let role: Role
         switch change.kind {
         case .promote: role = .voter

@@ -5,7 +5,7 @@ package import MusterModel
 
 extension ClusterState {
     /// Creates the group, unless it exists.
-    mutating func found(_ group: GroupID) {
+    mutating func createGroupIfMissing(_ group: GroupID) {
         if groups.place(holding: group) != nil { return }
         groups[group] = GroupState()
         // Members of an earlier group with this name may have reported since its end.

@@ -1,7 +1,7 @@
-package import MusterModel
+internal import MusterModel
 
 extension ClusterState {
-    package mutating func apply(_ event: MoveEvent) {
+    mutating func apply(_ event: MoveEvent) {
         switch event {
         case .started(let group, let move, _):
             let replicas = UInt32(clamping: replicas(of: group))

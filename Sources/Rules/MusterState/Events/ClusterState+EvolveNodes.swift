@@ -1,7 +1,7 @@
-package import MusterModel
+internal import MusterModel
 
 extension ClusterState {
-    package mutating func apply(_ event: NodeEvent) {
+    mutating func apply(_ event: NodeEvent) {
         let now = at
         if let node = event.subject.node { nodes.update(node) { $0.apply(event, at: now) } }
         switch event {
@@ -21,7 +21,8 @@ extension ClusterState {
         case .joined(let node):
             endChange(of: node)
             if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
-        case .removed(let node, let store, let reason): bury(node, store, reason)
+        case .removed(let node, let store, let reason):
+            recordRemovalAndEndChange(node, store, reason)
         case .strayAccepted(_, let group): leaveHistory(of: group)
         case .drained(let node, _, let request):
             if let request { drains.append(Drain(node: node, request: request)) }
@@ -37,10 +38,12 @@ extension ClusterState {
     }
 
     /// The store of the node is removed for good.
-    private mutating func bury(_ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason) {
+    private mutating func recordRemovalAndEndChange(
+        _ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason
+    ) {
         let progress = progress(of: .change(node))
         let change = progress?.record
-        if let change { takeRole(change) }
+        if let change { setRoleFromChange(change) }
         endChange(of: node)
         let stopped = progress?.whole?.name == .done || change?.isInPlace ?? false
         tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
@@ -59,7 +62,7 @@ extension ClusterState {
             var new = NodeState(up, at: at)
             new.isAdmitted = isPlaced && isMember(node)
             nodes[node] = new
-            for group in groups(of: node) { adoptRole(of: node, in: group) }
+            for group in groups(of: node) { keepExistingLearnerRole(of: node, in: group) }
             return
         }
         var new = NodeState(up, at: at)
@@ -103,28 +106,30 @@ extension ClusterState {
         tombstones.update(up.identity.store) { $0.stopped = false }
     }
 
-    package mutating func apply(_ event: GroupEvent) {
+    mutating func apply(_ event: GroupEvent) {
         switch event {
         case .leaderObserved(let group, let leader, let term):
-            found(group)
+            createGroupIfMissing(group)
             noteElection(of: leader, in: group, term: term)
             groups.update(group) { ($0.leader, $0.term) = (leader, term) }
         case .configurationObserved(let group, let version, let members, let pending):
             let old = groups[group]?.configuration?.members
-            found(group)
+            createGroupIfMissing(group)
             groups.update(group) {
                 $0.configuration = GroupState.Configuration(
                     version: version, members: members, pending: pending)
                 $0.disputed = nil
             }
-            if old == nil { for member in members { adoptRole(of: member.node, in: group) } }
+            if old == nil {
+                for member in members { keepExistingLearnerRole(of: member.node, in: group) }
+            }
             if isPlaced { admit(members) }
             if old != members { membershipVersion = membershipVersion.next }
         case .configurationDisputed(let group, let version, _):
             groups.update(group) { [at] in ($0.disputed, $0.disputedSince) = (version, at) }
         case .driftDetected where isPlaced: break
         case .driftDetected(let group, let appeared, let vanished, let changed):
-            for node in appeared + changed { takeOverRole(of: node, in: group) }
+            for node in appeared + changed { setRoleFromObservedMember(of: node, in: group) }
             for node in vanished { buryVanished(node, from: group) }
         case .deleted(let group):
             forget(group)
@@ -157,15 +162,15 @@ extension ClusterState {
     }
 
     /// Rule 2.6: a learner that existed before Muster stays a learner.
-    private mutating func adoptRole(of node: NodeID, in group: GroupID) {
+    private mutating func keepExistingLearnerRole(of node: NodeID, in group: GroupID) {
         guard !isPlaced, changes[node] == nil, groups[group]?.member(node)?.role == .learner else {
             return
         }
-        takeOverRole(of: node, in: group)
+        setRoleFromObservedMember(of: node, in: group)
     }
 
     /// If somebody changes a role by hand, it becomes the desired role.
-    private mutating func takeOverRole(of node: NodeID, in group: GroupID) {
+    private mutating func setRoleFromObservedMember(of node: NodeID, in group: GroupID) {
         guard let member = groups[group]?.member(node) else { return }
         nodes.update(node) { known in
             known.removedFrom.removeAll { $0 == group }

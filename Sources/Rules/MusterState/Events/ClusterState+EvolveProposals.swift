@@ -1,14 +1,14 @@
-package import MusterModel
+internal import MusterModel
 
 extension ClusterState {
     // MARK: Folding
 
-    package mutating func apply(_ event: ProposalEvent, id: SequenceNumber) {
+    mutating func apply(_ event: ProposalEvent, id: SequenceNumber) {
         switch event {
         case .withheld(let rule, let node, let action, let refusal, _):
-            enter(id, rule, node, action, withheld: refusal)
+            recordProposal(id, rule, node, action, withheld: refusal)
         case .proposed(let rule, let node, let action, _):
-            enter(id, rule, node, action, withheld: nil)
+            recordProposal(id, rule, node, action, withheld: nil)
         case .ended(let rule, let node, let why):
             drop(why ?? Refusal.supersededBy(node, "approved")) {
                 $0.rule == rule && $0.node == node
@@ -16,7 +16,7 @@ extension ClusterState {
         }
     }
 
-    private mutating func enter(
+    private mutating func recordProposal(
         _ id: SequenceNumber, _ rule: Rule, _ node: NodeID, _ action: Request.Action,
         withheld: Refusal?
     ) {

@@ -1,4 +1,4 @@
-package import MusterModel
+internal import MusterModel
 
 extension ClusterState {
     /// Each seat replaces the one at its place. A command in progress stays.
@@ -20,11 +20,11 @@ extension ClusterState {
         }
     }
 
-    package mutating func apply(_ event: StepEvent) {
+    mutating func apply(_ event: StepEvent) {
         let now = at
         switch event {
         case .started(let node, let group, let name):
-            changeStep(node, group, default: Step(name: name, since: now)) { step in
+            updateStep(node, group, default: Step(name: name, since: now)) { step in
                 let again = name == .seed && step.name == .start
                 var new = Step(name: name, since: now)
                 new.added = step.added
@@ -36,13 +36,13 @@ extension ClusterState {
             let isNew = seats[node, group].map {
                 $0.step.blocked?.code.remedy != refusal.code.remedy
             }
-            changeStep(node, group) { step in
+            updateStep(node, group) { step in
                 if isNew == true { step.blockedSince = now }
                 step.blocked = refusal
             }
         case .done(let node, let group, let name, let following):
             let hasRemoved = name == .remove && !isOldRollbackWithoutCommand(node, group)
-            changeStep(node, group) { step in
+            updateStep(node, group) { step in
                 var new = Step(name: following ?? .done, since: now)
                 new.added = step.added
                 new.misses = step.misses
@@ -51,11 +51,11 @@ extension ClusterState {
                 step = new
             }
         case .failed(let node, let group, _, let refusal):
-            changeStep(node, group) { $0.phase = .failed(refusal) }
+            updateStep(node, group) { $0.phase = .failed(refusal) }
         }
     }
 
-    package mutating func apply(_ event: CommandEvent, id: CommandID) {
+    mutating func apply(_ event: CommandEvent, id: CommandID) {
         let now = at
         switch event {
         case .issued(let command, let proofs):
@@ -65,7 +65,7 @@ extension ClusterState {
                 }
             }
             let voter = command.action == .removeMember && isVoter(command.node, in: command.group)
-            changeStep(worker(command), command.group) { step in
+            updateStep(nodeNamedInEvents(command), command.group) { step in
                 step.phase = .issued(Outstanding(id: id, command: command, issued: now))
                 (step.blocked, step.blockedSince) = (nil, nil)
                 if case .addMember = command.action { step.added = true }
@@ -82,17 +82,17 @@ extension ClusterState {
                 groups.update(group) { $0.closedAt = command.require?.version }
             }
         case .reported(_, let node, let group):
-            changeStep(node, group) { $0.outstanding?.succeeded = now }
+            updateStep(node, group) { $0.outstanding?.succeeded = now }
         case .failed(_, let node, let group, _, let notBefore):
             tryAgain(node, group, notBefore: notBefore)
         case .inDoubt(_, let node, let group):
-            changeStep(node, group) { step in
+            updateStep(node, group) { step in
                 if case .issued(let outstanding) = step.phase { step.phase = .inDoubt(outstanding) }
             }
         case .doubtResolved(_, let node, let group, let hadEffect):
             if !hadEffect { tryAgain(node, group, notBefore: now) }
         case .observationAsked(let command):
-            changeStep(worker(command), command.group) {
+            updateStep(nodeNamedInEvents(command), command.group) {
                 $0.outstanding?.observeAsked = now
             }
         case .addressAsked(let command, let request):
@@ -124,7 +124,7 @@ extension ClusterState {
         if let group, step(node, group)?.outstanding?.command.action.changesMembers ?? false {
             groups.update(group) { $0.closedAt = nil }
         }
-        changeStep(node, group) { step in
+        updateStep(node, group) { step in
             step.phase = .ready
             step.attempt += 1
             step.notBefore = moment
@@ -132,7 +132,7 @@ extension ClusterState {
         }
     }
 
-    private mutating func changeStep(
+    private mutating func updateStep(
         _ node: NodeID, _ group: GroupID?, default initial: Step? = nil,
         _ body: (inout Step) -> Void
     ) {

@@ -1,8 +1,8 @@
-package import MusterModel
+import MusterModel
 
 extension NodeState {
     /// Applies an event about this node.
-    package mutating func apply(_ event: NodeEvent, at now: Timestamp) {
+    mutating func apply(_ event: NodeEvent, at now: Timestamp) {
         switch event {
         case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
         case .problemsChanged(_, let list): problems = list
@@ -80,7 +80,7 @@ extension NodeState {
     }
 
     /// Applies an event about the pending removal of this node.
-    package mutating func apply(_ event: RemovalEvent, at now: Timestamp) {
+    mutating func apply(_ event: RemovalEvent, at now: Timestamp) {
         switch event {
         case .scheduled(_, let store, let due):
             removal = PendingRemoval(store: store, since: now, due: due)

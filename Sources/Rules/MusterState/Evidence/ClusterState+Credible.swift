@@ -10,7 +10,7 @@ package enum ReportStanding {
     case hearsay
     /// A majority has contradicted the node, and it still claims another leadership.
     case overruled
-    /// The group is unknown, and the node cannot bring one by its own word.
+    /// The group has no known configuration, and this node may not make groups known.
     case unvouched
     /// The server leads with a view that cannot follow from the known configuration, or its node is a stranger.
     case stray
@@ -25,7 +25,8 @@ extension ClusterState {
     /// its leader even later, the incarnation has not ended: a late report has displaced it.
     package static let reportDelayMax = Duration.seconds(60)
 
-    /// How long before the first report that it needs a reader has to begin, to understand repetitions.
+    /// A reader has to begin this much earlier than the first report that it needs, so that it can decode repeated
+    /// reports.
     package var reportLookBack: Duration {
         groups.count < RepeatedReport.groupsMin ? .zero : RepeatedReport.lookBack
     }
@@ -83,7 +84,7 @@ extension ClusterState {
         if let source = seen.sourceOfLatestTerm, isOverruled(source, in: group) { return true }
         if let last = seen.view, last.term > known.term {
             let members = last.view.members.map { $0.member.named(by: last.leader) }
-            return known.configuration?.isAbandoned(by: members) == true
+            return known.configuration?.hasMajorityMissing(from: members) == true
                 || isStranger(last.leader, to: group, known)
         }
         guard let node = seen.termMaxSource, let own = seen.members[node]?.own else { return false }
@@ -91,6 +92,7 @@ extension ClusterState {
             || own.state != .follower && stray(node, in: group) != nil
     }
 
+    /// Whether reports from this disk of the node count at all: it is the present disk, and has the data of this cluster.
     package func listens(to observer: NodeIdentity) -> Bool {
         nodes.look(observer.node) { known in
             known.identity.store == observer.store
@@ -98,7 +100,11 @@ extension ClusterState {
         } ?? true
     }
 
-    /// - Parameter next: where the search for the group begins. Reports are in group order.
+    /// What a report about one group is worth.
+    ///
+    /// - Parameters:
+    ///   - said: when the report was appended.
+    ///   - next: the index at which the search for the group begins. Reports are in group order.
     package func standing(
         of entry: borrowing GroupReport, by speaker: Speaker, _ said: Timestamp, next: inout Int
     ) -> ReportStanding {
@@ -108,7 +114,7 @@ extension ClusterState {
             return speaker.mayBringGroups ? .counts : .unvouched
         }
         return groups.look(at: place) { known in
-            if let other = otherIncarnation(entry, known, said) {
+            if let other = standingIfFromOtherIncarnation(entry, known, said) {
                 return other == .successor && !speaker.belongsToCluster ? .stray : other
             }
             let isAnotherLeader = entry.state == .leader && known.leader != observer.node
@@ -135,7 +141,7 @@ extension ClusterState {
     // MARK: Incarnations
 
     /// Nil if the report may be about the known incarnation.
-    private func otherIncarnation(
+    private func standingIfFromOtherIncarnation(
         _ entry: borrowing GroupReport, _ known: borrowing GroupState, _ said: Timestamp
     ) -> ReportStanding? {
         guard let stated = entry.incarnation, stated != known.incarnation,
@@ -165,7 +171,7 @@ extension ClusterState {
             !DeliberateBug.strayBelieved.isOn
         else { return false }
         let members = view.members.lazy.map { $0.member.named(by: observer) }
-        guard old.isAbandoned(by: members) else { return false }
+        guard old.hasMajorityMissing(from: members) else { return false }
         // The view is late, or the known leader has made several changes since its last report.
         let isKnown =
             entry.term < known.term || entry.term == known.term && known.leader == observer.node

@@ -34,7 +34,7 @@ extension ClusterState {
             let isDeferred = isFact || before?.isDeferred == true
             let isOutranked = outranked.contains(group)
             guard isOutranked || differs(entries[index], by: report.observer, isDeferred, &next),
-                news.count < Self.unheededMax, !isFromBeforeBreak(of: group, said)
+                news.count < Self.unheededMax, !predatesBreakInHistory(of: group, said)
             else { continue }
             // A new manager hears reports that are older than its state. They contradicted nothing in their time.
             let since = before?.beginning(ifContinuedBy: entries[index]) ?? max(moment, at)
@@ -76,7 +76,7 @@ extension ClusterState {
         return others + (news + unmentioned).prefix(unheededMax)
     }
 
-    /// Whether the state has something else than a confirmed view.
+    /// Whether a confirmed view differs from the recorded group.
     ///
     /// - Parameter isDeferred: whether disks and settings count, too. Otherwise their fact is on its way.
     private func differs(
@@ -91,7 +91,7 @@ extension ClusterState {
                 return isUnvouched(entry, by: observer)
             }
             if known.leader != observer.node || known.term != entry.term { return true }
-            if view.version < old.version || !old.hasSeats(of: view) { return true }
+            if view.version < old.version || !old.hasSameNodesAndRoles(as: view) { return true }
             return isDeferred
                 && (!old.agrees(with: view.members.map(\.member)) || old.pending != view.pending
                     || entry.incarnation ?? known.incarnation != known.incarnation
@@ -104,7 +104,7 @@ extension ClusterState {
             && !isMember(observer.node) && !speaker(observer).mayBringGroups
     }
 
-    private func isFromBeforeBreak(of group: GroupID, _ said: Timestamp?) -> Bool {
+    private func predatesBreakInHistory(of group: GroupID, _ said: Timestamp?) -> Bool {
         guard let said else { return false }
         return breaks.contains { $0.group == group && said <= $0.at }
     }
@@ -112,7 +112,7 @@ extension ClusterState {
 
 extension GroupState.Configuration {
     /// Whether the view has the same nodes in the same roles. Every heartbeat asks this, so it makes no list.
-    fileprivate func hasSeats(of view: borrowing LeaderView) -> Bool {
+    fileprivate func hasSameNodesAndRoles(as view: borrowing LeaderView) -> Bool {
         view.members.count == members.count
             && view.members.allSatisfy { seen in
                 members.contains { $0.node == seen.member.node && $0.role == seen.member.role }
@@ -121,8 +121,8 @@ extension GroupState.Configuration {
 }
 
 extension UnheededView {
-    /// Nil if the report begins another view. Each change is unheeded until it is recorded, but a series of changes
-    /// is no view that lasts. Nor does a late report continue a newer one.
+    /// When this view began, if the next report continues it: with the same term and members, and no older version.
+    /// Nil otherwise, so that a series of changes does not count as one lasting view.
     fileprivate func beginning(ifContinuedBy next: borrowing GroupReport) -> Timestamp? {
         guard report.term == next.term, let old = report.view, let new = next.view,
             old.members.map(\.member) == new.members.map(\.member), old.version <= new.version

@@ -11,7 +11,7 @@ extension Evidence {
     ///   - isCurrent: whether the node is known by this start now: then it counts also where
     ///     another disk or a later start was heard, which has never announced itself.
     /// - Returns: false where another disk or a later start was heard, so that it does not count:
-    ///   whoever knows the node by this start says it again as the current one.
+    ///   if the state has this identity as the current one, call again with `isCurrent`.
     @discardableResult
     package mutating func hear(
         _ heartbeat: Heartbeat, _ heard: Heard, lease: Duration, isCurrent: Bool = false
@@ -178,7 +178,7 @@ extension NodeEvidence {
         return true
     }
 
-    /// Takes the time of a sign of life, and what it says about the node's server.
+    /// Stores the append time of a heartbeat, and what the heartbeat says about the node's server.
     fileprivate mutating func noteServer(_ heartbeat: Heartbeat, _ new: Evidence.Heard) {
         if let stated = heartbeat.serverStart { serverStart = stated }
         if new.position.partition.topic == .heartbeats {
@@ -232,8 +232,10 @@ extension GroupEvidence {
         }
         let before = view.flatMap { $0.term == entry.term ? $0 : nil }
         var commit = before.flatMap { $0.view.confirmed ? $0.view.commit : $0.commitBefore }
-        if !new.missing.isEmpty { derive(&new, &commit, leader: observer.node, at: heard.appended) }
-        if new.confirmed { follow(new, commit, heard, lease: lease) }
+        if !new.missing.isEmpty {
+            fillMissingViewFields(&new, &commit, leader: observer.node, at: heard.appended)
+        }
+        if new.confirmed { trackMembersAcrossViews(new, commit, heard, lease: lease) }
         view = Observation(
             heard: heard, leader: observer, term: entry.term, view: new, commitBefore: commit)
     }
@@ -241,7 +243,7 @@ extension GroupEvidence {
     /// Rule 2.9: fills in what the leader cannot tell, from the reports of the members.
     ///
     /// - Parameter commit: the index with which members are compared.
-    private mutating func derive(
+    private mutating func fillMissingViewFields(
         _ new: inout LeaderView, _ commit: inout LogIndex?, leader: NodeID, at moment: Timestamp
     ) {
         // A member's own report may be a little older than the previous view.
@@ -264,7 +266,7 @@ extension GroupEvidence {
     /// them are more than a lease apart. A change of leader does not break it.
     ///
     /// - Parameter commit: the commit index of the previous confirmed view of the term.
-    private mutating func follow(
+    private mutating func trackMembersAcrossViews(
         _ new: LeaderView, _ commit: LogIndex?, _ heard: Evidence.Heard, lease: Duration
     ) {
         let last = until
@@ -284,7 +286,7 @@ extension GroupEvidence {
             let isSame = place < old.count && old[place].member.node == node
             let before = isSame ? old[place] : old.first { $0.member.node == node }
             members.update(node, next: &next, default: MemberEvidence()) {
-                $0.follow(
+                $0.trackMembersAcrossViews(
                     member, before: before, commit: commit, heard, lease: lease,
                     unbroken: unbroken)
             }
@@ -293,7 +295,7 @@ extension GroupEvidence {
 }
 
 extension MemberEvidence {
-    fileprivate mutating func follow(
+    fileprivate mutating func trackMembersAcrossViews(
         _ member: MemberView, before: MemberView?, commit: LogIndex?, _ heard: Evidence.Heard,
         lease: Duration, unbroken: Bool
     ) {

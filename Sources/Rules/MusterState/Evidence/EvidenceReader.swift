@@ -116,7 +116,7 @@ package final class EvidenceReader {
             _ = read.nodes.append(evidence.nodes.keys[place], known)
         }
         for (place, reading) in groups {
-            let part = reading.part(of: evidence.groups.values[place])
+            let part = reading.partThatWasRead(of: evidence.groups.values[place])
             _ = read.groups.append(evidence.groups.keys[place], part)
         }
         return read
@@ -142,7 +142,7 @@ package struct GroupEvidenceReader {
     /// The same with this member only, and with what earlier views say about it.
     package func view(of node: NodeID) -> GroupEvidence.Observation? {
         reader.note(place) {
-            $0.seats[node] = true
+            $0.viewMembers[node] = true
             $0.members[node] = true
         }
         var view = known { $0.view } ?? nil
@@ -178,7 +178,7 @@ package struct GroupEvidenceReader {
     }
 
     /// Whether any report names another leader than that node. This call does not count as reading.
-    package func namesLeader(beside node: NodeID) -> Bool {
+    package func namesLeader(otherThan node: NodeID) -> Bool {
         known { group in group.members.hasValue { $0.allegiance?.leader ?? node != node } } ?? false
     }
 }
@@ -187,20 +187,20 @@ package struct GroupEvidenceReader {
 private struct GroupReading {
     var hasView = false
     /// The members of the view that were read, if the whole view was not.
-    var seats = SortedMap<NodeID, Bool>()
+    var viewMembers = SortedMap<NodeID, Bool>()
     var members = SortedMap<NodeID, Bool>()
     /// The members whose own reports were read.
     var speakers = SortedMap<NodeID, Bool>()
-    /// The members of which it was read whom they follow.
+    /// The members whose reported leader was read.
     var allegiances = SortedMap<NodeID, Bool>()
 
-    func part(of known: GroupEvidence) -> GroupEvidence {
+    func partThatWasRead(of known: GroupEvidence) -> GroupEvidence {
         var part = GroupEvidence()
         part.termMax = known.termMax
-        if hasView || !seats.isEmpty {
+        if hasView || !viewMembers.isEmpty {
             part.view = known.view
             if !hasView {
-                part.view?.view.members.removeAll { seats[$0.member.node] == nil }
+                part.view?.view.members.removeAll { viewMembers[$0.member.node] == nil }
             }
         }
         for node in members.keys {

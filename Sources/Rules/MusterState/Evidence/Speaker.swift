@@ -12,14 +12,15 @@ package struct Speaker {
     /// The end of its last overruling; nil if there was none.
     let overruledUntil: Timestamp?
 
-    /// Whether its claim of that moment to another leadership is without effect. A new reader of the log hears
-    /// old claims again.
+    /// Whether Muster ignores the node's claim about the leader of a group. It does so while the node is overruled
+    /// there, and for claims from before the end of the last overruling, which a new reader of the log hears again.
     package func isOverruled(in group: GroupID, at said: Timestamp) -> Bool {
         overruledIn.contains(group) || overruledUntil.map { said < $0 } == true
     }
 }
 
 extension ClusterState {
+    /// What the state says about the node from which a report comes.
     package func speaker(_ identity: NodeIdentity) -> Speaker {
         let node = identity.node
         let belongs = belongsToCluster(node)

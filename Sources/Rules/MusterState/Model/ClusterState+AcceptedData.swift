@@ -1,7 +1,7 @@
 package import MusterModel
 
-// Rule 1.10: what the state says after a request has made the cluster accept other data, for example a
-// restored backup.
+// Rule 1.10: a request can make the cluster adopt the data of another engine cluster, such as a restored backup. These
+// queries describe the state afterwards.
 
 extension ClusterState {
     /// The members that do not count any more if the cluster accepts that identity: they have other
@@ -12,7 +12,7 @@ extension ClusterState {
 
     /// Whether nothing but its identity is known of the cluster, and no living node has its data. An
     /// agent that watched the wrong server may have been the first to name the identity.
-    package var isAbandoned: Bool {
+    package var hasNoGroupsAndNoLiveData: Bool {
         engine != nil && groups.isEmpty && !isOwnDataAlive
     }
 

@@ -48,7 +48,7 @@ extension ClusterState {
 
     /// The groups that match, in order.
     ///
-    /// - Parameter isWanted: must be false for all plain groups.
+    /// - Parameter isWanted: must be false for all groups outside of `index.unusual`. A large cluster searches only those.
     @inline(__always)
     package func unusualGroups(where isWanted: (borrowing GroupState) -> Bool) -> [GroupID] {
         if index.isKept { return index.unusual.keys.filter { groups.look($0, isWanted) ?? false } }

@@ -7,16 +7,16 @@ extension ClusterState {
     package func membership(of node: NodeID) -> Membership? {
         if let change = changes[node] {
             switch change.kind {
-            case .join where !isMemberEverywhere(node): return .joining
+            case .join where !isAdmittedOrInAllGroups(node): return .joining
             case .leave: return .leaving
             // Only its server is stopped again.
             case .remove where tombstones[change.store] != nil && !isMember(node): return .removed
             case .remove: return .removing
             case .replace where !change.isInPlace: return .removing
-            case .replace where !isMemberEverywhere(node): return .joining
+            case .replace where !isAdmittedOrInAllGroups(node): return .joining
             case .join, .promote, .demote, .transfer, .replace: break
             }
-        } else if changeOwner(involving: node) != nil && !isMemberEverywhere(node) {
+        } else if changeOwner(involving: node) != nil && !isAdmittedOrInAllGroups(node) {
             return .joining
         }
         if isMember(node) { return .member }
@@ -49,12 +49,12 @@ extension ClusterState {
         nodes.look(node) { $0.isAdmitted } ?? false || isInAnyGroup(node)
     }
 
-    /// Whether the node is a member of any group with that store.
+    /// Whether any group has this node as a member on the disk of `identity`.
     package func isMemberOnItsDisk(_ identity: NodeIdentity) -> Bool {
         groups(of: identity.node).contains { isMember(identity, of: $0) }
     }
 
-    private func isMemberEverywhere(_ node: NodeID) -> Bool {
+    private func isAdmittedOrInAllGroups(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.isAdmitted } ?? false
             || tally(of: node).seats == groups.count
     }
@@ -80,7 +80,7 @@ extension ClusterState {
     @inline(__always)
     package func minimumVoters(of group: GroupID) -> Int {
         var desired = Int(groups[group]?.desired ?? 0)
-        // A group that is still growing may lose what it has too much.
+        // A placed group may still be growing, so its target size is at most its present number of voters.
         if isPlaced { desired = min(replicas(of: group), groups[group]?.voters.count ?? 0) }
         let wanted = Int(policy?.votersMin ?? 0)
         return max(min(wanted, desired), desired == 0 ? 0 : Proof.quorum(of: desired))

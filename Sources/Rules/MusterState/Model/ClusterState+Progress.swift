@@ -27,7 +27,7 @@ extension ClusterState {
         return found
     }
 
-    /// The moves without their groups.
+    /// All moves, in group order.
     package var moves: [Move] { movesByGroup.map(\.move) }
 
     /// Everything in progress.

@@ -23,7 +23,7 @@ extension ClusterState {
     package func refusalIfWrongData(of node: NodeID) -> Refusal? {
         guard let known = nodes[node], !known.blank else { return nil }
         guard isMember(node) else {
-            guard known.liveness == .up, isAbandoned else { return nil }
+            guard known.liveness == .up, hasNoGroupsAndNoLiveData else { return nil }
             let mayReturn = nodes.hasValue {
                 $0.engine == engine && ($0.liveness == .suspect || $0.hold != nil)
             }
@@ -64,7 +64,7 @@ extension ClusterState {
     }
 
     /// Whether the node has come back after Muster had given its disk up, and only a request lets it in.
-    package func waitsForReturn(_ node: NodeID) -> Bool {
+    package func hasReturnedAndNeedsRequest(_ node: NodeID) -> Bool {
         guard let known = nodes[node], known.liveness == .up, !known.stopAnnounced, !known.leaving,
             !isMember(node), changeOwner(occupying: node) == nil,
             let last = newestTombstone(of: node)

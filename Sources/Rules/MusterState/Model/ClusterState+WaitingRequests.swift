@@ -19,7 +19,7 @@ extension ClusterState {
 }
 
 extension WaitingRequest {
-    /// Whether the group was created after the request. A permit treats such a group like one that is
+    /// Whether this request is older than the group. A permit treats such a group like one that is
     /// created after the grant: the group does not keep the node from stopping.
     package func isOlder(than group: GroupID, in cluster: ClusterState) -> Bool {
         guard let unreported, !unreported.contains(group) else { return false }

@@ -35,7 +35,7 @@ extension Member {
 extension GroupState.Configuration {
     /// Whether a list of members lacks a majority of these voters. No single change does that, and
     /// these voters could go on by themselves.
-    package func isAbandoned(by others: some Collection<Member>) -> Bool {
+    package func hasMajorityMissing(from others: some Collection<Member>) -> Bool {
         var (voters, missing) = (0, 0)
         for member in members where member.role == .voter {
             voters += 1

@@ -17,13 +17,13 @@ extension NodeState {
         addressCorrection?.outstanding != nil || addressChange == .server
     }
 
-    /// When the current start of the node was last heard. The start itself and a decision that the node
-    /// has returned count as heartbeats.
+    /// When the node's current process was last heard. Its announcement, and a decision that the node has returned,
+    /// count as heartbeats.
     package func lastHeard(_ evidence: Evidence) -> Timestamp {
         lastHeard(EvidenceReader(evidence))
     }
 
-    /// When the current start of the node was last heard, for a decision that stores what it reads.
+    /// When the node's current process was last heard. The reader notes that this evidence was used.
     package func lastHeard(_ evidence: EvidenceReader) -> Timestamp {
         let decided = liveness == .up ? livenessSince : started
         let sign = max(started, decided)

@@ -34,15 +34,16 @@ extension Refusal.Code {
         }
     }
 
-    /// Whether the reason is a missing or old view.
-    package var isAboutMissingView: Bool {
+    /// Whether later views may end the refusal: the view is missing or old, the leader has not watched for long
+    /// enough, or a change is in flight.
+    package var mayEndWithLaterView: Bool {
         switch self {
         case .stale, .unconfirmed, .noLeader, .newTerm, .evidenceTooShort: true
         default: isOnlyChangeInFlight
         }
     }
 
-    /// Whether the reason is only a change in progress. The view is usable then.
+    /// Whether the view is fresh and confirmed, and only a change in progress prevents a proof.
     package var isOnlyChangeInFlight: Bool {
         switch self {
         case .changeInFlight, .closed, .inDoubt, .changeNotPermitted: true

@@ -11,6 +11,7 @@ extension ClusterState {
         return isPlaced && moves.contains { !$0.change.oldSteps.isEmpty }
     }
 
+    /// Applies an event that only earlier releases have written, or that translates their state.
     package mutating func apply(_ event: OldEvent) {
         switch event {
         case .sagaRollingBack(let node, let refusal):
@@ -27,7 +28,7 @@ extension ClusterState {
     }
 
     /// The node that the events about a command name: that of its seat, or else that of the change.
-    func worker(_ command: Command) -> NodeID {
+    func nodeNamedInEvents(_ command: Command) -> NodeID {
         seats[command.node, command.group] == nil
             ? changeOwner(involving: command.node) ?? command.node : command.node
     }

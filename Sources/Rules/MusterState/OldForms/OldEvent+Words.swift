@@ -1,6 +1,6 @@
 package import MusterModel
 
-// The wording of what releases without seats have recorded.
+// Sentences for the events of those versions of Muster that had no seats.
 
 extension OldEvent {
     package var sentence: String {
