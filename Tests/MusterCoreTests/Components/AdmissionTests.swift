@@ -1,9 +1,12 @@
 import MusterAdmission
 import MusterModel
+import MusterState
+import MusterVerdicts
 import Testing
 
 @Suite struct AdmissionTests {
-    private let (member, spare) = (VotingGroup.name(1), NodeID(unchecked: "spare"))
+    private let member = VotingGroup.name(1)
+    private let spare = NodeID(unchecked: "spare")
     private var voting = VotingGroup(count: 3, healthy: 0b111, desired: 3)
 
     init() { voting.outsider = spare }

@@ -1,10 +1,12 @@
 import MusterAllocator
 import MusterModel
+import MusterState
 import MusterVerdicts
 import Testing
 
 @Suite struct AllocatorTests {
-    private let (member, spare) = (VotingGroup.name(2), NodeID(unchecked: "spare"))
+    private let member = VotingGroup.name(2)
+    private let spare = NodeID(unchecked: "spare")
     private var voting = VotingGroup(count: 3, healthy: 0b111, desired: 3)
 
     init() { voting.outsider = spare }
@@ -14,7 +16,8 @@ import Testing
     {
         Allocator(
             voting.situation { state in
-                (state.policy?.replicas, state.policy?.placement) = (replicas, .act)
+                state.policy?.replicas = replicas
+                state.policy?.placement = .act
                 change(&state)
             })
     }

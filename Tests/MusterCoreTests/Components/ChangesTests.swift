@@ -3,6 +3,7 @@ import MusterChanges
 import MusterIntents
 import MusterModel
 import MusterPlanner
+import MusterState
 import MusterVerdicts
 import Testing
 

@@ -1,5 +1,6 @@
 import MusterModel
 import MusterPermits
+import MusterState
 import MusterVerdicts
 import Testing
 

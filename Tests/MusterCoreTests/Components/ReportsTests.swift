@@ -1,5 +1,7 @@
 import MusterModel
 import MusterReports
+import MusterState
+import MusterVerdicts
 import Testing
 
 @Suite struct ReportsTests {

@@ -1,5 +1,7 @@
 import MusterModel
 import MusterSafety
+import MusterState
+import MusterVerdicts
 import Testing
 
 @Suite struct SafetyTests {

@@ -1,6 +1,7 @@
 import MusterModel
 import MusterPlanner
 import MusterSafety
+import MusterState
 import MusterVerdicts
 import Testing
 

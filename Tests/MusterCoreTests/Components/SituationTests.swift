@@ -1,10 +1,12 @@
 import MusterModel
+import MusterState
 import MusterVerdicts
 import Testing
 
 @Suite struct SituationTests {
     private let voting = VotingGroup(count: 3, healthy: 0b111, desired: 3)
-    private let (now, node) = (VotingGroup.now, VotingGroup.name(1))
+    private let now = VotingGroup.now
+    private let node = VotingGroup.name(1)
 
     @Test func `the next timer is the earliest future moment that a rule has asked about`() {
         let situation = voting.situation()

@@ -1,4 +1,5 @@
 import MusterModel
+import MusterState
 import MusterVerdicts
 
 extension VotingGroup {
