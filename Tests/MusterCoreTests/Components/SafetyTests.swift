@@ -32,4 +32,32 @@ import Testing
         #expect(group.refusalIfViewIsUnusable?.code == .stale)
         #expect(GroupOperation(group).condition == .unknown)
     }
+
+    /// Outages of the log make all nodes unstable at once.
+    @Test(arguments: [(2, nil), (3, Refusal.Code.damped)])
+    func `if all nodes are unstable, a learner is promoted unless the majority grows`(
+        voters: Int, reason: Refusal.Code?
+    ) {
+        let proof = proofAmongUnstable(.promote, of: learner, voters: voters)
+        #expect(proof.refusal?.code == reason && proof.overridden.isEmpty)
+    }
+
+    @Test func `unstable voters do not hide another reason for a refusal`() {
+        let proof = proofAmongUnstable(.addLearner, of: spare, voters: 2)
+        #expect(proof.refusal?.code == .learnerSlot)
+    }
+
+    private let learner = NodeID(unchecked: "w")
+    private let spare = NodeID(unchecked: "x")
+
+    private func proofAmongUnstable(_ change: Proof.Change, of node: NodeID, voters: Int) -> Proof {
+        let all = (1 << voters) - 1
+        var voting = VotingGroup(count: voters, healthy: all, desired: 3, learner: learner)
+        voting.outsider = spare
+        let situation = voting.situation { state in
+            state.policy?.learnersMax = 1
+            state.nodes.updateAll { $0.flaps.add(FlapScore.dampedFrom, at: VotingGroup.now) }
+        }
+        return QuorumProver(situation).prove(change, of: node, in: VotingGroup.group, askedBy: node)
+    }
 }

@@ -43,22 +43,30 @@ package struct QuorumProver: RuleComponent {
                 .compactMap(automation.refusalIfDamped).first
         else { return proof }
 
-        // Rule 3.8: damped voters did not count. Find out whether they are the only reason for the refusal.
+        // Rule 3.8: unstable voters did not count. Find out whether instability is the only reason for the refusal.
         let withDamped = ObservedGroup(
             situation, id, askedBy: asker, subject: node, reliesOnDamped: true)
-        var relying = ChangeConditions(withDamped).prove(change, of: node, overrides: overrides)
-        if relying.refusal != nil { return proof }
+        var relying = ChangeConditions(withDamped)
+            .prove(change, of: node, overrides: overrides + [.damped])
+        if let remaining = relying.refusal {
+            // Name what stands in the way even then. "Too few healthy voters" would hide it.
+            if remaining.code != proof.refusal?.code { proof.refusal = remaining }
+            return proof
+        }
+        let isOverridden = overrides.contains(.damped)
+        let isNodeDamped = relying.overridden.contains(.damped)
         // A group that has no majority without them is repaired at once. Waiting would keep it dependent on them.
         if proof.healthy.count < Int(proof.needed), relying.onlyStrengthensGroup,
             change.gain >= 0 || hasFailed(node, in: id)
         {
+            if !isOverridden { relying.overridden.removeAll { $0 == .damped } }
             return relying
         }
-        guard overrides.contains(.damped) else {
-            proof.refusal = damped
+        guard isOverridden else {
+            proof.refusal = isNodeDamped ? automation.refusalIfDamped(node) : damped
             return proof
         }
-        if !relying.overridden.contains(.damped) { relying.overridden.append(.damped) }
+        if !isNodeDamped { relying.overridden.append(.damped) }
         return relying
     }
 
