@@ -111,8 +111,9 @@ package final class EtcdExecutor: Executor {
             let (own, node) = (view.own.member, folder.mark.identity.node)
             revisions.compareIfDue(
                 own, with: view.members.filter { $0.id != own }.map { ($0, urls(of: $0)) })
-            seen.problems +=
-                revisions.problem(of: own, node: node, in: options.group).map { [$0] } ?? []
+            let problem = revisions.problem(
+                of: own, node: node, in: options.group, cluster: folder.mark.cluster)
+            if let problem { seen.problems.append(problem) }
         }
         return seen
     }

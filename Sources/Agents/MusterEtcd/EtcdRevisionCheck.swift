@@ -38,15 +38,18 @@ final class EtcdRevisionCheck: Sendable {
     }
 
     /// The problem that earlier comparisons have found for this member; nil if there is none.
-    func problem(of member: UInt64, node: NodeID, in group: GroupID) -> NodeProblem? {
+    func problem(of member: UInt64, node: NodeID, in group: GroupID, cluster: ClusterID)
+        -> NodeProblem?
+    {
         guard let finding = state.withLock({ $0.finding }), finding.member == member else {
             return nil
         }
         return NodeProblem(
             .corrupt, group: group,
             "its etcd lacks writes that \(finding.other) has: it has a lower revision after the same entries",
-            advice: "`muster replace \(node) --with \(node)` gives it the data of the leader, so "
-                + "first transfer the leadership to a member without this problem")
+            advice: "`muster replace \(node) --with \(node) --cluster \(cluster)` "
+                + "gives it the data of the leader, so first transfer the leadership "
+                + "to a member without this problem")
     }
 
     /// Begins the next comparison if it is due. It runs beside the observations, because a frozen member
