@@ -118,6 +118,8 @@ actor LogUnderTest {
             var options = SQLiteLog.Options()
             options.clock = { [clock] in clock.now }
             options.lease = .seconds(10)
+            // The tests call `maintain`. An earlier round would leave it nothing new to compact.
+            options.upkeepInterval = .seconds(24 * 60 * 60)
             handle = try await SQLiteLog.open(
                 path: directory.appending(path: "muster.db").path(), options: options)
         }
