@@ -51,7 +51,7 @@ package struct StatedReport: WireKeyed {
             "atMost", &plain.isAtMost, default: false, "Whether `replicas` is an upper limit.")
     }
 
-    /// The report, which names what is missing. `ViewNumbers` fills in a missing term or version.
+    /// The report, which names what is missing. `ViewNumbering` fills in a missing term or version.
     package var report: GroupReport {
         var report = plain
         report.term = term ?? Term(0)

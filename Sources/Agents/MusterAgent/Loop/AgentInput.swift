@@ -3,23 +3,23 @@ package import MusterModel
 package import MusterRuntime
 package import MusterWire
 
-/// An event from outside the loop.
+/// Something that has happened outside `AgentLoop`, and that its driver passes in.
 package enum AgentInput: Sendable {
     /// A command was read. It may be for another agent.
     case command(CommandRecord)
-    /// The members view of a node, this one or another.
+    /// The record of any node was read from the topic `members`.
     case member(MemberRecord)
     /// A record that the loop asked to append was written.
     case appended(token: UInt64, at: Timestamp)
-    /// It was not written, or the result is unknown. It may still be written.
+    /// An append has failed, or its result is unknown. The record may still reach the log.
     case appendFailed(token: UInt64, LogError)
-    /// A note is durable.
+    /// A note is durable in the local journal.
     case noted(token: UInt64)
     /// A note was not written: there is no space, or the disk fails.
     case noteFailed(token: UInt64, reason: String)
     case observed(NodeObservation)
     case notObserved(NodeProblem)
-    /// The result of `answer`.
+    /// The result of `AgentEffect.answer`.
     case answered(StopAnswer.Machine, EngineCheck?)
     /// The disk has another store than the one that was announced.
     case diskReplaced(reason: String)
@@ -28,12 +28,12 @@ package enum AgentInput: Sendable {
     case finished(CommandID, CommandOutcome)
     /// The disk has a new store, as requested by `renewStore`.
     case storeRenewed(CommandID, NodeIdentity)
-    /// The store is unchanged: it still contains data, or this is unknown.
+    /// `renewStore` has left the store unchanged, because the disk may still contain data.
     case storeKept(CommandID, reason: String)
     /// A message of the node's own service. It is published after the announcement.
     case said(Fact)
     case failed(AgentError)
-    /// End in order. A leaving node first asks to be removed.
+    /// Shut down gracefully. With `leave`, the node first asks to be removed from the cluster.
     case stop(leave: Bool, reason: String)
 }
 
@@ -61,14 +61,15 @@ package enum AgentEffect: Sendable {
     case carryOut(Work)
     /// Observe the node's servers, and report the result.
     case observe
-    /// Look at the machine, ask the engine's own check if the question needs it, and report both.
+    /// Find out whether the machine is shutting down, run the engine's own stop check if the
+    /// question asks for that, and report both results.
     case answer(StopQuestion)
     /// Durably give the disk a new store if it contains no data, and report the result.
     case renewStore(CommandID)
     /// Write a line to the agent's own log.
     case say(LogLevel, String)
-    /// Bind the store to the cluster that its data now belongs to, because Muster's cluster has
-    /// accepted this data.
+    /// Record on the disk that the store now belongs to the engine cluster with this id. The
+    /// manager has accepted the data of that engine cluster.
     case bindAnew(String)
     /// The agent cannot continue without a person.
     case halt(AgentError)
@@ -87,7 +88,8 @@ package struct Work: Hashable, Sendable {
     package var members = SortedMap<NodeID, String>()
     /// The engine's id of the member in the command; nil if it is unknown.
     package var memberID: String?
-    /// Where the agent numbers the views: the members at the required version, if they still are those.
+    /// For an engine without configuration versions (see `ViewNumbering`): the members at the
+    /// version that the command requires; nil if the members have changed since.
     package var requiredMembers: [Member]?
 
     package init(cluster: ClusterID, id: CommandID, command: Command, address: String?) {

@@ -5,11 +5,11 @@ package enum AgentNote: Hashable, Sendable {
     /// The command is about to be carried out. Written durably before anything is done.
     case began(CommandID, executor: NodeIdentity, action: String, notAfter: Timestamp)
     case ended(CommandID, CommandOutcome)
-    /// The result was published and acknowledged.
+    /// The log has acknowledged the outcome.
     case reported(CommandID)
 }
 
-/// The result of all notes of a local journal.
+/// What earlier processes of the agent have done with commands: the fold of the local journal.
 package struct AgentMemory: Hashable, Sendable {
     /// The commands that were begun, by id, and their progress.
     package private(set) var commands = SortedMap<CommandID, Entry>()
@@ -47,7 +47,7 @@ package struct AgentMemory: Hashable, Sendable {
         }
     }
 
-    /// Notes that lead to the same result.
+    /// The shortest list of notes whose fold is this memory.
     package var notes: [AgentNote] {
         commands.flatMap { id, entry -> [AgentNote] in
             var notes: [AgentNote] = [

@@ -14,7 +14,8 @@ package struct AgentSettings: Sendable {
     package var stopLimit: Duration = .seconds(10)
     /// How long a leaving node waits to be removed before it stops anyway.
     package var leaveLimit: Duration = .seconds(300)
-    /// Whether the agent waits for the end of a later start of its disk. Otherwise it stops.
+    /// What the agent does if the manager knows a later start of the same store: wait until that
+    /// start is down (true), or stop (false).
     package var waitsForLaterStart = true
 
     package init(cluster: ClusterID) { self.cluster = cluster }

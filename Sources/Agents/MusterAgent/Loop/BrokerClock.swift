@@ -4,8 +4,8 @@ package import MusterModel
 ///
 /// A broker dates a record after it was sent. The append time plus the monotonic time since the
 /// record was *sent* is therefore never earlier than the broker's clock. An agent that uses this
-/// estimate never begins a command too late. It may refuse one that was still valid, by at most the
-/// duration of an append.
+/// estimate never begins a command too late. The agent may refuse a command that was still valid,
+/// by at most the duration of an append.
 package struct BrokerClock: Sendable {
     private var appended: Timestamp?
     private var sent: Duration = .zero
@@ -14,7 +14,7 @@ package struct BrokerClock: Sendable {
 
     /// Notes an acknowledged append.
     ///
-    /// - Parameter sent: when it was sent, in monotonic time.
+    /// - Parameter sent: when the record was sent, in monotonic time.
     package mutating func note(_ moment: Timestamp, sent: Duration) {
         if appended != nil, sent < self.sent { return }
         appended = moment

@@ -3,10 +3,11 @@ internal import MusterModel
 /// Answers the `StopQuestion` in the node's record of the members view (rule 7.11).
 ///
 /// An answer has two parts. First comes an observation that began after the question was read. Then
-/// the driver looks at the machine, and asks the engine's own check if the question needs it. Both are
-/// repeated while the question stands, and each heartbeat carries the newest complete answer.
+/// the driver looks at the machine, and asks the engine's own check if the question needs it. Both
+/// are repeated while the question stands, and each heartbeat carries the newest complete answer.
 struct StopAnswers: Sendable {
-    /// The question that stood when the running observation began, and that moment.
+    /// The question that was open when the running observation began, and the time of that
+    /// beginning.
     private var observing: (question: StopQuestion, began: Duration)?
     /// The answer whose second part is under way.
     private var unfinished: (answer: StopAnswer, began: Duration)?
@@ -18,7 +19,7 @@ struct StopAnswers: Sendable {
         if question == nil { newest = nil }
     }
 
-    /// Takes the result of that observation; nil if the servers could not be observed.
+    /// Takes the result of the running observation; nil if the servers could not be observed.
     ///
     /// - Returns: the question for which the second part has to begin; nil if there is none.
     mutating func observed(_ seen: NodeObservation?) -> StopQuestion? {
@@ -30,9 +31,9 @@ struct StopAnswers: Sendable {
         return question
     }
 
-    /// Takes the second part.
+    /// Completes the answer with the state of the machine and the engine's check.
     ///
-    /// - Returns: whether the answer differs from the last one.
+    /// - Returns: whether the answer differs from the previous answer.
     mutating func complete(_ machine: StopAnswer.Machine, _ check: EngineCheck?) -> Bool {
         guard var done = unfinished else { return false }
         (done.answer.machine, done.answer.check) = (machine, check)

@@ -1,0 +1,74 @@
+internal import MusterModel
+internal import MusterWire
+
+/// What the manager has published about the cluster: the newest record of each node in the topic
+/// `members`. Records may arrive out of order; the record with the highest sequence number counts.
+struct MembersView: Sendable {
+    private(set) var records = SortedMap<NodeID, MemberRecord>()
+
+    subscript(node: NodeID) -> MemberRecord? { records[node] }
+
+    /// - Returns: false if a newer record of the node is already known.
+    mutating func update(with record: MemberRecord) -> Bool {
+        if let known = records[record.node], known.sequence > record.sequence { return false }
+        records[record.node] = record
+        return true
+    }
+
+    /// The record of the node; nil if that record is about another store.
+    func record(ofStore identity: NodeIdentity) -> MemberRecord? {
+        records[identity.node].flatMap { $0.store == identity.store ? $0 : nil }
+    }
+
+    /// The record of the node; nil if that record is about another store or another start.
+    func record(ofStart identity: NodeIdentity) -> MemberRecord? {
+        records[identity.node].flatMap {
+            $0.store == identity.store && $0.start == identity.start ? $0 : nil
+        }
+    }
+
+    /// Whether the manager knows a later start of the same store, and so ignores this start.
+    func hasLaterStart(than identity: NodeIdentity) -> Bool {
+        records[identity.node].map { $0.store == identity.store && $0.start > identity.start }
+            ?? false
+    }
+
+    /// Adds the addresses and the member id that an executor needs for a command.
+    func work(for command: Command, id: CommandID, in cluster: ClusterID) -> Work {
+        let known = records[command.node]
+        let address = known.flatMap {
+            $0.store == command.store && !$0.address.isEmpty ? $0.address : nil
+        }
+        var work = Work(cluster: cluster, id: id, command: command, address: address)
+        work.members = addresses(of: command.group)
+        work.memberID = known?.inventory?.ids.first { $0.store == command.store }?.id
+        return work
+    }
+
+    /// What an executor may need to know about the other nodes when it observes its own node.
+    func surroundings(of identity: NodeIdentity) -> Surroundings {
+        var ids = SortedMap<NodeID, [Inventory.MemberID]>()
+        for (node, record) in records { ids[node] = record.inventory?.ids }
+        let removed = records.filter { $0.value.membership == .removed }.map(\.key)
+        var serving = SortedMap<NodeID, StoreID>()
+        for (node, record) in records
+        where record.liveness == .up && !record.problems.contains(where: \.code.isAgainstServer) {
+            serving[node] = record.store
+        }
+        return Surroundings(
+            own: identity, members: addresses(of: nil), ids: ids, removed: removed, serving: serving
+        )
+    }
+
+    /// The addresses of the members of a group, or of all groups.
+    private func addresses(of group: GroupID?) -> SortedMap<NodeID, String> {
+        var addresses = SortedMap<NodeID, String>()
+        for (name, record) in records where !record.address.isEmpty {
+            let isMember = record.groups.contains {
+                $0.role != nil && (group == nil || $0.group == group)
+            }
+            if isMember { addresses[name] = record.address }
+        }
+        return addresses
+    }
+}

@@ -1,0 +1,79 @@
+internal import MusterModel
+
+/// Decides which problems of the node are published.
+///
+/// A problem counts when it has lasted for a while, and it ends when it was absent for as long.
+/// Otherwise every restart of a server would be published. The problems are compared with the
+/// members view, so a lost message is repeated.
+///
+/// A join may wait for the end of a problem that prevents the start of the server. So such a
+/// problem ends at once, and a problem of that kind which replaces it counts at once.
+struct ProblemReporter: Sendable {
+    private var entries: [Entry] = []
+    private var firstSeenAt: Duration?
+    private var lastPublished: [NodeProblem] = []
+    private var lastPublishedAt: Duration = .zero
+    /// Why the node is not announced; see `withStableText`.
+    private var announcementObstacle: (problem: NodeProblem, firstSeenAt: Duration)?
+
+    private struct Entry: Sendable {
+        var problem: NodeProblem
+        var firstSeenAt: Duration
+        var lastSeenAt: Duration
+    }
+
+    /// How long a problem must last to count, and how long it must be absent to end.
+    static let debounceDelay: Duration = .seconds(5)
+    /// How long to wait for the members view before the same list is published again.
+    static let repeatInterval: Duration = .seconds(60)
+
+    /// Keeps the text of the problem that prevents the announcement unchanged for a while.
+    ///
+    /// The text may differ in each observation, for example if it quotes a hook. No text would then
+    /// last long enough to be published, and nothing else shows that the agent runs.
+    mutating func withStableText(_ problem: NodeProblem, now: Duration) -> NodeProblem {
+        if let announcementObstacle, announcementObstacle.problem.code == problem.code,
+            now - announcementObstacle.firstSeenAt < Self.debounceDelay * 3
+        {
+            return announcementObstacle.problem
+        }
+        announcementObstacle = (problem, now)
+        return problem
+    }
+
+    /// Notes everything that is wrong now.
+    mutating func note(_ problems: [NodeProblem], now: Duration) {
+        firstSeenAt = firstSeenAt ?? now
+        let startPreventedSince = entries.first(where: \.problem.preventsStart)?.firstSeenAt ?? now
+        for problem in problems {
+            if let index = entries.firstIndex(where: { $0.problem.isSame(as: problem) }) {
+                entries[index].problem = problem
+                entries[index].lastSeenAt = now
+            } else {
+                let since = problem.preventsStart ? startPreventedSince : now
+                entries.append(Entry(problem: problem, firstSeenAt: since, lastSeenAt: now))
+            }
+        }
+        entries.removeAll {
+            $0.lastSeenAt < now
+                && ($0.problem.preventsStart || now - $0.lastSeenAt >= Self.debounceDelay)
+        }
+    }
+
+    /// Returns nil if the members view is up to date, or if the change has to wait.
+    ///
+    /// - Parameter known: the list in the members view.
+    mutating func problemsToPublish(after known: [NodeProblem], now: Duration) -> [NodeProblem]? {
+        guard let firstSeenAt, now - firstSeenAt >= Self.debounceDelay else { return nil }
+        let lasting = entries.filter { now - $0.firstSeenAt >= Self.debounceDelay }.map(\.problem)
+            .limited
+        if lasting.areSame(as: known) { return nil }
+        if lasting.areSame(as: lastPublished), lastPublishedAt > .zero,
+            now - lastPublishedAt < Self.repeatInterval
+        {
+            return nil
+        }
+        (lastPublished, lastPublishedAt) = (lasting, now)
+        return lasting
+    }
+}
