@@ -15,14 +15,14 @@ package struct LiveManagers {
         package let heard: Timestamp
     }
 
-    /// When a manager last reported, if none has done so recently. Nil also if none has ever
-    /// reported: the first release does not.
+    /// When any manager has last reported. Nil if a manager has reported recently, or if no manager
+    /// has ever reported.
     package private(set) var lastReport: Timestamp?
 
     /// For each partition, until when a manager is known to have worked on it.
     private var workedUntil: [Int32: Timestamp] = [:]
 
-    /// Whether no manager writes to the log. Either none runs, or it cannot write.
+    /// Whether no manager writes to the log: no manager runs, or the running managers cannot write.
     package var isMissing: Bool { managers.isEmpty && !hasCheckpoint && lastReport != nil }
 
     /// Managers write a checkpoint within seconds after an input.
@@ -63,8 +63,8 @@ package struct LiveManagers {
                 workedUntil[partition] = record.appended
             }
             // Records that only a later version can read are not listed.
-            let said = record.value.flatMap { try? ManagerRecord($0, reader: json) }
-            found[key] = said.map { Found(record: $0, heard: record.appended) }
+            let report = record.value.flatMap { try? ManagerRecord($0, reader: json) }
+            found[key] = report.map { Found(record: $0, heard: record.appended) }
         }
         managers = found.values.filter { now - $0.heard <= $0.record.interval * 3 }
     }
@@ -72,7 +72,7 @@ package struct LiveManagers {
     /// The partitions on which none of the running managers has worked since that moment.
     ///
     /// - Parameter count: the number of partitions of the journal.
-    func orphans(of count: Int32, since moment: Timestamp) -> [Int32] {
+    func unownedPartitions(of count: Int32, since moment: Timestamp) -> [Int32] {
         guard managers.contains(where: { $0.record.started < moment }) else { return [] }
         let owned = Set(managers.flatMap(\.record.partitions))
         return (0..<count).filter { !owned.contains($0) && workedUntil[$0] ?? .zero < moment }
@@ -82,8 +82,8 @@ package struct LiveManagers {
         record.key?.starts(with: ManagerRecord.keyStart.utf8) ?? false
     }
 
-    /// The manager that reported last of those that work on a partition. The others may have
-    /// crashed.
+    /// The owner of a partition. If several managers claim the partition, the newest report counts,
+    /// because the other managers may have crashed.
     package func owner(of partition: Int32, in group: String) -> Identifier? {
         managers.filter { $0.record.group == group && $0.record.partitions.contains(partition) }
             .max { $0.heard < $1.heard }?.record.manager

@@ -2,15 +2,16 @@ package import MusterJournal
 package import MusterLog
 package import MusterModel
 
-/// Is a log whole, visible and owned?
+/// Is a log healthy: are its records complete and readable, and does every partition have a
+/// manager?
 ///
-/// Managers ask this again and again. `doctor`, `status`, `topics check`, `/readyz` and the metrics show
-/// the same answer. Only a broken journal, hidden inputs and partitions without a manager suspend
-/// decisions, and only while they last. `LogExamination` has the checks.
+/// Managers check this regularly. `doctor`, `status`, `topics check`, `/readyz` and the metrics
+/// show the same answer. Only a broken journal, hidden inputs and partitions without a manager
+/// suspend decisions, and only while they last. `LogChecks` has the checks.
 package struct LogJudgement: Sendable {
     /// What is wrong, the worst first.
     package let findings: [Finding]
-    /// The topics with their settings. Its findings are among `findings` as sentences.
+    /// The topics with their settings. `findings` includes the findings of this report.
     package let report: LogReport
 
     /// One thing that is wrong.
@@ -19,12 +20,12 @@ package struct LogJudgement: Sendable {
         package let weight: Weight
         /// What is wrong, its consequence, and what helps.
         package let sentence: String
-        /// The topic that it is about; nil if there are several.
+        /// The affected topic; nil if there are several.
         package var topic: Topic?
-        /// The partitions of the journal whose clusters it concerns; nil: all.
+        /// The affected partitions of the journal; nil if all are affected.
         package var partitions: [Int32]?
 
-        /// Whether it concerns the clusters in that partition of the journal; nil: in any.
+        /// Whether the finding affects the clusters in a journal partition. Always true for nil.
         package func concerns(_ partition: Int32?) -> Bool {
             partition.flatMap { partitions?.contains($0) } ?? true
         }
@@ -38,19 +39,19 @@ package struct LogJudgement: Sendable {
         case inputs
         /// Managers run, but none of them works on a partition.
         case ownership
-        /// No manager runs, or one has a warning of its own.
+        /// No manager runs, or a manager reports a warning about itself.
         case managers
-        /// A manager cannot do what Kubernetes declares.
+        /// A manager cannot carry out what the resources in Kubernetes declare.
         case kubernetes
         case space
         case settings
-        /// This user may not ask.
+        /// This user lacks the permission for a check.
         case rights
     }
 
     /// How bad a finding is. The worst comes first.
     package enum Weight: String, CaseIterable, Sendable {
-        /// Nothing is decided while it lasts.
+        /// No decisions are made while the finding lasts.
         case suspends
         case problem
         case warning
@@ -58,16 +59,17 @@ package struct LogJudgement: Sendable {
 
     /// Examines a log.
     ///
-    /// - Parameter projection: shows which inputs were decided; nil: the caller notices lost inputs itself.
+    /// - Parameter projection: shows which inputs were decided. With nil, lost inputs are not
+    ///   checked.
     /// - Throws: errors of the log, other than a missing permission.
     package init(of log: any EventLog, _ projection: Projection?, now: Timestamp) async throws {
         report = try await log.checkedTopics()
-        let found = try await LogExamination(log: log, report: report, now: now)
+        let found = try await LogChecks(log: log, report: report, now: now)
             .findings(projection)
         findings = Weight.allCases.flatMap { weight in found.filter { $0.weight == weight } }
     }
 
-    /// The findings for which nothing is decided.
+    /// The findings that suspend decisions.
     package var suspensions: [Finding] { findings.filter { $0.weight == .suspends } }
 
     /// Whether a finding about this aspect suspends decisions.
@@ -78,7 +80,8 @@ package struct LogJudgement: Sendable {
     /// The interval of `follow`.
     package static let interval = Duration.seconds(5)
 
-    /// Judges the log again and again, until the task is cancelled. A log that does not answer is not judged.
+    /// Judges the log again and again, until the task is cancelled. A log that does not answer is
+    /// not judged.
     ///
     /// - Parameter log: gives the log; nil while it is not open.
     package static func follow(
@@ -94,7 +97,8 @@ package struct LogJudgement: Sendable {
 }
 
 extension LogJudgement.Finding {
-    /// The finding that the disk of a log is full. It needs no right to read the log.
+    /// The finding that the disk of a log is full; nil if the disk has space. This check needs no
+    /// permission to read the log.
     package static func fullDisk(of log: any EventLog) async throws -> Self? {
         guard try await log.isFull() else { return nil }
         return Self(

@@ -1,7 +1,7 @@
 package import MusterLog
 package import MusterModel
 
-/// An event from outside the loop.
+/// Something that has happened outside `ManagerLoop`, and that its driver passes in.
 package enum LoopInput: Sendable {
     /// Records of one partition were read, in order.
     case records(RecordBatch)
@@ -21,9 +21,10 @@ package enum LoopInput: Sendable {
     case heartbeatEnds(SortedMap<TopicPartition, Offset>?)
     /// Where facts and requests end, including those that an open transaction hides.
     ///
-    /// - Parameter asked: the journal partition for which `askInputEnds` has asked; nil: none.
+    /// - Parameter asked: the journal partition of the `askInputEnds` that is answered; nil if the
+    ///   driver sends the ends unasked.
     case inputEnds(SortedMap<TopicPartition, Offset>, asked: Int32?)
-    /// The fate of the appends in flight is unknown.
+    /// The log's producer was replaced, so the appends in flight may or may not be written.
     case producerReplaced
     /// Finish what is in flight, write a checkpoint and end.
     case stop
@@ -31,11 +32,11 @@ package enum LoopInput: Sendable {
 
 /// Where a manager starts to read the inputs of a partition.
 package struct Beginning: Sendable {
-    /// The `begin` that is answered.
+    /// The token of the `LoopEffect.begin` that is answered.
     package var ask: UInt64
     package var partition: Int32
-    /// The range of offsets that each of its input partitions still has, and each partition of the
-    /// heartbeats.
+    /// The offsets that the log retains: for the input partitions of this journal partition, and
+    /// for all partitions of the heartbeats.
     package var kept: [(partition: TopicPartition, range: Range<Offset>)]
     /// Where to start reading heartbeats, by input partition.
     package var heartbeats: SortedMap<TopicPartition, Offset>
@@ -68,7 +69,7 @@ package enum LoopEffect: Sendable {
     /// Ask the log where the facts and requests of a journal partition end.
     case askInputEnds(partition: Int32)
     /// Find the inputs of the partition. Heartbeats are needed from `since`, or from `lookBack`
-    /// before the newest one if that is earlier.
+    /// before the newest heartbeat if that is earlier.
     case begin(ask: UInt64, partition: Int32, since: Timestamp?, lookBack: Duration)
     /// Read a partition from this offset, even if it is already being read.
     case read(TopicPartition, from: Offset)
@@ -76,7 +77,7 @@ package enum LoopEffect: Sendable {
     /// Read the record again. If its hash differs, the log has lost its end, and the state must be
     /// rebuilt.
     case check(Position, Hash)
-    case say(Remark)
+    case say(ManagerLogLine)
     /// Discard everything and start again from the log.
     case restart(reason: String)
     /// The manager cannot continue without a person.
@@ -86,7 +87,7 @@ package enum LoopEffect: Sendable {
 }
 
 /// A line for the manager's own log.
-package struct Remark: Hashable, Sendable {
+package struct ManagerLogLine: Hashable, Sendable {
     /// How important a line is.
     package enum Level: Hashable, Sendable { case info, notice, warning, error }
 

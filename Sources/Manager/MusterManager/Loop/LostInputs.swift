@@ -6,21 +6,21 @@ internal import MusterWire
 /// Inputs that were deleted from the log before a manager is known to have considered them.
 ///
 /// Only a person can resolve this, by restoring the topic or by giving the inputs up. The journal
-/// then records this for each affected cluster. Commands whose outcome was among them become
-/// unknown when their time is over, and are observed. Requests among them have no effect.
+/// then records the loss for each affected cluster. If the outcome of a command is lost, the
+/// command times out, and its group is observed. A lost request has no effect.
 package struct LostInputs: Hashable, Sendable {
     package let place: TopicPartition
-    /// The first lost offset. If the topic was created again: how far the old one was read.
+    /// The first lost offset. If the topic was created again: how far the old topic was read.
     package let from: Offset
     /// The range of offsets that the topic has now.
     package let kept: Range<Offset>
     /// Whether the offsets of the topic started again.
-    package let isMadeAnew: Bool
+    package let wasTopicRecreated: Bool
 
     /// - Parameters:
-    ///   - passed: up to where the states of the clusters cover the inputs of the partition.
-    ///   - resume: up to where the checkpoint covers them.
-    ///   - isReplaced: whether the partition has other records than when they were considered.
+    ///   - passed: the highest offset that the state of any cluster covers.
+    ///   - resume: the offset in the checkpoint.
+    ///   - isReplaced: whether the records of the partition differ from those that were considered.
     /// - Returns: nil if nothing is lost.
     package init?(
         _ place: TopicPartition, _ kept: Range<Offset>, passed: Offset?, resume: Offset?,
@@ -28,9 +28,9 @@ package struct LostInputs: Hashable, Sendable {
     ) {
         let furthest = max(passed ?? .zero, resume ?? .zero)
         if furthest > kept.upperBound || isReplaced {
-            (from, isMadeAnew) = (furthest, true)
+            (from, wasTopicRecreated) = (furthest, true)
         } else if let resume, resume < kept.lowerBound {
-            (from, isMadeAnew) = (resume, false)
+            (from, wasTopicRecreated) = (resume, false)
         } else {
             return nil
         }
@@ -60,7 +60,8 @@ package struct LostInputs: Hashable, Sendable {
         return all
     }
 
-    /// Whether another record is at the place of a mark. Retention may have deleted the record.
+    /// Whether the record at the mark's offset has another hash; false if retention has deleted the
+    /// record.
     private static func isReplaced(
         _ place: TopicPartition, _ mark: RecordMark?, _ log: any EventLog
     ) async throws -> Bool {
@@ -73,12 +74,14 @@ package struct LostInputs: Hashable, Sendable {
     /// Where reading goes on.
     package var next: Offset { kept.lowerBound }
 
-    /// Whether inputs of the cluster may be among them.
+    /// Whether the lost inputs may include inputs of the cluster.
     ///
     /// - Parameter share: the journal partition that the inputs belong to.
     package func concern(_ cluster: JournalReader.Cluster, share: Int32) -> Bool {
         let next = cluster.state.next[place]
-        if isMadeAnew { return next.map { $0 > self.next } ?? false || cluster.partition == share }
+        if wasTopicRecreated {
+            return next.map { $0 > self.next } ?? false || cluster.partition == share
+        }
         return next.map { $0 < self.next } ?? (cluster.partition == share)
     }
 
@@ -89,7 +92,7 @@ package struct LostInputs: Hashable, Sendable {
     /// The loss as a sentence.
     package var sentence: String {
         let topic = "\(place.topic.name) \(place.partition)"
-        if !isMadeAnew {
+        if !wasTopicRecreated {
             return "\(topic) begins at \(kept.lowerBound): inputs from \(from) on were deleted "
                 + "before any manager processed them"
         }

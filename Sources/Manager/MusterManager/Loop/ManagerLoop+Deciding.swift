@@ -5,47 +5,43 @@ internal import MusterModel
 internal import MusterState
 internal import MusterWire
 
-// Decisions are made on the state that includes the decisions in flight, and are appended without
-// waiting for earlier ones.
+// The turn of one cluster: consider its queued inputs, evaluate its subjects, and append the
+// decisions. Each decision rests on the state ahead, and is appended without waiting for earlier
+// decisions.
 
 extension ManagerLoop {
-    /// How many subjects of one cluster are evaluated before other clusters get their turn.
-    private static let wakeUpsMax = 128
+    /// After this number of decisions from one evaluation, other clusters get their turn.
+    private static let decisionsPerTurnMax = 128
 
     /// Does everything that can be done for one cluster now.
     mutating func workOn(_ index: Int) {
         guard reader.clusters.span[index].stopped == nil else { return }
-        if pipelines[index].notBefore > now { return }
-        if pipelines[index].isResetting && !finishReset(index) { return }
+        if pipelines[index].window.notBefore > now { return }
+        if pipelines[index].window.isResetting {
+            let position = reader.positions[reader.clusters.span[index].partition] ?? .zero
+            guard pipelines[index].window.finishReset(ifReadTo: position) else { return }
+            pipelines[index].schedule.requestFullEvaluation()
+        }
         considerQueue(index)
-        lookAround(index)
+        evaluateIfNeeded(index)
     }
 
-    /// Whether only new input or the clock can give this cluster something to do.
-    func isIdle(_ index: Int) -> Bool {
-        if reader.clusters.span[index].stopped != nil { return true }
-        guard pipelines[index].queue.isEmpty, !pipelines[index].isResetting,
-            case .nothing = pipelines[index].look
-        else { return false }
-        return true
-    }
-
-    private func hasRoom(_ index: Int) -> Bool {
-        !pipelines[index].isYielding && pipelines[index].inFlight.count < settings.windowMax
+    private func hasRoomForDecision(_ index: Int) -> Bool {
+        pipelines[index].window.hasRoom(limit: settings.windowMax)
     }
 
     // MARK: Inputs
 
     private mutating func considerQueue(_ index: Int) {
         var taken = 0
-        while taken < pipelines[index].queue.count, hasRoom(index) {
-            let item = pipelines[index].queue[taken]
-            if awaitsHeartbeats(item.input, index) { break }
+        while taken < pipelines[index].ledger.queue.count, hasRoomForDecision(index) {
+            let item = pipelines[index].ledger.queue[taken]
+            if waitsForHeartbeatHistory(item.input, index) { break }
             taken += 1
             consider(item, index)
         }
         if taken > 0 {
-            pipelines[index].queue.removeFirst(taken)
+            pipelines[index].ledger.dequeue(taken)
             counts.queued -= taken
         }
     }
@@ -53,34 +49,33 @@ extension ManagerLoop {
     /// Whether an input must wait until the heartbeats have been read that existed when this
     /// manager took over. The age of a request is measured against the newest heartbeat. Otherwise
     /// a request that expired while no manager was running would be accepted.
-    private func awaitsHeartbeats(_ input: Input, _ index: Int) -> Bool {
+    private func waitsForHeartbeatHistory(_ input: Input, _ index: Int) -> Bool {
         guard case .request = input.content else { return false }
-        return heartbeats.isBehind && owned[reader.clusters.span[index].partition] != nil
+        return heartbeats.isBehind
+            && owned[reader.clusters.span[index].partition] != nil
     }
 
     /// Considers one input and appends its decision. The input is remembered until an accepted
     /// record or a checkpoint covers it, even if it led to no decision.
-    private mutating func consider(_ item: ClusterPipeline.Waiting, _ index: Int) {
-        let passed = reader.clusters.span[index].state.next[item.position.partition]
-        if let passed, item.position.offset < passed { return }
+    private mutating func consider(_ item: InputLedger.Entry, _ index: Int) {
+        let covered = reader.clusters.span[index].state.next[item.position.partition]
+        if let covered, item.position.offset < covered { return }
         counts.considered += 1
-        listen(to: item, index)
+        addToEvidence(item, index)
         var entry = item
-        entry.basis = pipelines[index].inFlight.last?.token
-        entry.own = nil
+        entry.precedingDecision = pipelines[index].window.inFlight.last?.token
+        entry.decision = nil
         let at = max(clock.moment(of: item.appended, now: now), ahead(index).at)
         let answer = answer(to: item.input, at: at, index)
-        let next = item.position.offset.next
-        pipelines[index].considered.update(item.position.partition, default: next) {
-            $0 = max($0, next)
-        }
+        pipelines[index].ledger.markConsidered(item.position)
         if !answer.events.isEmpty {
             let cause = Decision.Cause.input(
                 item.position, appended: item.appended, event: item.event)
-            entry.own = append(answer.events, answer.read, to: item.input, cause, at: at, index)
-            pipelines[index].look = .everything
+            entry.decision = append(
+                answer.events, answer.read, to: item.input, cause, at: at, index)
+            pipelines[index].schedule.requestFullEvaluation()
         }
-        pipelines[index].waiting.append(entry)
+        pipelines[index].ledger.keepUntilCovered(entry)
     }
 
     private func answer(
@@ -91,124 +86,111 @@ extension ManagerLoop {
         {
             return (refusal, nil)
         }
-        let evidence = pipelines.span[index].evidence
+        let evidence = pipelines.span[index].collector.evidence
         return ahead(index).answer(to: input, evidence: evidence, at: at)
     }
 
-    /// Facts that are also signs of life, and reports, count as evidence too. Only the manager
-    /// that works on the cluster keeps it.
-    private mutating func listen(to item: ClusterPipeline.Waiting, _ index: Int) {
+    /// Only the owner of a cluster keeps its evidence. Another manager may read an input that is in
+    /// a wrong partition.
+    private mutating func addToEvidence(_ item: InputLedger.Entry, _ index: Int) {
         guard case .fact(let fact) = item.input.content,
             owned[reader.clusters.span[index].partition] != nil
         else { return }
         let heard = Evidence.Heard(
             position: item.position, appended: clock.moment(of: item.appended, now: now))
-        switch fact {
-        case .nodeUp(let up):
-            // Added after the decision, which must see the evidence from before.
-            pipelines[index].later.append((up, heard))
-        case .groupObserved(let report):
-            // Reports about space come regularly, and matter only if they lead to a decision.
-            if report.groups.isEmpty { return }
-            ahead(index).hear(
-                report, heard, said: nil, isFact: true, into: &pipelines[index].evidence)
-        case .groupDeleted(let member, let group, let incarnation):
-            ahead(index).hearDeletion(
-                of: group, incarnation, by: member, heard, into: &pipelines[index].evidence)
-        default:
-            break
+        if pipelines[index].collector.add(fact, heard, ahead(index)) {
+            pipelines[index].schedule.requestFullEvaluation()
         }
-        pipelines[index].look = .everything
     }
 
-    // MARK: Wake-ups
+    // MARK: Evaluations
 
-    private mutating func lookAround(_ index: Int) {
-        for (up, heard) in pipelines[index].later {
-            let lease = lease(index)
-            let isCurrent = ahead(index).nodes.isCurrent(up.identity)
-            pipelines[index].evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
-            noteInPast(heard, index)
+    private mutating func evaluateIfNeeded(_ index: Int) {
+        if pipelines[index].collector.hasDeferredAnnouncements {
+            pipelines[index].collector.addDeferredAnnouncements(
+                ahead(index), lease: lease(index), isHistoryRead: isHistoryRead(index))
         }
-        pipelines[index].later = []
-        guard isLive(index), !isStopping, pipelines[index].queue.isEmpty,
+        guard isCaughtUp(index), !isStopping, pipelines[index].ledger.queue.isEmpty,
             let time = clock.time(now)
         else {
-            // When the cluster becomes live, everything is evaluated.
-            if !isLive(index) || isStopping { pipelines[index].look = .nothing }
+            // Everything is evaluated anyway when the manager has caught up.
+            if !isCaughtUp(index) || isStopping { pipelines[index].schedule.cancelRequest() }
             return
         }
-        if let due = pipelines[index].due, due <= time { pipelines[index].look = .everything }
-        if case .nothing = pipelines[index].look { return }
+        if let deadline = pipelines[index].schedule.deadline, deadline <= time {
+            pipelines[index].schedule.requestFullEvaluation()
+        }
+        guard pipelines[index].schedule.isRequested else { return }
         // The evaluation continues when decisions in flight were read back.
-        if !hasRoom(index) || isBehind(index) { return }
+        if !hasRoomForDecision(index) || lacksEvidenceOfOtherManager(index) { return }
         // After a takeover, the clock may be behind the last decision.
         let lease = lease(index)
         let earliest = ahead(index).at - lease
-        if time < earliest { return rest(until: earliest, index) }
-        if let first = pipelines[index].firstLease {
-            let isSilent = pipelines[index].evidence.newest?.position == first.heard
-            if isSilent && now < first.end { return rest(until: time + (first.end - now), index) }
-            pipelines[index].firstLease = nil
+        if time < earliest { return postponeEvaluation(until: earliest, index) }
+        let newest = pipelines.span[index].collector.evidence.newest?.position
+        if let remaining = pipelines[index].schedule.updateGracePeriod(
+            newestEvidence: newest, now: now)
+        {
+            return postponeEvaluation(until: time + remaining, index)
         }
-        if pipelines[index].isPostponed { pipelines[index].look = .everything }
-        pipelines[index].isPostponed = false
-        wait(until: wake(index, time), index)
+        setDeadline(evaluate(index, time), index)
     }
 
-    /// Evaluates the cluster later. Until then it is not on the agenda, because there may be
-    /// thousands like it.
-    private mutating func rest(until due: Timestamp, _ index: Int) {
-        pipelines[index].look = .nothing
-        pipelines[index].isPostponed = true
-        wait(until: due, index)
+    private mutating func postponeEvaluation(until deadline: Timestamp, _ index: Int) {
+        pipelines[index].schedule.postpone()
+        setDeadline(deadline, index)
     }
 
-    /// Whether the newest decision of another manager is based on evidence that this manager has not
-    /// read yet.
-    private mutating func isBehind(_ index: Int) -> Bool {
-        guard let unread = pipelines[index].unread else { return false }
+    /// Whether the newest decision of another manager is based on evidence that this manager has
+    /// not read yet.
+    private mutating func lacksEvidenceOfOtherManager(_ index: Int) -> Bool {
+        guard let unread = pipelines[index].schedule.unreadEvidence else { return false }
         let next =
-            heartbeats.all[unread.partition]?.position
-            ?? owned[journalPartition(of: unread.partition)]?.positions[unread.partition]
+            heartbeats.cursors[unread.partition]?.position
+            ?? owned[reader.journalPartition(of: unread.partition)]?.positions[unread.partition]
         if let next, next <= unread.offset { return true }
-        pipelines[index].unread = nil
+        pipelines[index].schedule.unreadEvidence = nil
         return false
     }
 
-    /// Sets when the cluster must be evaluated again, even without new input; nil: not.
-    private mutating func wait(until due: Timestamp?, _ index: Int) {
-        pipelines[index].due = due
-        if let due { dueFirst = min(dueFirst ?? due, due) }
+    private mutating func setDeadline(_ deadline: Timestamp?, _ index: Int) {
+        pipelines[index].schedule.deadline = deadline
+        if let deadline { earliestDeadline = min(earliestDeadline ?? deadline, deadline) }
     }
 
-    /// Evaluates what must be evaluated, and then what its decisions affect.
+    /// Evaluates the requested subjects, and then the subjects that the resulting decisions affect.
     ///
-    /// - Returns: the earliest time that a verdict waits for; nil if there is none. Subjects that were
-    ///   not evaluated keep their earlier time.
-    private mutating func wake(_ index: Int, _ time: Timestamp) -> Timestamp? {
+    /// - Returns: the next deadline of the cluster; nil if there is none. Subjects that were not
+    ///   evaluated keep their deadline.
+    private mutating func evaluate(_ index: Int, _ time: Timestamp) -> Timestamp? {
         var current: Evaluation?
-        var due = pipelines[index].due
-        var subjects = takeSubjects(index)
-        var answered = 0
-        // So many subjects at the end of the list lead to no events in the present state.
-        var known = 0
+        var due = pipelines[index].schedule.deadline
+        var subjects = pipelines[index].schedule.takeSubjects(of: ahead(index))
+        if let subject = blindnessDetector.subject(for: ahead(index), now: now) {
+            subjects.insert(subject, at: 0)
+        }
+        var decisionCount = 0
+        // This number of subjects at the end of the list gave no events on the present state.
+        var unchangedSuffixLength = 0
         while !subjects.isEmpty {
-            // Only a list of all subjects contains this one.
+            // Only the list of all subjects contains `liveness`, and that list yields every
+            // deadline.
             if subjects.contains(.liveness) { due = nil }
             var (events, next): ([Event], Int) = ([], 0)
             while next < subjects.count {
                 if current == nil { current = evaluation(index, time) }
-                let answer = current?.firstAnswer(to: subjects[next...].dropLast(known))
+                let answer = current?.firstAnswer(
+                    to: subjects[next...].dropLast(unchangedSuffixLength))
                 if let soonest = current?.due { due = min(due ?? soonest, soonest) }
                 guard let answer else { break }
-                if awaitsInputs(before: answer.events, index) { return due }
+                if waitsForInputBarrier(before: answer.events, index) { return due }
                 next = answer.place + 1
                 let subject = subjects[answer.place]
                 let at = max(time, ahead(index).at)
 
-                // While an evaluation holds the state, a decision would copy the list of all groups.
-                (current, known) = (nil, 0)
+                // Drop the evaluation's reference to the state, so that the decision changes the
+                // state in place.
+                (current, unchangedSuffixLength) = (nil, 0)
                 let input = Input(
                     cluster: reader.clusters.span[index].state.id, source: .manager,
                     content: .wake(subject))
@@ -216,109 +198,116 @@ extension ManagerLoop {
                     answer.events, answer.read, to: input, .timer(subject), at: at, index)
                 if token == nil { continue }
                 events += answer.events
-                answered += 1
-                if answered == Self.wakeUpsMax || !hasRoom(index) {
-                    pipelines[index].look = .everything
+                decisionCount += 1
+                if decisionCount == Self.decisionsPerTurnMax || !hasRoomForDecision(index) {
+                    pipelines[index].schedule.requestFullEvaluation()
                     return due
                 }
             }
             if events.isEmpty { break }
-            let judged = subjects[next...]
-            subjects = ahead(index).subjects(after: events)
-            noteRest(index, subjects)
-            known = zip(judged.reversed(), subjects.reversed()).prefix(while: ==).count
+            let withoutEvents = subjects[next...]
+            subjects = pipelines[index].schedule.followUpSubjects(after: events, in: ahead(index))
+            unchangedSuffixLength =
+                zip(withoutEvents.reversed(), subjects.reversed()).prefix(while: ==).count
         }
         return due
     }
 
     private func evaluation(_ index: Int, _ time: Timestamp) -> Evaluation {
-        Evaluation(ahead(index), evidence: pipelines.span[index].evidence, at: time)
+        Evaluation(ahead(index), evidence: pipelines.span[index].collector.evidence, at: time)
     }
 
-    /// What must be evaluated now.
-    private mutating func takeSubjects(_ index: Int) -> [Subject] {
-        var subjects: [Subject]
-        switch pipelines[index].look {
-        case .nothing: return []
-        case .everything:
-            subjects = ahead(index).subjects(heardOf: nil)
-            noteRest(index, subjects)
-        case .groups(let groups):
-            let resting = pipelines[index].restingAt
-            subjects =
-                ahead(index).head.hash == resting
-                ? [] : ahead(index).subjects(heardOf: groups)
+    /// Whether the events must wait for the `InputBarrier`. A `cancel` or a hold that is in the log
+    /// must take effect before Muster removes a node on its own initiative.
+    private mutating func waitsForInputBarrier(before events: [Event], _ index: Int) -> Bool {
+        let partition = reader.clusters.span[index].partition
+        guard settings.getsEnds, events.contains(where: \.startsRemoval),
+            owned[partition]?.inputBarrier.wasJustReached(now: now) == false
+        else { return false }
+        if owned[partition]?.inputBarrier.ask() == true {
+            effects.append(.askInputEnds(partition: partition))
         }
-        pipelines[index].look = .nothing
-        if let subject = selfCheckSubject(index) { subjects.insert(subject, at: 0) }
-        return subjects
-    }
-
-    /// Notes whether no group needs an evaluation.
-    private mutating func noteRest(_ index: Int, _ subjects: [Subject]) {
-        let isResting = subjects == [.liveness] || subjects == [.liveness, .placement]
-        pipelines[index].restingAt = isResting ? ahead(index).head.hash : nil
+        return true
     }
 
     // MARK: Appending
 
     /// Applies a decision to the state ahead and sends it to the journal.
     ///
-    /// - Returns: its token; nil if it could not be written.
+    /// - Returns: the token of the append; nil if nothing could be written.
     private mutating func append(
         _ events: [Event], _ read: Evidence?, to input: Input, _ cause: Decision.Cause,
         at: Timestamp, _ index: Int
     ) -> UInt64? {
         let origin = input.origin(of: events, in: ahead(index))
+        let considered = pipelines[index].ledger.consideredOffsets(beyond: ahead(index).next)
         let decision = Decision(
-            at: at, cause: cause, considered: consideredBeyond(index), evidence: read,
+            at: at, cause: cause, considered: considered, evidence: read,
             principal: origin.principal, correlation: origin.correlation,
             manager: settings.identity, events: events)
         do {
             return try send(decision, index)
         } catch {
-            return leaveOut(decision, error, index)
+            return skipOversizedDecision(decision, error, index)
         }
     }
 
-    /// Up to where the inputs of this cluster were considered, for each input partition where the
-    /// state does not include this yet.
-    private func consideredBeyond(_ index: Int) -> [Position] {
-        let next = ahead(index).next
-        return pipelines[index].considered.compactMap { partition, offset in
-            let passed = next[partition] ?? .zero
-            return offset > passed ? Position(partition, offset) : nil
-        }
-    }
-
-    /// Drops the evidence about groups that have ended, after a decision of any manager.
-    mutating func applyBreaks(_ index: Int) {
-        let state = ahead(index)
-        pipelines[index].evidence.apply(state.breaks, engineSince: state.engineSince)
-    }
-
-    /// Writes the record and appends it.
+    /// Quarantines the cause of a decision that is too large for the log.
     ///
-    /// The decision is applied as it is, and not read from the record again: reader and writer
-    /// follow from one definition. Simulations compare this state with that of other readers.
-    mutating func send(_ decision: Decision, _ index: Int) throws(Unwritable) -> UInt64 {
+    /// - Returns: the token of the record that was written instead; nil if there is none.
+    private mutating func skipOversizedDecision(
+        _ decision: Decision, _ error: OversizedDecision, _ index: Int
+    ) -> UInt64? {
+        let cluster = reader.clusters.span[index].state.id
+        guard case .timer(let subject) = decision.cause else {
+            effects.log(.error, "a decision was not written: \(error)", cluster)
+            guard case .input(let position, _, let event) = decision.cause else { return nil }
+            quarantine(error.quarantineReason, position, value: event)
+            // The substitute is small enough for any log.
+            return try? send(error.substitute(for: decision, inputs), index)
+        }
+        // A subject is evaluated repeatedly, but the problem is reported once.
+        guard pipelines[index].subjectsReportedAsOversized.insert(subject).inserted else {
+            return nil
+        }
+        let sentence = error.sentence(about: subject, of: cluster)
+        effects.log(.error, sentence, cluster)
+        let partition = reader.clusters.span[index].partition
+        let place = Position(
+            TopicPartition(.journal, partition), reader.positions[partition] ?? .zero)
+        quarantine(JSONReadError(sentence: sentence), place)
+        return nil
+    }
+
+    /// Encodes the decision and appends its record.
+    ///
+    /// The state ahead gets the decision itself, without decoding the record: encoder and decoder
+    /// follow from one definition. Simulations compare this state with the state of other readers.
+    private mutating func send(_ decision: Decision, _ index: Int) throws(OversizedDecision)
+        -> UInt64
+    {
         let cluster = reader.clusters.span[index].state.id
         let head = ahead(index).head
         var record = JournalRecord(JournalEnvelope(extending: head, of: cluster), decision)
         let bytes = record.encode()
         let limit = settings.recordBytesMax
-        if bytes.count > limit { throw Unwritable(bytes: bytes.count, limit: limit) }
+        if bytes.count > limit { throw OversizedDecision(bytes: bytes.count, limit: limit) }
         let hash = SHA256.hash(of: bytes)
         reader.expect(decision, record: bytes, hash: hash, of: index)
-        applyBreaks(index)
-        let token = token()
-        pipelines[index].inFlight.append(
-            ClusterPipeline.InFlight(token: token, hash: hash, previous: head.hash, offset: nil))
-        appends[token] = index
+        pipelines[index].collector.dropEvidenceOfEndedGroups(in: ahead(index))
+        let token = effects.nextToken()
+        pipelines[index].window.add(token: token, hash: hash, extending: head.hash)
+        pipelinesByDecisionToken[token] = index
         counts.decided += 1
         let outgoing = record.outgoing(value: bytes, hash: hash)
         effects.append(
             .append(token: token, NewRecord(outgoing, reader.clusters.span[index].partition)))
         return token
+    }
+}
+
+extension Event {
+    fileprivate var startsRemoval: Bool {
+        if case .change(.started(let change, _)) = self { change.kind.takesOut } else { false }
     }
 }

@@ -3,52 +3,57 @@ internal import MusterLog
 internal import MusterModel
 internal import MusterWire
 
-// Reads the journal back. Only accepted records have an effect.
+// What follows from the journal: an accepted record confirms a decision or causes a reset, and
+// reaching the journal's end completes a checkpoint. A record is *void* if it does not extend the
+// last accepted record of its cluster.
 
 extension ManagerLoop {
     mutating func readJournal(_ batch: RecordBatch) {
         let partition = batch.partition.partition
         let end = owned.look(partition) { $0.journalEnd } ?? nil
         for index in batch.indices {
-            let view = batch[index]
-            if let position = reader.positions[partition], view.offset < position { continue }
-            let isLive = end.map { view.offset >= $0 } ?? false
-            clock.note(view.appended, isLive: isLive, from: .managers, now: now)
+            let record = batch[index]
+            if let position = reader.positions[partition], record.offset < position { continue }
+            let isLive = end.map { record.offset >= $0 } ?? false
+            clock.note(record.appended, isLive: isLive, from: .managers, now: now)
             do {
-                try readJournal(view, partition)
+                try readJournal(record, partition)
             } catch {
                 return halt("\(error)")
             }
         }
         reader.finish(batch)
-        publishChangedViews()
+        publisher.publishChangedViews(publisherContext, &effects)
         finishCheckpointIfRead()
         startPublishing(partition)
     }
 
     private mutating func readJournal(
-        _ view: RecordView, _ partition: Int32
+        _ record: RecordView, _ partition: Int32
     ) throws(JournalReader.Failure) {
-        switch try reader.read(view.value, at: view.offset, of: partition) {
+        switch try reader.read(record.value, at: record.offset, of: partition) {
         case .header, .void(nil):
             break
         case .void(let index?):
-            addPipelines()
-            noteVoid(index, at: view.offset)
+            addMissingPipelines()
+            handleVoidRecord(index, at: record.offset)
         case .stopped(let cluster, let error):
-            addPipelines()
+            addMissingPipelines()
             stop(cluster, error)
         case .accepted(let accepted):
-            addPipelines()
+            addMissingPipelines()
             if case .manager(.skipped(let sequence, _, _)) = accepted.decision.cause {
-                // The inputs of the cluster are before the positions of this manager.
+                // The manager has read past the inputs of the stopped cluster, and must read them
+                // again.
                 let cluster = reader.clusters.span[accepted.index].state.id
                 return restart("cluster \(cluster) continues after damaged decision \(sequence)")
             }
             confirm(accepted)
-            publish(accepted, partition)
+            if owned.look(partition, { $0.publishes }) == true {
+                publisher.publishResults(of: accepted, in: partition, publisherContext, &effects)
+            }
             if case .manager(.inputsLost(let place, _, _, _)) = accepted.decision.cause {
-                // The state of the partition is out of date.
+                // The offsets from which this manager reads inputs are out of date.
                 restart("inputs of \(place.topic.name) \(place.partition) were given up by request")
             }
         }
@@ -56,154 +61,161 @@ extension ManagerLoop {
 
     private mutating func confirm(_ accepted: JournalReader.Accepted) {
         let index = accepted.index
-        if let front = pipelines[index].inFlight.first, front.hash == accepted.hash {
-            appends[front.token] = nil
-            pipelines[index].inFlight.removeFirst()
-            pipelines[index].failures = 0
-            if pipelines[index].inFlight.isEmpty {
-                pipelines[index].isYielding = false
-            }
+        if let token = pipelines[index].window.confirm(accepted.hash) {
+            pipelinesByDecisionToken[token] = nil
         } else {
-            // Somebody else has decided. The manager's own decisions were evaluated when they were
-            // made.
-            if !pipelines[index].inFlight.isEmpty || !pipelines[index].waiting.isEmpty {
+            // Another manager has decided, so this manager's answers rest on an outdated state.
+            if !pipelines[index].window.inFlight.isEmpty || !pipelines[index].ledger.waiting.isEmpty
+            {
                 reset(index)
             }
             if let newest = accepted.decision.evidence?.newest {
-                pipelines[index].unread = newest.position
+                pipelines[index].schedule.unreadEvidence = newest.position
             }
-            applyBreaks(index)
-            pipelines[index].look = .everything
+            pipelines[index].collector.dropEvidenceOfEndedGroups(in: ahead(index))
+            pipelines[index].schedule.requestFullEvaluation()
         }
         let next = reader.clusters.span[index].state.next
-        pipelines[index].waiting.removeAll {
-            $0.position.offset < next[$0.position.partition] ?? .zero
-        }
-        touch(index)
+        pipelines[index].ledger.forgetInputs(coveredByJournal: next)
+        agenda.add(index)
     }
 
-    /// A record of the cluster is void. If this manager wrote it, everything that depends on it
-    /// starts again. If another manager wrote it, that manager was late: this one appends nothing
-    /// new until its decisions in flight are read back, so that the other one gets its turn.
-    private mutating func noteVoid(_ index: Int, at offset: Offset) {
-        if pipelines[index].inFlight.contains(where: { $0.offset == offset }) {
+    /// A void record has lost a race. Its writer resets, and the winner yields.
+    private mutating func handleVoidRecord(_ index: Int, at offset: Offset) {
+        if pipelines[index].window.inFlight.contains(where: { $0.offset == offset }) {
             reset(index)
-        } else if !pipelines[index].inFlight.isEmpty {
-            pipelines[index].isYielding = true
+        } else {
+            pipelines[index].window.yieldToOtherManager()
         }
     }
 
     // MARK: Appends
 
-    mutating func acknowledge(_ token: UInt64, _ place: Appended) {
-        if let publication = publications.removeValue(forKey: token) {
-            return notePublished(publication)
+    mutating func handleAcknowledgement(_ token: UInt64, _ place: Appended) {
+        if let publication = publisher.acknowledge(token) {
+            if case .snapshot(let index, let mark, _) = publication {
+                snapshots.acknowledge(mark, of: index)
+            }
+            return
         }
         clock.note(place.appended, isLive: true, from: .managers, now: now)
-        guard let index = appends[token],
-            let at = pipelines[index].inFlight.firstIndex(where: { $0.token == token })
+        guard let index = pipelinesByDecisionToken[token],
+            pipelines[index].window.acknowledge(token, at: place.offset)
         else { return }
-        pipelines[index].inFlight[at].offset = place.offset
         let partition = reader.clusters.span[index].partition
-        // Already read, and not accepted at that time: the record is void.
+        // The reader has passed this offset without accepting the decision, so the record is void.
         if let position = reader.positions[partition], place.offset < position { reset(index) }
     }
 
-    mutating func fail(_ token: UInt64, _ error: LogError) {
-        if let publication = publications.removeValue(forKey: token) {
-            return failPublishing(publication, error)
+    mutating func handleFailedAppend(_ token: UInt64, _ error: LogError) {
+        if let publication = publisher.fail(token, error, now: now, &effects) {
+            if case .snapshot(let index, _, _) = publication { snapshots.noteFailure(of: index) }
+            return
         }
-        guard let index = appends[token] else { return }
-        let delay = Self.delay(afterFailures: pipelines[index].failures)
-        pipelines[index].failures += 1
-        pipelines[index].notBefore = now + delay
-        say(.warning, "a decision was not written: \(error)", reader.clusters.span[index].state.id)
+        guard let index = pipelinesByDecisionToken[token] else { return }
+        pipelines[index].window.backOff(now: now)
+        effects.log(
+            .warning, "a decision was not written: \(error)", reader.clusters.span[index].state.id)
         if !DeliberateBug.lostAppendIgnored.isOn { reset(index) }
-    }
-
-    /// How long to wait before the next attempt.
-    static func delay(afterFailures count: Int) -> Duration {
-        .milliseconds(min(5000, 50 << min(count, 7)))
     }
 
     // MARK: Reset
 
-    /// Stops waiting for the decisions in flight.
-    private mutating func forgetInFlight(_ index: Int) {
-        for entry in pipelines[index].inFlight { appends[entry.token] = nil }
+    private mutating func discardDecisionsInFlight(_ index: Int) {
+        for entry in pipelines[index].window.inFlight {
+            pipelinesByDecisionToken[entry.token] = nil
+        }
+        pipelines[index].window.discardAll()
         reader.forgetOwn(index)
     }
 
-    /// Discards the state ahead. All inputs that are not covered yet, including those without a
-    /// decision, are considered again in order, before newer ones, once the journal was read to its
-    /// current end.
+    /// Discards the state ahead. Once the journal is read to its end, all inputs that are not
+    /// covered are considered again. See `DecisionWindow` and `InputLedger`.
     mutating func reset(_ index: Int) {
         counts.resets += 1
-        forgetInFlight(index)
-        pipelines[index].inFlight = []
-        pipelines[index].isYielding = false
-        pipelines[index].considered = pipelines[index].settled
-        let again = pipelines[index].waiting.filter {
-            !DeliberateBug.undecidedInputsForgotten.isOn || $0.own != nil
-        }
-        pipelines[index].waiting = []
-        pipelines[index].queue.prepend(again)
-        counts.queued += again.count
-        if isStopping { return leaveQueue(index) }
-        let ask = token()
-        pipelines[index].reset = .asking(ask)
-        asks[ask] = .reset(pipeline: index)
-        effects.append(
-            .askJournalEnd(ask: ask, partition: reader.clusters.span[index].partition))
-        touch(index)
+        discardDecisionsInFlight(index)
+        counts.queued += pipelines[index].ledger.requeueWaiting()
+        if isStopping { return leaveQueueToNextManager(index) }
+        let token = effects.nextToken()
+        pipelines[index].window.beginReset(token: token)
+        pipelinesByResetToken[token] = index
+        effects.append(.askJournalEnd(ask: token, partition: reader.clusters.span[index].partition))
+        agenda.add(index)
     }
 
-    /// - Returns: whether the cluster may continue.
-    mutating func finishReset(_ index: Int) -> Bool {
-        let position = reader.positions[reader.clusters.span[index].partition] ?? .zero
-        guard case .reading(let end) = pipelines[index].reset, position >= end else { return false }
-        pipelines[index].reset = .none
-        pipelines[index].look = .everything
-        return true
-    }
-
-    mutating func answer(_ ask: UInt64, _ end: Offset) {
-        switch asks.removeValue(forKey: ask) {
-        case .reset(let index):
-            guard case .asking(ask) = pipelines[index].reset else { return }
-            pipelines[index].reset = .reading(to: end)
-            touch(index)
-        case .checkpoint(let partition, let read):
-            checkpointing?.ends[partition] = end
+    mutating func handleJournalEnd(_ end: Offset, token: UInt64) {
+        if let index = pipelinesByResetToken.removeValue(forKey: token) {
+            if pipelines[index].window.noteJournalEnd(end, token: token) { agenda.add(index) }
+        } else if let (partition, read) = checkpointer.noteJournalEnd(end, token: token) {
             if end < read {
                 return restart(
                     "journal partition \(partition) ends at \(end), but was read up to \(read): "
                         + "the log lost its tail")
             }
             finishCheckpointIfRead()
-        case nil:
-            break
         }
     }
 
-    // MARK: A cluster that stands still
+    // MARK: Checkpoints
 
-    /// Other managers may decide the inputs of the cluster: no checkpoint passes them.
+    mutating func beginCheckpointIfDue() {
+        let isFinal = isStopping && hasNoDecisionInFlight
+        guard !owned.isEmpty, !hasEnded, checkpointer.isDue(isFinal: isFinal, now: now) else {
+            return
+        }
+        let queued = pipelines.flatMap { $0.ledger.queue.all.map(\.position) }
+        checkpointer.begin(
+            owned, queuedInputs: queued, reader, isFinal: isFinal, now: now, &effects)
+    }
+
+    private mutating func finishCheckpointIfRead() {
+        guard checkpointer.canFinish(reader) else { return }
+        let unfinished =
+            pipelines.flatMap { $0.ledger.unfinishedInputs(given: $0.window) }
+            + publisher.inputsAwaitingQuarantine
+        for (partition, offsets) in checkpointer.finish(before: unfinished, reader) {
+            for index in pipelines.indices where !pipelines[index].ledger.waiting.isEmpty {
+                pipelines[index].ledger.forgetInputs(coveredByCheckpoint: offsets)
+            }
+            writeCheckpoint(of: partition, at: offsets)
+        }
+    }
+
+    private mutating func writeCheckpoint(
+        of partition: Int32, at offsets: Checkpointer.InputOffsets
+    ) {
+        for due in snapshots.makeDueSnapshots(of: partition, reader, isStopping: isStopping) {
+            publish(.snapshot(pipeline: due.index, due.mark, due.record))
+        }
+        let marks = owned[partition]?.takeMarks(before: offsets) ?? SortedMap()
+        let coverage = snapshots.coverage(of: partition, reader)
+        if checkpointer.update(
+            partition, to: offsets, inputMarks: marks, snapshots: coverage, reader)
+        {
+            publish(.checkpoint(partition))
+        }
+        if let last = reader.last[partition] {
+            effects.append(
+                .check(Position(TopicPartition(.journal, partition), last.offset), last.hash))
+        }
+    }
+
+    // MARK: Stopped clusters
+
+    /// Stops deciding for a cluster whose next record this manager cannot apply. Another manager
+    /// may be able to, so no checkpoint passes the cluster's inputs.
     private mutating func stop(_ cluster: ClusterID, _ error: DecisionError) {
         guard let index = reader.index(of: cluster) else { return }
-        counts.queued -= pipelines[index].queue.count
-        forgetInFlight(index)
-        let before = pipelines[index]
-        pipelines[index] = ClusterPipeline()
-        pipelines[index].held = before.held
-        pipelines[index].snapshot = before.snapshot
-        pipelines[index].isOnAgenda = before.isOnAgenda
-        for entry in before.waiting + before.queue.all { pipelines[index].hold(entry.position) }
-        sayStopped(cluster, error)
+        counts.queued -= pipelines[index].ledger.queue.count
+        discardDecisionsInFlight(index)
+        pipelines[index].ledger.leaveEverythingToOtherManager()
+        pipelines[index] = ClusterPipeline(ledger: pipelines[index].ledger)
+        logStoppedCluster(cluster, error)
     }
 
     /// Logs why no decisions are made for a cluster.
-    mutating func sayStopped(_ cluster: ClusterID, _ error: DecisionError) {
-        say(.error, "no decisions are made for the cluster: the next record \(error)", cluster)
+    mutating func logStoppedCluster(_ cluster: ClusterID, _ error: DecisionError) {
+        effects.log(
+            .error, "no decisions are made for the cluster: the next record \(error)", cluster)
     }
 }

@@ -2,17 +2,17 @@ internal import Synchronization
 
 /// Starts work on new partitions immediately and continues work on lost partitions for a short
 /// time, so that their inputs do not wait until the next manager has taken over. Two managers may
-/// work on one partition meanwhile. The order of the journal decides which one wins.
+/// work on one partition meanwhile. The order of the journal decides whose decisions count.
 package final class HandOver: Sendable {
     private let length: Duration
     private let work: @Sendable (Set<Int32>) -> Void
-    private let shares = Mutex(Shares())
+    private let partitions = Mutex(Partitions())
 
-    private struct Shares {
+    private struct Partitions {
         /// The partitions that the group has assigned.
-        var own: Set<Int32> = []
+        var assigned: Set<Int32> = []
         /// The assigned partitions and those that are being handed over.
-        var worked: Set<Int32> = []
+        var active: Set<Int32> = []
     }
 
     /// - Parameters:
@@ -27,29 +27,29 @@ package final class HandOver: Sendable {
     /// Follows the assignments until they end or the task is cancelled.
     package func follow(_ assignments: AsyncStream<Set<Int32>>) async {
         await withDiscardingTaskGroup { tasks in
-            for await own in assignments {
-                let isLosing = shares.withLock { shares in
-                    shares.own = own
-                    shares.worked.formUnion(own)
-                    work(shares.worked)
-                    return shares.worked != own
+            for await assigned in assignments {
+                let isLosing = partitions.withLock { partitions in
+                    partitions.assigned = assigned
+                    partitions.active.formUnion(assigned)
+                    work(partitions.active)
+                    return partitions.active != assigned
                 }
                 guard isLosing else { continue }
                 tasks.addTask { [self] in
                     // Cancelled: the manager ends and releases all partitions in order.
                     guard (try? await Task.sleep(for: length)) != nil else { return }
-                    letGo(unlessOtherThan: own)
+                    releaseRevokedPartitions(ifAssignmentIsStill: assigned)
                 }
             }
         }
     }
 
-    private func letGo(unlessOtherThan own: Set<Int32>) {
-        shares.withLock { shares in
+    private func releaseRevokedPartitions(ifAssignmentIsStill assigned: Set<Int32>) {
+        partitions.withLock { partitions in
             // A later assignment starts its own time limit.
-            guard shares.own == own, shares.worked != own else { return }
-            shares.worked = own
-            work(own)
+            guard partitions.assigned == assigned, partitions.active != assigned else { return }
+            partitions.active = assigned
+            work(assigned)
         }
     }
 }

@@ -5,7 +5,7 @@ internal import MusterRuntime
 /// Asks the log where a manager begins to read, and where the heartbeats end.
 struct InputFinder: Sendable {
     /// A `LoopEffect.begin`.
-    struct Question: Sendable {
+    struct BeginRequest: Sendable {
         let ask: UInt64
         let partition: Int32
         let since: Timestamp?
@@ -14,46 +14,49 @@ struct InputFinder: Sendable {
 
     let log: any EventLog
     /// The number of partitions in the journal's header.
-    let shares: Int32
+    let journalPartitionCount: Int32
 
-    /// Answers questions together, because they need the same heartbeats.
+    /// Answers several requests together, because all of them need the same heartbeats.
     ///
     /// - Parameter counts: the number of partitions of each topic.
-    func beginnings(_ questions: [Question], _ counts: [Topic: Int32]) async throws -> [Beginning] {
-        let since = questions.compactMap(\.since).min()
-        let lookBack = questions.map(\.lookBack).max() ?? .zero
-        var all: [(partition: TopicPartition, range: Range<Offset>)] = []
+    func beginnings(_ requests: [BeginRequest], _ counts: [Topic: Int32]) async throws
+        -> [Beginning]
+    {
+        let since = requests.compactMap(\.since).min()
+        let lookBack = requests.map(\.lookBack).max() ?? .zero
+        var heartbeatRanges: [(partition: TopicPartition, range: Range<Offset>)] = []
         var starts = SortedMap<TopicPartition, Offset>()
         var heardFrom: Timestamp?
-        for number in 0..<max(shares, counts[.heartbeats] ?? 0) {
+        for number in 0..<max(journalPartitionCount, counts[.heartbeats] ?? 0) {
             let place = TopicPartition(.heartbeats, number)
             let range = try await log.range(of: place)
-            all.append((place, range))
+            heartbeatRanges.append((place, range))
             let first = try await firstHeartbeat(of: place, range, since, lookBack)
             starts[place] = first?.offset
             if let first { heardFrom = max(heardFrom ?? first.from, first.from) }
         }
         var found: [Beginning] = []
-        for question in questions {
-            let partition = question.partition
-            let kept = try await inputs(of: partition, counts) + all
+        for request in requests {
+            let partition = request.partition
+            let kept = try await inputs(of: partition, counts) + heartbeatRanges
             let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
             found.append(
                 Beginning(
-                    ask: question.ask, partition: partition, kept: kept, heartbeats: starts,
+                    ask: request.ask, partition: partition, kept: kept, heartbeats: starts,
                     heardFrom: heardFrom, journalEnd: end))
         }
         return found
     }
 
-    /// The facts and requests of a journal partition: in the partitions with its number, in turn.
+    /// The retained offsets of the partitions of facts and requests that belong to a journal
+    /// partition.
     private func inputs(
         of partition: Int32, _ counts: [Topic: Int32]
     ) async throws -> [(partition: TopicPartition, range: Range<Offset>)] {
         var kept: [(partition: TopicPartition, range: Range<Offset>)] = []
         for topic in [Topic.events, .requests] {
             let end = max(counts[topic] ?? 0, partition + 1)
-            for number in stride(from: partition, to: end, by: Int(shares)) {
+            for number in stride(from: partition, to: end, by: Int(journalPartitionCount)) {
                 let place = TopicPartition(topic, number)
                 kept.append((place, try await log.range(of: place)))
             }
@@ -61,8 +64,8 @@ struct InputFinder: Sendable {
         return kept
     }
 
-    /// Where to start reading heartbeats, and the time from which none is missing. This depends on
-    /// the time of the newest one; nil if there is none.
+    /// Where to start reading a partition of heartbeats, and the time from which no heartbeat is
+    /// missing; nil if the partition is empty.
     private func firstHeartbeat(
         of place: TopicPartition, _ range: Range<Offset>, _ since: Timestamp?, _ lookBack: Duration
     ) async throws -> (offset: Offset, from: Timestamp)? {
@@ -80,20 +83,22 @@ struct InputFinder: Sendable {
         return (offset, min(from, before ?? from))
     }
 
-    /// Where facts and requests end, including those that an open transaction of another client hides.
+    /// Where facts and requests end, including those that an open transaction of another client
+    /// hides.
     ///
-    /// - Parameter partition: the journal partition that they belong to; nil: any.
+    /// - Parameter partition: only the inputs of this journal partition; nil for all inputs.
     func inputEnds(of partition: Int32?) async throws(LogError) -> SortedMap<TopicPartition, Offset>
     {
-        // No record is newer than that, so each open transaction counts.
-        let ever = Timestamp(milliseconds: SystemClock.wallMilliseconds()) + .seconds(24 * 60 * 60)
+        // No record is newer than this time, so every open transaction counts.
+        let farFuture =
+            Timestamp(milliseconds: SystemClock.wallMilliseconds()) + .seconds(24 * 60 * 60)
         var ends = SortedMap<TopicPartition, Offset>()
         for topic in [Topic.events, .requests] {
             for number in try await log.partitions(of: topic)
-            where number % shares == partition ?? number % shares {
+            where number % journalPartitionCount == partition ?? number % journalPartitionCount {
                 let place = TopicPartition(topic, number)
                 // In this order, because a transaction may end between the two answers.
-                let hidden = try await log.heldBack(place, since: ever)?.upperBound
+                let hidden = try await log.heldBack(place, since: farFuture)?.upperBound
                 ends[place] = max(hidden ?? .zero, try await log.range(of: place).upperBound)
             }
         }

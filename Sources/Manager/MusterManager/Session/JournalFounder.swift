@@ -5,14 +5,14 @@ internal import MusterWire
 
 /// Creates a journal if there is none: the topics, and a header in each journal partition.
 ///
-/// Several managers may do this at the same time. The first header of partition 0 wins, and all
-/// others repeat its identity.
+/// Several managers may do this at the same time. The first header in partition 0 wins, and the
+/// headers of all other partitions repeat its id.
 package struct JournalFounder {
     private let log: any EventLog
     private let partitions: Int32
     private let replication: Int32?
 
-    /// - Parameter replication: as `TopicSettings` has it.
+    /// - Parameter replication: the replication factor of new topics; nil leaves it to the brokers.
     package init(log: any EventLog, partitions: Int32, replication: Int32? = nil) {
         self.log = log
         self.partitions = partitions
@@ -26,7 +26,7 @@ package struct JournalFounder {
     @discardableResult
     package func found() async throws -> [LogReport.Finding] {
         let journal = try await JournalHeaders(of: log)
-        // The user may not see the settings of the topics.
+        // The counts are available even to a user who may not read the settings of topics.
         let known = try await log.partitionCounts()
         let count =
             journal.header.map { Int32(clamping: $0.partitions) } ?? known[.journal] ?? partitions
@@ -50,7 +50,7 @@ package struct JournalFounder {
         return findings
     }
 
-    /// The header of the partition; the proposed one if there was none.
+    /// Appends the proposed header, and returns the header that came first in the partition.
     private func header(
         of partition: Int32, proposing proposal: JournalHeader
     ) async throws -> JournalHeader {

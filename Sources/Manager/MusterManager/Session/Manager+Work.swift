@@ -13,7 +13,7 @@ extension Manager {
         do {
             let founder = JournalFounder(
                 log: log, partitions: options.partitions, replication: options.replication)
-            let findings = try await patiently("creating the journal", request) {
+            let findings = try await retryingTransientErrors("creating the journal", request) {
                 try await founder.found()
             }
             for sentence in LogReport.sentences(findings ?? []) { logger.warning(sentence) }
@@ -28,16 +28,17 @@ extension Manager {
         await log.close()
     }
 
-    /// Writes a record without effect: a manager that may not write must not seem to work.
+    /// Tests the permission to write with a harmless record, so that a manager without that
+    /// permission fails at its start.
     ///
     /// - Returns: false if the manager is to stop.
-    /// - Throws: the reason why it may not write.
+    /// - Throws: the error with which the log refuses the record.
     private func canWrite(
         _ identity: ManagerIdentity, _ request: StopRequest
     ) async throws -> Bool {
         do {
             let record = NewRecord(ManagerRecord.outgoing(ended: identity.id), 0)
-            return try await patiently("writing to the log", request) {
+            return try await retryingTransientErrors("writing to the log", request) {
                 try await log.append(record)
             } != nil
         } catch let error as LogError {
@@ -49,7 +50,7 @@ extension Manager {
     /// is temporary.
     ///
     /// - Returns: nil if the manager is to stop.
-    private func patiently<Result>(
+    private func retryingTransientErrors<Result>(
         _ what: String, _ request: StopRequest, _ body: () async throws -> Result
     ) async throws -> Result? {
         var pause = Duration.milliseconds(100)
@@ -70,10 +71,10 @@ extension Manager {
     private func session(
         _ identity: ManagerIdentity, _ request: StopRequest
     ) async throws -> ManagerSession.Outcome {
-        let loaded = try await patiently("reading the journal", request) {
+        let loaded = try await retryingTransientErrors("reading the journal", request) {
             try await Projection.forManager(of: log)
         }
-        // A log that cannot be read stays as it is.
+        // The test write comes second, so that nothing is written to a log that cannot be read.
         guard let projection = loaded, try await canWrite(identity, request) else { return .ended }
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
@@ -93,7 +94,9 @@ extension Manager {
         for (partition, position) in projection.reader.positions.sorted(by: { $0.key < $1.key }) {
             reader.assign(TopicPartition(.journal, partition), from: position)
             let snapshots = TopicPartition(.snapshots, partition)
-            let range = try await patiently("reading the end of the snapshots", request) {
+            let range = try await retryingTransientErrors(
+                "reading the end of the snapshots", request
+            ) {
                 try await log.range(of: snapshots)
             }
             guard let range else { break }
@@ -107,8 +110,10 @@ extension Manager {
                 [passing = options.passingWarning] in
                 [warning, passing()].compactMap { $0 }.joined(separator: "; ")
             },
-            shares: Int32(clamping: projection.reader.header?.partitions ?? 1))
-        request.observe { [leaving = session.leaving] _ in leaving.open() }
+            journalPartitionCount: Int32(clamping: projection.reader.header?.partitions ?? 1))
+        request.observe { [shutdownRequested = session.shutdownRequested] _ in
+            shutdownRequested.open()
+        }
         if request.cause == nil { options.onReady() }
         return try await session.work(loop, as: "\(identity.id)")
     }

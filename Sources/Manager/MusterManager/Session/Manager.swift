@@ -71,12 +71,13 @@ package struct ManagerOptions: Sendable {
     package var onTurn: @Sendable (LoopCounts, Int) -> Void = { _, _ in }
     /// Gets each judgement of the log. It must return quickly.
     package var onJudgement: @Sendable (LogJudgement) -> Void = { _ in }
-    /// Gets the identity of the journal when it has been read, and returns a warning that only this process
-    /// can know; nil if it has none.
+    /// Called with the id of the journal once the journal is read. Returns a warning for this
+    /// manager's `ManagerRecord`, or nil.
     package var warning: @Sendable (Identifier) -> String? = { _ in nil }
-    /// Returns such a warning that may come and go. It is asked twice a second.
+    /// Returns a further warning, which may come and go. Called twice a second.
     package var passingWarning: @Sendable () -> String? = { nil }
-    /// The same for `ManagerRecord.problem`.
+    /// Returns the text for `ManagerRecord.problem`; empty if there is no problem. Called twice a
+    /// second.
     package var problem: @Sendable () -> String = { "" }
     /// Gets the live projection whenever `onTurn` is called.
     package var onProjection: (@Sendable (borrowing JournalReader) -> Void)?
@@ -86,7 +87,7 @@ package struct ManagerOptions: Sendable {
 
 /// Why a manager stopped without being asked to.
 package enum ManagerError: Error, Sendable {
-    /// It cannot continue without a person. The text says what happened and what to do.
+    /// The manager cannot continue without a person. The text says what happened and what to do.
     case halted(String)
     /// The log failed permanently.
     case log(LogError)

@@ -6,7 +6,7 @@ import Synchronization
 
 /// Regularly writes to the log that this manager is running, and which partitions it works on.
 ///
-/// No decision depends on this. It lets people list their managers on every backend.
+/// No decision depends on these records. They let people list their managers on every backend.
 final class ManagerPresence: Sendable {
     private let log: any EventLog
     private let record: Mutex<ManagerRecord>
@@ -16,9 +16,10 @@ final class ManagerPresence: Sendable {
     /// The interval while nothing changes.
     private static let interval: Duration = .seconds(10)
     /// How long the record of a manager that died is kept.
-    private static let restMax: Duration = .seconds(60 * 60)
+    private static let deadManagerRetention: Duration = .seconds(60 * 60)
 
-    /// `problem` and `warning` return what only this process can know; empty if there is nothing.
+    /// `problem` and `warning` return the texts for the record; empty if there is nothing to
+    /// report.
     init(
         _ log: any EventLog, _ identity: ManagerIdentity, group: String,
         problem: @escaping @Sendable () -> String, warning: @escaping @Sendable () -> String
@@ -33,42 +34,42 @@ final class ManagerPresence: Sendable {
 
     private static var now: Timestamp { Timestamp(milliseconds: SystemClock.wallMilliseconds()) }
 
-    /// Sets the partitions that it works on.
-    func works(on partitions: Set<Int32>) {
+    func setPartitions(to partitions: Set<Int32>) {
         record.withLock { $0.partitions = partitions.sorted() }
     }
 
     /// Writes the record until the task is cancelled, and then removes it.
     func run() async {
-        var said: (record: ManagerRecord, at: ContinuousClock.Instant)?
+        var lastWritten: (record: ManagerRecord, at: ContinuousClock.Instant)?
         while !Task.isCancelled {
             var new = record.withLock { $0 }
             (new.problem, new.warning) = (problem(), warning())
-            if said.map({ $0.record != new || .now - $0.at >= Self.interval }) ?? true {
-                let isFirst = said == nil
+            if lastWritten.map({ $0.record != new || .now - $0.at >= Self.interval }) ?? true {
+                let isFirst = lastWritten == nil
                 await append(NewRecord(new.outgoing(), 0))
-                said = (new, .now)
-                // Behind its own record there is no gap, which would hide the end from the reader.
-                if isFirst { await sweep() }
+                lastWritten = (new, .now)
+                // The partition now ends with a real record. A gap in the offsets would hide the
+                // end from the reader.
+                if isFirst { await removeRecordsOfDeadManagers() }
             }
             // A cancellation ends the loop.
             try? await Task.sleep(for: .milliseconds(500))
         }
-        if let said {
-            await append(NewRecord(ManagerRecord.outgoing(ended: said.record.manager), 0))
+        if let lastWritten {
+            await append(NewRecord(ManagerRecord.outgoing(ended: lastWritten.record.manager), 0))
         }
     }
 
     private func append(_ record: NewRecord) async {
-        // A failed write does not matter: the next one contains the same.
+        // A failed write does not matter, because the record is written again regularly.
         _ = try? await log.append(record)
     }
 
-    /// Removes old records of managers that could not do this themselves.
-    private func sweep() async {
+    /// A manager that has crashed could not remove its own record.
+    private func removeRecordsOfDeadManagers() async {
         var old: [[UInt8]: Timestamp] = [:]
-        // After an error or an early end, a newer record of a running manager may follow. Then the
-        // next manager removes the old ones.
+        // After an incomplete read, a manager that seems dead may have a newer record. The cleanup
+        // is then left to the next manager that starts.
         let isComplete = try? await log.eachRecord(of: TopicPartition(.snapshots, 0)) {
             batch, index in
             try Task.checkCancellation()
@@ -79,8 +80,8 @@ final class ManagerPresence: Sendable {
             old[[UInt8](key)] = record.value == nil ? nil : record.appended
         }
         guard isComplete == true else { return }
-        let limit = Self.now - Self.restMax
-        for (key, said) in old where said < limit {
+        let limit = Self.now - Self.deadManagerRetention
+        for (key, lastWritten) in old where lastWritten < limit {
             await append(NewRecord(TopicPartition(.snapshots, 0), key: key, value: nil))
         }
     }

@@ -14,23 +14,23 @@ final class ManagerSession: Sendable {
     private let reader: any LogReader
     private let presence: ManagerPresence
     private let finder: InputFinder
-    private let watch: LogWatch
+    private let healthMonitor: LogHealthMonitor
     private let mailbox = Mailbox<Message>()
-    /// Opened when the partitions are to go to another manager and the loop is to end in order.
-    let leaving = Latch()
+    /// Opened to hand the partitions over and to shut the loop down gracefully.
+    let shutdownRequested = Latch()
     /// Operations that failed and have not succeeded since.
-    private let failing = Mutex<Set<String>>([])
+    private let failingOperations = Mutex<Set<String>>([])
     /// The number of partitions of each input topic when the work on a partition began.
-    private let inputCounts = Mutex<[Topic: Int32]>([:])
+    private let inputPartitionCounts = Mutex<[Topic: Int32]>([:])
 
     /// Whether `ReadingPace` suits all clusters, and no decision has to be read back.
-    private let mayCollect = Atomic(false)
+    private let mayPauseReader = Atomic(false)
     /// Ends a pause of the reader.
-    private let hurry = Mailbox<Void>()
+    private let readerWakeUps = Mailbox<Void>()
 
     /// How long work continues after the partitions were released, so that there is no gap before
     /// the successor takes over. Two managers may work at the same time.
-    private static let handOver: Duration = .seconds(1)
+    private static let handOverDuration: Duration = .seconds(1)
 
     /// An event for the loop.
     private enum Message: Sendable {
@@ -47,14 +47,19 @@ final class ManagerSession: Sendable {
     }
 
     /// - Parameter shares: the number of partitions in the journal's header.
-    init(of manager: Manager, _ reader: any LogReader, _ presence: ManagerPresence, shares: Int32) {
-        finder = InputFinder(log: manager.log, shares: shares)
+    init(
+        of manager: Manager, _ reader: any LogReader, _ presence: ManagerPresence,
+        journalPartitionCount: Int32
+    ) {
+        finder = InputFinder(log: manager.log, journalPartitionCount: journalPartitionCount)
         log = manager.log
         options = manager.options
         logger = manager.logger
         self.reader = reader
         self.presence = presence
-        watch = LogWatch(of: manager, finder, presence) { [mailbox] in mailbox.send(.input($0)) }
+        healthMonitor = LogHealthMonitor(of: manager, finder, presence) { [mailbox] in
+            mailbox.send(.input($0))
+        }
     }
 
     static var now: Duration { .nanoseconds(SystemClock.bootNanoseconds()) }
@@ -62,7 +67,7 @@ final class ManagerSession: Sendable {
     func work(_ loop: ManagerLoop, as member: String) async throws -> Outcome {
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             defer {
-                leaving.open()
+                shutdownRequested.open()
                 tasks.cancelAll()
             }
             tasks.addTask { await self.read() }
@@ -70,7 +75,7 @@ final class ManagerSession: Sendable {
             tasks.addTask { await self.followReplacements() }
             tasks.addTask { await self.watchTopics() }
             tasks.addTask { await self.watchHeartbeats() }
-            tasks.addTask { await self.watch.run() }
+            tasks.addTask { await self.healthMonitor.run() }
             tasks.addTask { await self.presence.run() }
             let outcome = try await drive(loop)
             await reader.close()
@@ -78,7 +83,7 @@ final class ManagerSession: Sendable {
         }
     }
 
-    // MARK: What comes in
+    // MARK: Inputs of the loop
 
     private func read() async {
         var pace = ReadingPace()
@@ -89,25 +94,25 @@ final class ManagerSession: Sendable {
                 while mailbox.count > 64 && !Task.isCancelled {
                     try await Task.sleep(for: .milliseconds(1))
                 }
-                let isCollecting = pace.isCollecting && mayCollect.load(ordering: .relaxed)
+                let isCollecting = pace.isCollecting && mayPauseReader.load(ordering: .relaxed)
                 let batches = try await reader.next(
                     max: 2048, waitingUpTo: isCollecting ? .zero : .seconds(1))
                 mailbox.send(contentsOf: batches.map { .input(.records($0)) })
                 let heartbeats = batches.filter { $0.partition.topic == .heartbeats }
                 pace.note(heartbeats: heartbeats.reduce(0) { $0 + $1.count }, at: .now - start)
                 if isCollecting, batches.isEmpty {
-                    _ = await hurry.next(until: .now + ReadingPace.pause)
+                    _ = await readerWakeUps.next(until: .now + ReadingPace.pause)
                 }
-                works("reading")
+                noteSuccess("reading")
                 pause = .milliseconds(50)
             } catch LogError.offsetOutOfRange(let position, let kept) {
                 mailbox.send(.input(.outOfRange(position, kept: kept)))
-                // It is found again until the loop has said where to read on.
+                // The reader repeats this error until the loop has assigned another offset.
                 try? await Task.sleep(for: .milliseconds(20))
             } catch LogError.closed {
                 return
             } catch {
-                guard await mayRepeat("reading", after: error, &pause) else { return }
+                guard await backOffIfTransient("reading", after: error, &pause) else { return }
             }
         }
     }
@@ -117,15 +122,17 @@ final class ManagerSession: Sendable {
     private func followAssignments(_ member: String) async {
         await withTaskGroup(of: Void.self) { tasks in
             tasks.addTask { [self] in
-                await HandOver(length: Self.handOver) { [watch] in watch.assign($0) }
-                    .follow(log.assignments(group: options.group, member: member))
+                await HandOver(length: Self.handOverDuration) { [healthMonitor] in
+                    healthMonitor.assign($0)
+                }
+                .follow(log.assignments(group: options.group, member: member))
             }
-            tasks.addTask { [self] in await leaving.wait() }
+            tasks.addTask { [self] in await shutdownRequested.wait() }
             await tasks.next()
             tasks.cancelAll()
         }
         // This task is cancelled at the end of the session, when the mailbox is not read.
-        try? await Task.sleep(for: Self.handOver)
+        try? await Task.sleep(for: Self.handOverDuration)
         mailbox.send(.input(.stop))
     }
 
@@ -135,11 +142,11 @@ final class ManagerSession: Sendable {
 
     /// Handles a failed operation: waits if it may be repeated, and reports other errors of the log
     /// to the loop.
-    private func mayRepeat(
+    private func backOffIfTransient(
         _ what: String, after error: any Error, _ pause: inout Duration
     ) async -> Bool {
         guard let error = error as? LogError else { return false }
-        guard Self.mayPass(error) else {
+        guard Self.mayBeTransient(error) else {
             mailbox.send(.failed(error))
             return false
         }
@@ -151,8 +158,8 @@ final class ManagerSession: Sendable {
     }
 
     /// Whether the error may be temporary. A broker that has just started may report that every
-    /// topic is missing; `watchTopics` decides whether one is really gone.
-    private static func mayPass(_ error: LogError) -> Bool {
+    /// topic is missing; `watchTopics` decides whether a topic is really gone.
+    private static func mayBeTransient(_ error: LogError) -> Bool {
         if case .topicMissing = error { return true }
         return error.isTransient
     }
@@ -161,23 +168,23 @@ final class ManagerSession: Sendable {
     /// topics.
     private func warn(_ what: String, _ error: LogError) {
         if case .topicMissing = error { return }
-        let isFirst = failing.withLock { failing in
-            defer { failing.insert(what) }
-            return failing.isEmpty
+        let isFirst = failingOperations.withLock { failingOperations in
+            defer { failingOperations.insert(what) }
+            return failingOperations.isEmpty
         }
         if isFirst { logger.warning("\(what) failed and will be repeated: \(error)") }
     }
 
-    private func works(_ what: String) {
-        let isOver = failing.withLock { $0.remove(what) != nil && $0.isEmpty }
+    private func noteSuccess(_ what: String) {
+        let isOver = failingOperations.withLock { $0.remove(what) != nil && $0.isEmpty }
         if isOver { logger.notice("the log is available again") }
     }
 
     /// How many checks in a row must miss a topic before it counts as deleted.
-    private static let looksMax = 3
+    private static let missesUntilTopicIsDeleted = 3
 
-    /// Regularly checks that the log answers, that the topics exist, and that no input topic has new
-    /// partitions. Without this check, an idle manager would not notice a deleted topic.
+    /// Regularly checks that the log answers, that the topics exist, and that no input topic has
+    /// new partitions. Without this check, an idle manager would not notice a deleted topic.
     private func watchTopics() async {
         var known: [Topic: Int32] = [:]
         var missed: [Topic: Int] = [:]
@@ -191,9 +198,11 @@ final class ManagerSession: Sendable {
                 if error.isTransient { warn("reading the list of topics", error) }
                 continue
             }
-            works("reading the list of topics")
-            let begun = inputCounts.withLock { $0 }
-            if let topic = begun.keys.first(where: { counts[$0] ?? 0 > begun[$0] ?? 0 }) {
+            noteSuccess("reading the list of topics")
+            let countsAtTakeover = inputPartitionCounts.withLock { $0 }
+            if let topic = countsAtTakeover.keys.first(where: {
+                counts[$0] ?? 0 > countsAtTakeover[$0] ?? 0
+            }) {
                 return mailbox.send(.restart("the topic \(topic.name) has more partitions"))
             }
             for topic in Topic.allCases {
@@ -207,7 +216,7 @@ final class ManagerSession: Sendable {
                 if missed[topic] == 1 {
                     logger.warning("the topic \(topic.name) does not exist; checking again")
                 }
-                if missed[topic] == Self.looksMax {
+                if missed[topic] == Self.missesUntilTopicIsDeleted {
                     let place = TopicPartition(topic, count)
                     mailbox.send(.failed(.topicMissing(log: log.url, place)))
                     return
@@ -216,8 +225,8 @@ final class ManagerSession: Sendable {
         }
     }
 
-    /// Regularly tells the loop where the heartbeats end. A partition that it cannot read would
-    /// otherwise look like one without heartbeats.
+    /// Regularly tells the loop where the heartbeats end. Otherwise an unreadable partition would
+    /// look like a partition without new heartbeats.
     private func watchHeartbeats() async {
         let pause = Duration.seconds(5)
         // A cancellation ends the loop.
@@ -263,9 +272,9 @@ final class ManagerSession: Sendable {
                         $0.state.policy.map(ReadingPace.suits) ?? true
                     }
                 }
-                let isCalm = suitsPace && loop.appends.isEmpty
-                mayCollect.store(isCalm, ordering: .relaxed)
-                if !isCalm, hurry.count == 0 { hurry.send(()) }
+                let mayPause = suitsPace && loop.pipelinesByDecisionToken.isEmpty
+                mayPauseReader.store(mayPause, ordering: .relaxed)
+                if !mayPause, readerWakeUps.count == 0 { readerWakeUps.send(()) }
             }
             tasks.cancelAll()
         }
@@ -276,21 +285,21 @@ final class ManagerSession: Sendable {
         _ effects: [LoopEffect], _ tasks: inout ThrowingDiscardingTaskGroup<any Error>,
         _ outcome: inout Outcome?
     ) throws {
-        var questions: [InputFinder.Question] = []
+        var requests: [InputFinder.BeginRequest] = []
         for effect in effects {
             switch effect {
             case .append(let token, let record): append(record, token)
             case .askJournalEnd(let ask, let partition):
-                tasks.addTask { await self.askEnd(ask, partition) }
+                tasks.addTask { await self.fetchJournalEnd(ask, partition) }
             case .askInputEnds(let partition): tasks.addTask { await self.askInputEnds(partition) }
             case .begin(let ask, let partition, let since, let lookBack):
-                questions.append(
+                requests.append(
                     .init(ask: ask, partition: partition, since: since, lookBack: lookBack))
             case .read(let partition, let offset): reader.assign(partition, from: offset)
             case .stopReading(let partition): reader.unassign(partition)
             case .check(let position, let hash):
-                tasks.addTask { await self.check(position, hash) }
-            case .say(let remark): say(remark)
+                tasks.addTask { await self.restartIfRecordChanged(position, hash) }
+            case .say(let line): write(line)
             case .restart(let reason):
                 logger.warning("the journal is read again", ["reason": .text(reason)])
                 outcome = .restart
@@ -298,20 +307,20 @@ final class ManagerSession: Sendable {
             case .ended: outcome = outcome ?? .ended
             }
         }
-        if !questions.isEmpty { tasks.addTask { [questions] in await self.begin(questions) } }
+        if !requests.isEmpty { tasks.addTask { [requests] in await self.begin(requests) } }
     }
 
-    private func say(_ remark: Remark) {
-        let values: Logger.Values = remark.cluster.map { ["cluster": .text($0.text)] } ?? [:]
-        switch remark.level {
-        case .info: logger.info(remark.text, values)
-        case .notice: logger.notice(remark.text, values)
-        case .warning: logger.warning(remark.text, values)
-        case .error: logger.error(remark.text, values)
+    private func write(_ line: ManagerLogLine) {
+        let values: Logger.Values = line.cluster.map { ["cluster": .text($0.text)] } ?? [:]
+        switch line.level {
+        case .info: logger.info(line.text, values)
+        case .notice: logger.notice(line.text, values)
+        case .warning: logger.warning(line.text, values)
+        case .error: logger.error(line.text, values)
         }
     }
 
-    // MARK: What goes out
+    // MARK: Effects of the loop
 
     private func append(_ record: NewRecord, _ token: UInt64) {
         log.submit(record) { [mailbox] result in
@@ -326,38 +335,40 @@ final class ManagerSession: Sendable {
     }
 
     /// Repeats a request until the log answers.
-    private func asking<Answer: Sendable>(
+    private func retryingUntilAnswered<Answer: Sendable>(
         _ what: String, _ ask: () async throws -> Answer
     ) async -> Answer? {
         var pause = Duration.milliseconds(20)
         while !Task.isCancelled {
             do {
                 let answer = try await ask()
-                works(what)
+                noteSuccess(what)
                 return answer
             } catch {
-                guard await mayRepeat(what, after: error, &pause) else { return nil }
+                guard await backOffIfTransient(what, after: error, &pause) else { return nil }
             }
         }
         return nil
     }
 
-    private func askEnd(_ ask: UInt64, _ partition: Int32) async {
-        let range = await asking("reading the end of the journal") {
+    private func fetchJournalEnd(_ ask: UInt64, _ partition: Int32) async {
+        let range = await retryingUntilAnswered("reading the end of the journal") {
             try await log.range(of: TopicPartition(.journal, partition))
         }
         if let range { mailbox.send(.input(.journalEnd(ask: ask, range.upperBound))) }
     }
 
     private func askInputEnds(_ partition: Int32) async {
-        let ends = await asking("reading the end of the inputs") {
+        let ends = await retryingUntilAnswered("reading the end of the inputs") {
             try await finder.inputEnds(of: partition)
         }
         if let ends { mailbox.send(.input(.inputEnds(ends, asked: partition))) }
     }
 
-    private func check(_ position: Position, _ hash: Hash) async {
-        let record = await asking("reading the journal again") { try await log.readOne(position) }
+    private func restartIfRecordChanged(_ position: Position, _ hash: Hash) async {
+        let record = await retryingUntilAnswered("reading the journal again") {
+            try await log.readOne(position)
+        }
         guard let record else { return }
         let found = record.map { SHA256.hash(of: $0.value ?? []) }
         if found != hash {
@@ -366,11 +377,12 @@ final class ManagerSession: Sendable {
         }
     }
 
-    private func begin(_ questions: [InputFinder.Question]) async {
-        let beginnings = await asking("finding the start of the inputs") { () -> [Beginning] in
+    private func begin(_ requests: [InputFinder.BeginRequest]) async {
+        let beginnings = await retryingUntilAnswered("finding the start of the inputs") {
+            () -> [Beginning] in
             let counts = try await log.partitionCounts().filter { $0.key.isInput }
-            let found = try await finder.beginnings(questions, counts)
-            inputCounts.withLock { $0.merge(counts, uniquingKeysWith: min) }
+            let found = try await finder.beginnings(requests, counts)
+            inputPartitionCounts.withLock { $0.merge(counts, uniquingKeysWith: min) }
             return found
         }
         mailbox.send(contentsOf: (beginnings ?? []).map { .input(.began($0)) })

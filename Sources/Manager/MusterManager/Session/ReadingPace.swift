@@ -1,17 +1,19 @@
 package import MusterModel
 
-/// When a manager reads next.
+/// Should the reader pause between reads, so that heartbeats arrive in batches?
 ///
-/// Waking up for a heartbeat costs more than considering it. So while many of them arrive, records
-/// are collected for a moment and evaluated together. A manager's own decisions are read back at once.
+/// Waking up for a heartbeat costs more than processing the heartbeat. So while many heartbeats
+/// arrive, records are collected for a moment and evaluated together. A manager's own decisions are
+/// read back at once.
 package struct ReadingPace {
     package static let pause = Duration.milliseconds(200)
-    /// At so many heartbeats in a second, records are collected. More are a backlog, or come in large
-    /// batches anyway.
-    private static let rates = 50.0...20_000
+    /// The reader pauses at these numbers of heartbeats per second. A higher rate is a backlog, or
+    /// comes in large batches anyway.
+    private static let batchingRates = 50.0...20_000
 
-    private var second: (start: Duration, heartbeats: Int)?
-    /// Whether the reader takes what is there, and then pauses instead of waiting for a record.
+    private var sample: (start: Duration, heartbeats: Int)?
+    /// Whether the reader takes the available records and then pauses, instead of waiting for the
+    /// next record.
     package private(set) var isCollecting = false
 
     package init() {}
@@ -23,12 +25,12 @@ package struct ReadingPace {
 
     /// Notes what one read has returned.
     package mutating func note(heartbeats: Int, at now: Duration) {
-        let (start, before) = second ?? (now, 0)
-        second = (start, before + heartbeats)
+        let (start, before) = sample ?? (now, 0)
+        sample = (start, before + heartbeats)
         let seconds = (now - start) / .seconds(1)
-        if Double(before + heartbeats) > Self.rates.upperBound { isCollecting = false }
+        if Double(before + heartbeats) > Self.batchingRates.upperBound { isCollecting = false }
         guard seconds >= 1 else { return }
-        isCollecting = Self.rates.contains(Double(before + heartbeats) / seconds)
-        second = (now, 0)
+        isCollecting = Self.batchingRates.contains(Double(before + heartbeats) / seconds)
+        sample = (now, 0)
     }
 }

@@ -5,14 +5,14 @@ internal import MusterRuntime
 internal import MusterWire
 
 /// The checks behind a `LogJudgement`.
-struct LogExamination {
+struct LogChecks {
     typealias Finding = LogJudgement.Finding
 
     let log: any EventLog
     let report: LogReport
     let now: Timestamp
 
-    /// The transactions of services end within this time.
+    /// A transaction of another client that is open for longer counts as stuck.
     private static let transactionMax = Duration.seconds(10)
     /// Managers hand a partition over within this time.
     private static let handOverMax = Duration.seconds(15)
@@ -21,20 +21,20 @@ struct LogExamination {
         let full = try await Finding.fullDisk(of: log)
         let found = settings + (full.map { [$0] } ?? [])
         // Without a journal, nothing else can be judged. Managers give their partitions up then.
-        let broken = try await asking("whether the journal is whole", brokenJournal)
+        let broken = try await checking("whether the journal is whole", brokenJournal)
         if broken.contains(where: { $0.aspect == .journal }) { return found + broken }
-        let lost = try await asking("whether inputs were deleted") {
+        let lost = try await checking("whether inputs were deleted") {
             try await lostInputs(projection)
         }
-        let hidden = try await asking("whether inputs are hidden", hiddenInputs)
-        let unowned = try await asking("whether managers work on the log") {
+        let hidden = try await checking("whether inputs are hidden", hiddenInputs)
+        let unowned = try await checking("whether managers work on the log") {
             try await ownership(isFull: full != nil)
         }
         return found + broken + lost + hidden + unowned
     }
 
-    /// The findings of a check, or the warning that this user may not make it.
-    private func asking(_ question: String, _ check: () async throws -> [Finding]) async throws
+    /// Runs a check. If this user lacks the permission for the check, the result is a warning.
+    private func checking(_ question: String, _ check: () async throws -> [Finding]) async throws
         -> [Finding]
     {
         do {
@@ -59,17 +59,17 @@ struct LogExamination {
         }
     }
 
-    // MARK: Whole
+    // MARK: Lost records
 
     private func brokenJournal() async throws -> [Finding] {
-        var areAllFromStart = true
+        var doAllStartAtZero = true
         let partitions = try await log.partitions(of: .journal)
-        for number in partitions where areAllFromStart {
+        for number in partitions where doAllStartAtZero {
             let range = try await log.range(of: TopicPartition(.journal, number))
-            areAllFromStart = range.lowerBound == .zero && !range.isEmpty
+            doAllStartAtZero = range.lowerBound == .zero && !range.isEmpty
         }
-        // That is much cheaper to ask than the headers.
-        if areAllFromStart && !partitions.isEmpty { return [] }
+        // Offset ranges are much cheaper to get than the headers, and usually suffice.
+        if doAllStartAtZero && !partitions.isEmpty { return [] }
         do {
             _ = try await JournalHeaders(of: log)
             return []
@@ -85,7 +85,7 @@ struct LogExamination {
         return [Finding(aspect: .inputs, weight: .problem, sentence: LostInputs.advice(lost))]
     }
 
-    // MARK: Visible
+    // MARK: Hidden records
 
     private func hiddenInputs() async throws -> [Finding] {
         let count = max(1, try await log.journalPartitionCount() ?? 1)
@@ -97,14 +97,16 @@ struct LogExamination {
                 else { continue }
                 found.append(
                     Finding(
-                        aspect: .inputs, weight: .suspends, sentence: hidden(place, held),
+                        aspect: .inputs, weight: .suspends,
+                        sentence: sentenceAboutHiddenInputs(place, held),
                         topic: topic, partitions: [number % count]))
             }
         }
         return found
     }
 
-    private func hidden(_ place: TopicPartition, _ held: Range<Offset>) -> String {
+    private func sentenceAboutHiddenInputs(_ place: TopicPartition, _ held: Range<Offset>) -> String
+    {
         let name = report.topics.first { $0.topic == place.topic }?.name ?? place.topic.name
         return "an open transaction of another client blocks the inputs in \(place.topic.name) "
             + "\(place.partition) from offset \(held.lowerBound) on: no manager can read them before "
@@ -112,13 +114,17 @@ struct LogExamination {
             + "\(name) --partition \(place.partition)`, and let it commit or abort"
     }
 
-    // MARK: Owned
+    // MARK: Partitions without a manager
 
     private func ownership(isFull: Bool) async throws -> [Finding] {
         guard let count = try await log.journalPartitionCount() else { return [] }
         let live = try await LiveManagers.find(in: log, now: now)
         if live.isMissing, let last = live.lastReport {
-            return [Finding(aspect: .managers, weight: .problem, sentence: silence(last, isFull))]
+            return [
+                Finding(
+                    aspect: .managers, weight: .problem,
+                    sentence: sentenceAboutMissingManager(last, isFull))
+            ]
         }
         var found = Set(live.managers.map(\.record.warning)).subtracting([""]).sorted().map {
             Finding(aspect: .managers, weight: .warning, sentence: $0)
@@ -126,18 +132,20 @@ struct LogExamination {
         found += Set(live.managers.map(\.record.problem)).subtracting([""]).sorted().map {
             Finding(aspect: .kubernetes, weight: .problem, sentence: $0)
         }
-        let orphans = live.orphans(of: count, since: now - Self.handOverMax)
-        if !orphans.isEmpty, let group = live.managers.first?.record.group {
-            let sentence = unowned(orphans, group: group)
+        let unownedPartitions = live.unownedPartitions(of: count, since: now - Self.handOverMax)
+        if !unownedPartitions.isEmpty, let group = live.managers.first?.record.group {
+            let sentence = sentenceAboutUnownedPartitions(unownedPartitions, group: group)
             found.append(
                 Finding(
-                    aspect: .ownership, weight: .suspends, sentence: sentence, partitions: orphans))
+                    aspect: .ownership, weight: .suspends, sentence: sentence,
+                    partitions: unownedPartitions))
         }
         return found
     }
 
-    /// A manager that cannot write leaves the same log as one that does not run.
-    private func silence(_ last: Timestamp, _ isFull: Bool) -> String {
+    /// The log does not show whether a manager is stopped or cannot write, so the sentence names
+    /// both.
+    private func sentenceAboutMissingManager(_ last: Timestamp, _ isFull: Bool) -> String {
         let known = "no manager has reported since \(RFC3339.text(milliseconds: last.milliseconds))"
         if isFull { return known + "; while the disk is full, one may run nevertheless" }
         return known + ", so no decisions are made: either none runs, or it cannot write to the "
@@ -145,7 +153,7 @@ struct LogExamination {
             + "`muster doctor --write` tries to write"
     }
 
-    private func unowned(_ partitions: [Int32], group: String) -> String {
+    private func sentenceAboutUnownedPartitions(_ partitions: [Int32], group: String) -> String {
         let numbers = partitions.map(String.init).joined(separator: ", ")
         let known =
             "managers run, but none works on partition \(numbers) of the journal, so nothing is "

@@ -3,15 +3,16 @@ internal import MusterModel
 internal import MusterRuntime
 internal import Synchronization
 
-/// Judges the log while a manager runs, and suspends its decisions for as long as the judgement asks.
+/// Checks the log while a manager runs, and suspends the manager's decisions while a finding
+/// requires that.
 ///
-/// With a broken journal, the manager gives its partitions up: nobody could read what it decides. Hidden
-/// inputs are awaited by the loop. Everything else is only logged.
-final class LogWatch: Sendable {
+/// With a broken journal, the manager gives its partitions up: nobody could read what it decides.
+/// Hidden inputs are awaited by the loop. Everything else is only logged.
+final class LogHealthMonitor: Sendable {
     private let manager: Manager
     private let finder: InputFinder
     private let presence: ManagerPresence
-    private let tell: @Sendable (LoopInput) -> Void
+    private let sendToLoop: @Sendable (LoopInput) -> Void
     private let state = Mutex(State())
 
     private struct State {
@@ -20,36 +21,36 @@ final class LogWatch: Sendable {
         var isJournalBroken = false
     }
 
-    /// - Parameter tell: passes an input to the loop.
     init(
         of manager: Manager, _ finder: InputFinder, _ presence: ManagerPresence,
-        tell: @escaping @Sendable (LoopInput) -> Void
+        sendToLoop: @escaping @Sendable (LoopInput) -> Void
     ) {
         self.manager = manager
         self.finder = finder
         self.presence = presence
-        self.tell = tell
+        self.sendToLoop = sendToLoop
     }
 
-    /// Takes the partitions that the group assigns. Those that were added to the topic later have no clusters.
+    /// Takes the partitions that the consumer group assigns. Partitions that were added after the
+    /// journal was created have no clusters, and are ignored.
     func assign(_ partitions: Set<Int32>) {
-        change { $0.assigned = partitions.filter { $0 < finder.shares } }
+        updateAssignment { $0.assigned = partitions.filter { $0 < finder.journalPartitionCount } }
     }
 
     /// Works until the task is cancelled.
     func run() async {
-        var known: LogJudgement?
+        var previous: LogJudgement?
         await LogJudgement.follow({ manager.log }, clock: Self.now) { judgement in
-            say(judgement, after: known)
-            known = judgement
+            logNewFindings(judgement, after: previous)
+            previous = judgement
             manager.options.onJudgement(judgement)
             let isBroken = judgement.suspends(for: .journal)
             if state.withLock({ $0.isJournalBroken }) != isBroken {
-                change { $0.isJournalBroken = isBroken }
+                updateAssignment { $0.isJournalBroken = isBroken }
             }
             // After an error, the next judgement asks again.
             if judgement.suspends(for: .inputs), let ends = try? await finder.inputEnds(of: nil) {
-                tell(.inputEnds(ends, asked: nil))
+                sendToLoop(.inputEnds(ends, asked: nil))
             }
         }
     }
@@ -58,29 +59,29 @@ final class LogWatch: Sendable {
         Timestamp(milliseconds: SystemClock.wallMilliseconds())
     }
 
-    private func change(_ body: (inout State) -> Void) {
+    private func updateAssignment(_ body: (inout State) -> Void) {
         state.withLock { state in
             body(&state)
             let partitions = state.isJournalBroken ? [] : state.assigned
-            presence.works(on: partitions)
-            tell(.assigned(partitions))
+            presence.setPartitions(to: partitions)
+            sendToLoop(.assigned(partitions))
         }
     }
 
     /// Logs each finding once. The warnings of the first judgement were logged at the start.
-    private func say(_ judgement: LogJudgement, after known: LogJudgement?) {
+    private func logNewFindings(_ judgement: LogJudgement, after previous: LogJudgement?) {
         let logger = manager.logger
-        for finding in judgement.findings where known?.findings.contains(finding) != true {
+        for finding in judgement.findings where previous?.findings.contains(finding) != true {
             switch finding.weight {
             case .suspends: logger.error("decisions are suspended: \(finding.sentence)")
             // The manager knows that it runs, and has logged why it cannot write.
             case .problem where finding.aspect == .managers || finding.aspect == .kubernetes: break
             case .problem: logger.error(finding.sentence)
             case .warning:
-                if known != nil || finding.aspect == .rights { logger.warning(finding.sentence) }
+                if previous != nil || finding.aspect == .rights { logger.warning(finding.sentence) }
             }
         }
-        if judgement.suspensions.isEmpty, known?.suspensions.isEmpty == false {
+        if judgement.suspensions.isEmpty, previous?.suspensions.isEmpty == false {
             logger.notice("decisions are no longer suspended")
         }
     }

@@ -1,0 +1,28 @@
+internal import MusterModel
+
+/// Collects the effects of one call of `ManagerLoop.handle`, in order, and hands out the tokens by
+/// which the driver reports their results. No token is handed out twice.
+struct LoopEffectBuffer: Sendable {
+    private var effects: [LoopEffect] = []
+    private var lastToken: UInt64 = 0
+
+    mutating func append(_ effect: LoopEffect) { effects.append(effect) }
+
+    mutating func nextToken() -> UInt64 {
+        lastToken += 1
+        return lastToken
+    }
+
+    mutating func log(_ level: ManagerLogLine.Level, _ text: String, _ cluster: ClusterID? = nil) {
+        effects.append(.say(ManagerLogLine(level: level, text: text, cluster: cluster)))
+    }
+
+    mutating func takeAll() -> [LoopEffect] {
+        // The capacity is limited: allocating room for a large burst in each call would cost more
+        // than the call itself.
+        let result = effects
+        effects = []
+        effects.reserveCapacity(min(result.count, 128))
+        return result
+    }
+}

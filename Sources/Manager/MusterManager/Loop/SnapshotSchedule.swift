@@ -1,0 +1,78 @@
+internal import MusterJournal
+internal import MusterLog
+internal import MusterModel
+internal import MusterWire
+
+/// Which clusters need a new snapshot, and how much of the journal may a reader skip?
+///
+/// Invariant: `coverage` counts only snapshots that the log has acknowledged.
+///
+/// Example, with an interval of 1,000 records: a cluster with new decisions gets a snapshot after
+/// 1,000 records in its journal partition. An unchanged cluster gets a snapshot after 100,000
+/// records, so that readers need not start at its old offset forever.
+struct SnapshotSchedule: Sendable {
+    private let interval: UInt64
+    /// The newest snapshot of each cluster, by the cluster's index.
+    private var newest: [Int: Mark] = [:]
+
+    struct Mark: Sendable {
+        fileprivate let sequence: SequenceNumber
+        fileprivate let journalOffset: Offset
+        fileprivate var isAcknowledged = false
+    }
+
+    /// A reader with the snapshots of these clusters may start at this offset.
+    typealias Coverage = (journalOffset: Offset, clusters: [ClusterID])
+
+    init(interval: UInt64) { self.interval = interval }
+
+    mutating func makeDueSnapshots(of partition: Int32, _ reader: JournalReader, isStopping: Bool)
+        -> [(index: Int, mark: Mark, record: NewRecord)]
+    {
+        guard let position = reader.positions[partition] else { return [] }
+        var snapshots: [(index: Int, mark: Mark, record: NewRecord)] = []
+        // With many clusters, there would otherwise be more snapshots than decisions.
+        let distanceMin = 4 * UInt64(reader.clusters.count { $0.partition == partition })
+        for index in reader.clusters.indices
+        where reader.clusters.span[index].partition == partition {
+            if let mark = newest[index] {
+                let recordsSince = position.value - min(position.value, mark.journalOffset.value)
+                let hasChanged = mark.sequence != reader.clusters.span[index].state.head.sequence
+                let distance = max(interval * (hasChanged ? 1 : 100), distanceMin)
+                if recordsSince < distance && !(isStopping && hasChanged) { continue }
+            }
+            let cluster = reader.clusters[index]
+            guard cluster.stopped == nil, cluster.headOffset != nil else { continue }
+            let snapshot = Snapshot(
+                journalOffset: position, headOffset: cluster.headOffset,
+                foldVersion: Projection.foldVersion, state: cluster.state)
+            guard let outgoing = snapshot.outgoing() else { continue }
+            let mark = Mark(sequence: cluster.state.head.sequence, journalOffset: position)
+            if newest[index] == nil { newest[index] = mark }
+            snapshots.append((index, mark, NewRecord(outgoing, partition)))
+        }
+        return snapshots
+    }
+
+    mutating func acknowledge(_ mark: Mark, of index: Int) {
+        newest[index] = mark
+        newest[index]?.isAcknowledged = true
+    }
+
+    mutating func noteFailure(of index: Int) {
+        if newest[index]?.isAcknowledged == false { newest[index] = nil }
+    }
+
+    /// Nil unless every cluster with a decision in the partition has a snapshot in the log.
+    func coverage(of partition: Int32, _ reader: JournalReader) -> Coverage? {
+        let indexes = reader.clusters.indices.filter {
+            reader.clusters.span[$0].partition == partition
+                && reader.clusters.span[$0].headOffset != nil
+        }
+        let marks = indexes.compactMap { newest[$0] }.filter(\.isAcknowledged)
+        guard marks.count == indexes.count, let offset = marks.map(\.journalOffset).min() else {
+            return nil
+        }
+        return (offset, indexes.map { reader.clusters.span[$0].state.id }.sorted())
+    }
+}
