@@ -4,6 +4,7 @@ import MusterLog
 import MusterModel
 import MusterRuntime
 import MusterSQLite
+import MusterTesting
 import MusterWire
 import Synchronization
 
@@ -12,41 +13,30 @@ import Synchronization
 final class LeadingNode: Executor {
     private let mayRemove = Latch()
     private let refuses: Bool
-    private let members = Mutex<[(name: String, role: MemberRole)]>([
-        ("n1", .voter), ("n2", .learner),
-    ])
+    private let group: Mutex<ScriptedGroup>
 
     /// - Parameter refuses: whether the server refuses every command.
-    init(refuses: Bool = false) { self.refuses = refuses }
+    init(refuses: Bool = false) {
+        self.refuses = refuses
+        // The reports name no stores.
+        let store = Identifier(high: 0, low: 0)
+        let leader = NodeIdentity(
+            node: NodeID(unchecked: "n1"), store: store, start: Incarnation(1))
+        var group = ScriptedGroup(voters: [leader], term: 7)
+        group.change(NodeID(unchecked: "n2"), .init(store: store, role: .learner, match: 0))
+        self.group = Mutex(group)
+    }
 
     /// Lets removals complete. Until then they stay in progress.
     func allowRemovals() { mayRemove.open() }
 
-    var names: [String] { members.withLock { $0.map(\.name) } }
+    var names: [String] { group.withLock { $0.members.keys.map(\.text) } }
 
     func observe() async throws(ExecutorProblem) -> NodeObservation {
-        let members = members.withLock { $0 }
-        let view = LeaderView(
-            confirmed: true, changePermitted: true, pending: false,
-            version: ConfigurationVersion(
-                term: Term(7), index: LogIndex(UInt64(10 - members.count))),
-            commit: LogIndex(12), firstIndex: nil,
-            members: members.map { name, role in
-                MemberView(
-                    member: Member(node: NodeID(unchecked: name), store: nil, role: role),
-                    match: LogIndex(12), contactAge: .zero)
-            })
-        let group = GroupID(unchecked: "g1")
-        return NodeObservation(
-            blank: false,
-            list: [
-                NodeGroup(group: group, capabilities: Capabilities(), applied: LogIndex(12))
-            ],
-            groups: [
-                GroupReport(
-                    group: group, state: .leader, term: Term(7), leader: NodeID(unchecked: "n1"),
-                    applied: LogIndex(12), view: view)
-            ])
+        let name = GroupID(unchecked: "g1")
+        let report = group.withLock { $0.report(as: name, namesStores: false, unreached: []) }
+        let entry = NodeGroup(group: name, capabilities: Capabilities(), applied: report.applied)
+        return NodeObservation(blank: false, list: [entry], groups: [report])
     }
 
     func carryOutHere(
@@ -57,7 +47,7 @@ final class LeadingNode: Executor {
         if refuses { return .over(.failed(.rejected, retryable: false, "not here")) }
         return .conditional { [self] in
             await mayRemove.wait()
-            members.withLock { members in members.removeAll { $0.name == work.command.node.text } }
+            group.withLock { $0.apply(work.command) }
             return .succeeded(detail: "")
         }
     }

@@ -3,8 +3,6 @@ import MusterState
 import MusterTesting
 
 extension CoreWalk {
-    static let ann = Principal(unchecked: "ann")
-
     /// Configures a policy with short times and announces all nodes: three healthy members and
     /// three blank nodes.
     mutating func begin() throws {
@@ -135,12 +133,7 @@ extension CoreWalk {
     private mutating func request(_ action: Request.Action) throws {
         requestCount += 1
         let overrides = Request.Override.allCases.filter { _ in random.happens(perMille: 200) }
-        try ask(
-            .request(
-                Request(
-                    id: RequestID(unchecked: "r\(requestCount)"), principal: Self.ann,
-                    reason: "walk", validFor: .seconds(60), onlyAt: nil, overrides: overrides,
-                    action: action)))
+        try ask(.request(.ofOperator("r\(requestCount)", action, overrides: overrides)))
     }
 
     // MARK: Nodes and groups
@@ -162,40 +155,38 @@ extension CoreWalk {
         nodes[index].isUp = false
     }
 
-    private func isUp(_ member: Member) -> Bool {
+    private func isUp(_ node: NodeID, in group: ScriptedGroup) -> Bool {
         nodes.contains {
-            $0.isUp && $0.identity.node == member.node && $0.identity.store == member.store
+            $0.isUp && $0.identity.node == node && $0.identity.store == group.members[node]?.store
         }
     }
 
-    private func decides(_ group: WalkGroup) -> Bool {
-        let voters = group.members.filter { $0.role == .voter }
-        return voters.filter { isUp($0) }.count * 2 > voters.count
+    private func hasMajority(_ group: ScriptedGroup) -> Bool {
+        group.hasMajority { isUp($0, in: group) }
     }
 
     private mutating func elect(_ index: Int) {
-        let able = groups[index].members.filter { $0.role == .voter && isUp($0) }
-        guard decides(groups[index]), let winner = able.randomElement(using: &random) else {
-            return
-        }
-        groups[index].term += 1
-        groups[index].leader = winner.node
+        let group = groups[index].raft
+        let able = group.voters.filter { isUp($0, in: group) }
+        guard hasMajority(group), let winner = able.randomElement(using: &random) else { return }
+        groups[index].raft.lead(winner)
     }
 
     /// An operator removes a member with the engine's own tool.
     private mutating func changeByHand(_ index: Int) {
-        guard random.happens(perMille: 200), groups[index].members.count > 2,
-            decides(groups[index]), let last = groups[index].members.last,
-            last.node != groups[index].leader
+        let group = groups[index].raft
+        guard random.happens(perMille: 200), group.members.count > 2, hasMajority(group),
+            let last = group.members.keys.last, last != group.leader
         else { return }
-        groups[index].members.removeLast()
-        groups[index].version += 1
+        groups[index].raft.change(last, nil)
     }
 
     private mutating func delete(_ index: Int) throws {
         guard groups.count > 1 else { return }
         let gone = groups.remove(at: index)
-        guard let observer = nodes.first(where: { $0.identity.node == gone.leader }) else { return }
+        guard let observer = nodes.first(where: { $0.identity.node == gone.raft.leader }) else {
+            return
+        }
         try tell(.groupDeleted(observer.identity, group: gone.id))
     }
 
@@ -212,29 +203,14 @@ extension CoreWalk {
     }
 
     private mutating func look(_ index: Int) throws {
-        groups[index].commit += random.next() % 50
-        let group = groups[index]
-        guard let leader = nodes.first(where: { $0.identity.node == group.leader }), leader.isUp,
-            group.members.contains(where: { $0.node == group.leader && isUp($0) })
-        else {
-            elect(index)
-            return
+        groups[index].raft.commit += random.next() % 50
+        let group = groups[index].raft
+        guard let leader = nodes.first(where: { $0.identity.node == group.leader }),
+            isUp(group.leader, in: group)
+        else { return elect(index) }
+        let entry = group.report(as: groups[index].id, isConfirmed: hasMajority(group)) { node, _ in
+            isUp(node, in: group) ? (group.commit, .zero) : (1, .seconds(600))
         }
-        let quorum = decides(group)
-        let views = group.members.map { member in
-            let isReached = isUp(member)
-            return MemberView(
-                member: member, match: LogIndex(isReached ? group.commit : 1),
-                contactAge: isReached ? .zero : .seconds(600))
-        }
-        let view = LeaderView(
-            confirmed: quorum, changePermitted: quorum, pending: false,
-            version: ConfigurationVersion(term: Term(1), index: LogIndex(group.version)),
-            commit: LogIndex(group.commit), firstIndex: nil,
-            members: views.sorted { $0.member.node < $1.member.node })
-        let entry = GroupReport(
-            group: group.id, state: .leader, term: Term(group.term), leader: group.leader,
-            applied: LogIndex(group.commit), view: view)
         let report = GroupsReport(observer: leader.identity, groups: [entry])
         evidence.hear(report, heard(), lease: .seconds(10))
         try tell(.groupObserved(report))
@@ -265,7 +241,7 @@ extension CoreWalk {
                 return try tell(.commandFailed(report, failure))
             }
             if case .syncGroup = entry.command.action, let group = entry.command.group {
-                let index = groups.first { $0.id == group }?.commit ?? 0
+                let index = groups.first { $0.id == group }?.raft.commit ?? 0
                 try tell(
                     .synced(entry.command.executor, group: group, index: LogIndex(index)))
             }
@@ -284,35 +260,17 @@ extension CoreWalk {
             nodes[node].isBlank = true
         }
         guard let require = command.require else { return true }
-        guard let index = groups.firstIndex(where: { $0.id == command.group }),
-            groups[index].leader == require.leader, Term(groups[index].term) == require.term,
-            LogIndex(groups[index].version) == require.version.index, decides(groups[index])
+        guard let index = groups.firstIndex(where: { $0.id == command.group }) else { return false }
+        var group = groups[index].raft
+        guard group.leader == require.leader, Term(group.term) == require.term,
+            group.version.index == require.version.index, hasMajority(group)
         else { return false }
-        let before = groups[index]
-        change(index, command)
-        if decides(groups[index]) { return true }
-        groups[index] = before
-        return false
-    }
-
-    private mutating func change(_ index: Int, _ command: Command) {
-        let place = groups[index].index(of: command.node)
-        switch command.action {
-        case .addMember(let role):
-            if place != nil { return }
-            groups[index].members.append(
-                Member(node: command.node, store: command.store, role: role.member))
-        case .promoteMember: if let place { groups[index].members[place].role = .voter }
-        case .demoteMember: if let place { groups[index].members[place].role = .learner }
-        case .removeMember:
-            guard let place, groups[index].members[place].store == command.store else { return }
-            groups[index].members.remove(at: place)
-        case .transferLeadership(let next):
-            groups[index].term += 1
-            groups[index].leader = next
-            return
-        default: return
-        }
-        groups[index].version += 1
+        let seat = group.members[command.node]
+        if case .addMember = command.action, seat != nil { return true }
+        if case .removeMember = command.action, seat?.store != command.store { return true }
+        group.apply(command)
+        guard hasMajority(group) else { return false }
+        groups[index].raft = group
+        return true
     }
 }

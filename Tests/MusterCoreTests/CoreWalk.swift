@@ -7,7 +7,7 @@ import MusterWire
 /// The core of one cluster with simulated nodes and groups. A seed determines everything that
 /// happens.
 ///
-/// The walk contains a minimal manager, which decides and folds, and a small model of Raft groups.
+/// The walk contains a minimal manager, which decides and folds, and two `ScriptedGroup`s.
 /// Commands are carried out late, partly, more than once or never. The invariants of the state are
 /// checked after each decision.
 struct CoreWalk {
@@ -80,18 +80,14 @@ struct CoreWalk {
     }
 
     private mutating func decide(_ input: Input, _ cause: Decision.Cause) throws -> Bool {
-        let (events, part) = state.answer(to: input, evidence: evidence, at: now)
-        if events.isEmpty { return false }
-        if events != state.decide(input, evidence: part ?? Evidence(), at: now) {
+        guard let decision = state.decision(about: input, cause, evidence: evidence, at: now) else {
+            return false
+        }
+        let events = decision.events
+        if !state.reproduces(decision, about: input) {
             throw violation("the recorded evidence leads to other events")
         }
         decisionCount += 1
-        let origin = input.origin(of: events, in: state)
-        let decision = Decision(
-            at: now, cause: cause, considered: [], evidence: part, principal: origin.principal,
-            correlation: origin.correlation,
-            manager: ManagerIdentity(id: Identifier(high: 0, low: 0), version: "t"),
-            events: events)
         try check(decision)
         lastEvents = lastEvents.suffix(5) + events
         for event in events {
@@ -177,25 +173,18 @@ struct WalkNode {
     }
 }
 
-/// A Raft group as its leader knows it.
+/// A Raft group with the capabilities of its engine.
 struct WalkGroup {
     let id: GroupID
     var capabilities: Capabilities
-    var term: UInt64 = 1
-    var version: UInt64 = 1
-    var commit: UInt64 = 100
-    var leader: NodeID
-    var members: [Member]
-    var isDeleted = false
+    var raft: ScriptedGroup
 
     init(number: Int, voters: [NodeIdentity]) {
         id = GroupID(unchecked: "g\(number)")
         capabilities = Capabilities(
             startsAfterAdd: number == 2, seed: number == 1 ? .external : .raft,
             demote: number == 1 || number == 2)
-        leader = voters[number - 1].node
-        members = voters.map { Member(node: $0.node, store: $0.store, role: .voter) }
+        raft = ScriptedGroup(voters: voters)
+        raft.leader = voters[number - 1].node
     }
-
-    func index(of node: NodeID) -> Int? { members.firstIndex { $0.node == node } }
 }

@@ -51,18 +51,7 @@ import Testing
         try await world.begin(0)
         try world.tell(0, [.assigned([0, 1])])
         world.say(0, .request(Self.request))
-        for node in fleet.names {
-            let up = NodeUp(
-                identity: fleet.identity(node), boot: Identifier(high: 2, low: 2), role: .voter,
-                blank: false, engine: nil, address: "", zone: "", groupsVersion: 1,
-                groups: [
-                    NodeGroup(
-                        group: GroupID(unchecked: "g1"), capabilities: Capabilities(),
-                        applied: nil)
-                ])
-            world.say(0, .fact(.nodeUp(up)))
-        }
-        world.say(0, .fact(.groupObserved(fleet.report())))
+        for content in fleet.announcements { world.say(0, content) }
         try world.rest(0)
         // The first silence ends before the removal is due, the second 400 ms after the removal.
         let silent = [400..<1300, 1800..<3500]
@@ -70,15 +59,7 @@ import Testing
             fleet.silent = silent.contains { $0.contains(moment) } ? [fleet.names[2]] : []
             fleet.areReached = isReached && moment < 1300
             if blind, (2000..<2300).contains(moment) { fleet.silent.insert(fleet.names[1]) }
-            for node in fleet.names where !fleet.silent.contains(node) {
-                world.say(
-                    0,
-                    .heartbeat(
-                        Heartbeat(
-                            identity: fleet.identity(node), boot: Identifier(high: 2, low: 2),
-                            copies: [])))
-            }
-            world.say(0, .report(fleet.report()))
+            for content in fleet.evidence { world.say(0, content) }
             try world.rest(0)
             world.now = world.now + .milliseconds(40)
             try world.tell(0, [])
@@ -232,8 +213,8 @@ import Testing
         }
     }
 
-    /// A learner joins after ten seconds, has caught up after 20, joins again after 50, and has caught
-    /// up again after 70. It must stay caught up for ten seconds before each decision.
+    /// A learner joins after ten seconds, has caught up after 20, joins again after 50, and has
+    /// caught up again after 70. It must stay caught up for ten seconds before each decision.
     private func recording(of node: NodeID, in group: GroupID) async throws -> Backtest.Recording {
         let story = try await story()
         let start = story.end

@@ -46,14 +46,7 @@ extension JournalWorld {
     /// Announces the start of a node with the given number.
     mutating func start(_ fleet: Int, _ start: Int, node: Int = 0) {
         let identity = WorldFleet.identity(node, UInt64(start))
-        say(
-            fleet,
-            .fact(
-                .nodeUp(
-                    NodeUp(
-                        identity: identity, boot: WorldFleet.boot(identity), role: .voter,
-                        blank: false, engine: nil, address: "", zone: "", groupsVersion: 1,
-                        groups: []))))
+        say(fleet, .fact(.nodeUp(.voter(identity, boot: WorldFleet.boot(identity), groups: []))))
     }
 
     /// The newest checkpoint of a partition.

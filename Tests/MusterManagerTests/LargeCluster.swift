@@ -2,6 +2,7 @@ import MusterCore
 import MusterLog
 import MusterModel
 import MusterState
+import MusterTesting
 import MusterVerdicts
 import MusterWire
 
@@ -20,7 +21,7 @@ struct LargeCluster {
     private(set) var groupsReadMost = 0
     private(set) var nodes: [NodeID] = []
     var silent: [NodeID] = []
-    private var groups = SortedMap<GroupID, Group>()
+    private var groups = SortedMap<GroupID, ScriptedGroup>()
     private var evidence = Evidence()
     private var now = Timestamp(milliseconds: 1_000_000)
     private var offset: UInt64 = 0
@@ -28,24 +29,12 @@ struct LargeCluster {
     private let records = JournalRecordReader()
     private static let boot = Identifier(high: 2, low: 2)
 
-    private struct Group {
-        var members: [Member]
-        var leader: NodeID
-        var term: UInt64 = 1
-        var version: UInt64 = 1
-        /// Whether the group has changed since its last report.
-        var isNews = true
-    }
-
     /// - Parameter voters: the number of voters in each group. The nodes lead equally many groups.
     init(nodes count: Int, groups groupCount: Int, voters: Int, isPlaced: Bool = false) throws {
         nodes = (0..<count).map { NodeID(unchecked: "n\(1000 + $0)") }
         for index in 0..<groupCount {
-            let members = (0..<voters).map { nodes[(index + $0) % count] }.sorted().map {
-                Member(node: $0, store: identity($0).store, role: .voter)
-            }
-            groups[GroupID(unchecked: "g\(10_000 + index)")] = Group(
-                members: members, leader: nodes[index % count])
+            let members = (0..<voters).map { identity(nodes[(index + $0) % count]) }
+            groups[GroupID(unchecked: "g\(10_000 + index)")] = ScriptedGroup(voters: members)
         }
         var patch = PolicyPatch()
         patch.joinPolicy = .open
@@ -70,12 +59,10 @@ struct LargeCluster {
     }
 
     private func up(_ node: NodeID) -> NodeUp {
-        let own = groups.filter { $0.value.members.contains { $0.node == node } }.map {
+        let own = groups.filter { $0.value.members[node] != nil }.map {
             NodeGroup(group: $0.key, capabilities: Capabilities(), applied: LogIndex(100))
         }
-        return NodeUp(
-            identity: identity(node), boot: Self.boot, role: .voter, blank: own.isEmpty,
-            engine: nil, address: "", zone: "", groupsVersion: 1, groups: own)
+        return NodeUp.voter(identity(node), boot: Self.boot, isBlank: own.isEmpty, groups: own)
     }
 
     // MARK: Events
@@ -94,12 +81,7 @@ struct LargeCluster {
     }
 
     mutating func ask(_ action: Request.Action) throws {
-        try say(
-            .request(
-                Request(
-                    id: RequestID(unchecked: "r\(offset)"), principal: Principal(unchecked: "ann"),
-                    reason: "test", validFor: .seconds(60), onlyAt: nil, overrides: [],
-                    action: action)))
+        try say(.request(.ofOperator("r\(offset)", action)))
     }
 
     /// Lets time pass until the condition holds, for at most three minutes.
@@ -110,23 +92,10 @@ struct LargeCluster {
 
     private mutating func step() throws {
         now = now + .seconds(1)
-        for (name, group) in groups { groups[name] = elected(group) }
+        groups.updateAll { [silent] group in group.electIfLeaderIsDown { !silent.contains($0) } }
         try obey()
         try report()
         try wake()
-    }
-
-    /// The group with a living leader, if it has a living voter.
-    private func elected(_ group: Group) -> Group {
-        func isAble(_ node: NodeID) -> Bool {
-            !silent.contains(node) && group.members.contains { $0.node == node }
-        }
-        if isAble(group.leader) { return group }
-        guard let next = group.members.first(where: { $0.role == .voter && isAble($0.node) })
-        else { return group }
-        var new = group
-        (new.leader, new.term, new.isNews) = (next.node, group.term + 1, true)
-        return new
     }
 
     // MARK: Evidence
@@ -149,22 +118,9 @@ struct LargeCluster {
     }
 
     private func report(
-        _ leader: NodeID, _ led: [(key: GroupID, value: Group)]
+        _ leader: NodeID, _ led: [(key: GroupID, value: ScriptedGroup)]
     ) -> GroupsReport {
-        let entries = led.map { name, group in
-            let members = group.members.map {
-                let isThere = !silent.contains($0.node)
-                return MemberView(
-                    member: $0, match: LogIndex(100), contactAge: isThere ? .zero : nil)
-            }
-            let term = Term(group.term)
-            return GroupReport(
-                group: name, state: .leader, term: term, leader: leader, applied: LogIndex(100),
-                view: LeaderView(
-                    confirmed: true, changePermitted: true, pending: false,
-                    version: ConfigurationVersion(term: term, index: LogIndex(group.version)),
-                    commit: LogIndex(100), firstIndex: nil, members: members))
-        }
+        let entries = led.map { name, group in group.report(as: name, unreached: silent) }
         return GroupsReport(observer: identity(leader), groups: entries)
     }
 
@@ -174,30 +130,11 @@ struct LargeCluster {
         let given = commands
         commands = []
         for (id, command) in given where !silent.contains(command.executor.node) {
-            if let group = command.group { groups.update(group) { Self.change(&$0, command) } }
             if case .observeGroup = command.action { continue }
+            if let group = command.group { groups.update(group) { $0.apply(command) } }
             let report = CommandReport(command: id, executor: command.executor, detail: "")
             try say(.fact(.commandSucceeded(report)))
         }
-    }
-
-    private static func change(_ group: inout Group, _ command: Command) {
-        switch command.action {
-        case .addMember(let role):
-            let new = Member(node: command.node, store: command.store, role: role.member)
-            group.members = (group.members + [new]).sorted { $0.node < $1.node }
-        case .promoteMember:
-            for place in group.members.indices where group.members[place].node == command.node {
-                group.members[place].role = .voter
-            }
-        case .removeMember: group.members.removeAll { $0.node == command.node }
-        case .transferLeadership(let target):
-            group.leader = target
-            group.term += 1
-        default: return
-        }
-        group.version += 1
-        group.isNews = true
     }
 
     // MARK: Decisions
@@ -224,20 +161,16 @@ struct LargeCluster {
     }
 
     private mutating func decide(_ input: Input, _ cause: Decision.Cause) throws -> Bool {
-        let answer = state.answer(to: input, evidence: evidence, at: now)
-        if answer.events.isEmpty { return false }
-        let decision = Decision(
-            at: now, cause: cause, considered: [], evidence: answer.read, principal: nil,
-            correlation: "",
-            manager: ManagerIdentity(id: Identifier(high: 0, low: 0), version: "test"),
-            events: answer.events)
+        guard let decision = state.decision(about: input, cause, evidence: evidence, at: now) else {
+            return false
+        }
         let envelope = JournalEnvelope(extending: state.head, of: state.id)
         let bytes = JournalRecord(envelope, decision).bytes
         recordBytes = max(recordBytes, bytes.count)
-        groupsReadMost = max(groupsReadMost, answer.read?.groups.count ?? 0)
+        groupsReadMost = max(groupsReadMost, decision.evidence?.groups.count ?? 0)
         let read = try records.decision(of: bytes)
         let again = state.decide(input, evidence: read.evidence ?? Evidence(), at: now)
-        if again != answer.events {
+        if again != decision.events {
             throw Violation(description: "the stored evidence leads to other events: \(cause)")
         }
         let hash = SHA256.hash(of: bytes)

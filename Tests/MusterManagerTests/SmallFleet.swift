@@ -1,5 +1,6 @@
 import MusterLog
 import MusterModel
+import MusterTesting
 import MusterWire
 
 /// Three nodes with one group. They publish messages only on request and have no clock.
@@ -14,6 +15,8 @@ struct SmallFleet {
     /// Whether the leader names the stores of the members.
     private let hasStores: Bool
     private var count = 0
+    private static let group = GroupID(unchecked: "g1")
+    private static let boot = Identifier(high: 2, low: 2)
 
     init(log: any EventLog, cluster: String, partitions: UInt32, hasStores: Bool = true) {
         self.log = log
@@ -37,50 +40,33 @@ struct SmallFleet {
                 headers: record.headers, value: record.value))
     }
 
-    mutating func up() async throws {
-        for node in names {
-            let group = NodeGroup(
-                group: GroupID(unchecked: "g1"), capabilities: Capabilities(), applied: nil)
-            let up = NodeUp(
-                identity: identity(node), boot: Identifier(high: 2, low: 2), role: .voter,
-                blank: false, engine: nil, address: "", zone: "", groupsVersion: 1,
-                groups: [group])
-            try await publish(.fact(.nodeUp(up)))
+    var announcements: [InputMessage.Content] {
+        let group = NodeGroup(group: Self.group, capabilities: Capabilities(), applied: nil)
+        let nodes = names.map { NodeUp.voter(identity($0), boot: Self.boot, groups: [group]) }
+        return nodes.map { .fact(.nodeUp($0)) } + [.fact(.groupObserved(report()))]
+    }
+
+    /// The heartbeats of the nodes that are not silent, and the report of the leader.
+    var evidence: [InputMessage.Content] {
+        let heartbeats = names.filter { !silent.contains($0) }.map {
+            Heartbeat(identity: identity($0), boot: Self.boot, copies: [])
         }
-        try await publish(.fact(.groupObserved(report())))
+        return heartbeats.map { .heartbeat($0) } + [.report(report())]
+    }
+
+    mutating func up() async throws {
+        for content in announcements { try await publish(content) }
     }
 
     mutating func beat() async throws {
-        for node in names where !silent.contains(node) {
-            try await publish(
-                .heartbeat(
-                    Heartbeat(
-                        identity: identity(node), boot: Identifier(high: 2, low: 2), copies: []))
-            )
-        }
-        try await publish(.report(report()))
+        for content in evidence { try await publish(content) }
     }
 
     /// The report of the leader n1.
-    func report() -> GroupsReport {
-        let term = Term(3)
-        let members = names.map { node in
-            MemberView(
-                member: Member(
-                    node: node, store: hasStores ? identity(node).store : nil, role: .voter),
-                match: LogIndex(100), contactAge: silent.contains(node) && !areReached ? nil : .zero
-            )
-        }
-        let view = LeaderView(
-            confirmed: true, changePermitted: true, pending: false,
-            version: ConfigurationVersion(term: term, index: LogIndex(7)), commit: LogIndex(100),
-            firstIndex: nil, members: members)
-        return GroupsReport(
-            observer: identity(names[0]),
-            groups: [
-                GroupReport(
-                    group: GroupID(unchecked: "g1"), state: .leader, term: term, leader: names[0],
-                    applied: LogIndex(100), view: view)
-            ])
+    private func report() -> GroupsReport {
+        let group = ScriptedGroup(voters: names.map(identity), term: 3, version: 7)
+        let report = group.report(
+            as: Self.group, namesStores: hasStores, unreached: areReached ? [] : Array(silent))
+        return GroupsReport(observer: identity(names[0]), groups: [report])
     }
 }

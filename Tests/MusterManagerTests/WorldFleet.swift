@@ -47,9 +47,7 @@ struct WorldFleet {
     }
 
     static func request(_ id: String, _ action: Request.Action) -> Request {
-        Request(
-            id: RequestID(unchecked: id), principal: Principal(unchecked: "ann"), reason: "test",
-            validFor: .seconds(60), onlyAt: nil, overrides: [], action: action)
+        Request.ofOperator(id, action)
     }
 
     private func identity(_ node: Int) -> NodeIdentity { Self.identity(node, starts[node]) }
@@ -139,22 +137,11 @@ struct WorldFleet {
     static func report(
         _ voters: [NodeIdentity], term: UInt64 = 1, version: UInt64 = 1, silent: Int? = nil
     ) -> GroupsReport {
-        let views = voters.enumerated().map { place, voter in
-            MemberView(
-                member: Member(node: voter.node, store: voter.store, role: .voter),
-                match: LogIndex(100), contactAge: place == silent ? nil : .zero)
-        }
-        let view = LeaderView(
-            confirmed: true, changePermitted: true, pending: false,
-            version: ConfigurationVersion(term: Term(term), index: LogIndex(version)),
-            commit: LogIndex(100), firstIndex: nil, members: views)
-        return GroupsReport(
-            observer: voters[0],
-            groups: [
-                GroupReport(
-                    group: group, state: .leader, term: Term(term), leader: voters[0].node,
-                    applied: LogIndex(100), view: view)
-            ])
+        let report = ScriptedGroup(voters: voters, term: term, version: version)
+            .report(
+                as: group, unreached: voters.indices.filter { $0 == silent }.map { voters[$0].node }
+            )
+        return GroupsReport(observer: voters[0], groups: [report])
     }
 
     private func request(_ node: Int, _ random: inout SeededGenerator) -> Request {

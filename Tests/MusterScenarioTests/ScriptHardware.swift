@@ -1,4 +1,5 @@
 import MusterModel
+import MusterTesting
 
 /// The half-broken nodes of a script's world, its disks and the sizes of its groups.
 struct ScriptHardware {
@@ -19,8 +20,8 @@ struct ScriptHardware {
     /// The size of each disk, and what others use of it.
     var disks: [NodeID: (total: UInt64, others: UInt64)] = [:]
     var sizes: [GroupID: UInt64] = [:]
-    /// How long the snapshot of a group takes. Meanwhile a learner has no entries. It reports bytes, except
-    /// while it installs the snapshot in the last ten seconds.
+    /// How long the snapshot of a group takes. Meanwhile a learner has no entries. It reports
+    /// bytes, except while it installs the snapshot in the last ten seconds.
     var snapshots: [GroupID: Duration] = [:]
     /// The largest part of each disk that was used after a replica had arrived, in percent.
     var fullest: [NodeID: UInt64] = [:]

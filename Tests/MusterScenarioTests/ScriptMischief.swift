@@ -1,4 +1,5 @@
 import MusterModel
+import MusterTesting
 
 /// Faults in a script's world other than silence: a second process of a node, delayed executors,
 /// unknown outcomes, and a journal that lost its end.
@@ -31,7 +32,7 @@ struct ScriptMischief {
     /// The engine cluster whose data the nodes hold, except blank nodes.
     var engine: EngineIdentity?
     /// The groups of nodes that run as clusters of their own.
-    var apart = SortedMap<NodeID, SortedMap<GroupID, ScriptGroup>>()
+    var apart = SortedMap<NodeID, SortedMap<GroupID, ScriptedGroup>>()
     /// The zones that nodes announce.
     var zones: [NodeID: String] = [:]
 }
@@ -55,7 +56,7 @@ extension ScriptWorld {
     }
 
     /// The number of voters in contact with the leader after the change.
-    private func activeAfter(_ command: Command, _ group: ScriptGroup) -> Int {
+    private func activeAfter(_ command: Command, _ group: ScriptedGroup) -> Int {
         var voters = group.members.filter { $0.value.role == .voter }.map(\.key)
         switch command.action {
         case .removeMember, .demoteMember: voters.removeAll { $0 == command.node }

@@ -1,4 +1,5 @@
 import MusterModel
+import MusterTesting
 import MusterViews
 
 // Groups that share a name: one after the other, or at the same time.
@@ -38,11 +39,11 @@ extension ScriptRunner {
         world.groups.update(group) { $0.incarnation = GroupIncarnation(unchecked: incarnation) }
     }
 
-    private func young(_ voters: [NodeID]) -> ScriptGroup {
-        var group = ScriptGroup(members: SortedMap(), leader: voters[0])
+    private func young(_ voters: [NodeID]) -> ScriptedGroup {
+        var group = ScriptedGroup(members: SortedMap(), leader: voters[0])
         for name in voters {
             guard let store = world.nodes[name]?.identity.store else { continue }
-            group.members[name] = ScriptGroup.Seat(store: store, role: .voter, match: 5)
+            group.members[name] = ScriptedGroup.Seat(store: store, role: .voter, match: 5)
         }
         (group.term, group.versionIndex, group.commit) = (1, 2, 5)
         return group
@@ -58,13 +59,13 @@ extension ScriptRunner {
         world.take(.fact(.groupObserved(GroupsReport(observer: identity, groups: [entry]))))
     }
 
-    /// `apart n3 9`: the servers of the node are groups of one in that term, with the id of the cluster.
-    /// With `long`, their logs are longer than those of the real groups.
+    /// `apart n3 9`: the servers of the node are groups of one in that term, with the id of the
+    /// cluster. With `long`, their logs are longer than those of the real groups.
     private mutating func leadApart(_ name: NodeID, term: UInt64, isLong: Bool) {
         var alone = young([name])
         alone.term = term
         if isLong { (alone.versionIndex, alone.commit) = (90_000, 90_000) }
-        var own = SortedMap<GroupID, ScriptGroup>()
+        var own = SortedMap<GroupID, ScriptedGroup>()
         for group in world.groups.keys { own[group] = alone }
         world.mischief.apart[name] = own
         world.running[name] = []

@@ -1,6 +1,7 @@
 import MusterCore
 import MusterModel
 import MusterState
+import MusterTesting
 
 // Changes of disks, processes and configurations without the manager.
 
@@ -116,9 +117,9 @@ extension ScriptRunner {
         return true
     }
 
-    /// `deny n3 g1`: the agent says that the group was deleted; `deny n3 g1 A`: that
-    /// incarnation. `trouble n3`: it says that its server does not run; `trouble n3 CODE [g1]`: it has
-    /// that problem; `trouble n3 over`: it has none.
+    /// `deny n3 g1`: the agent says that the group was deleted; `deny n3 g1 A`: that incarnation.
+    /// `trouble n3`: it says that its server does not run; `trouble n3 CODE [g1]`: it has that
+    /// problem; `trouble n3 over`: it has none.
     private mutating func complain(_ words: [String], isOfGroup: Bool) {
         guard let own = world.nodes[NodeID(unchecked: words[0])]?.identity else { return }
         let third = words.dropFirst(2).first
@@ -149,7 +150,7 @@ extension ScriptRunner {
 
     /// An operator adds a member and never starts it.
     private mutating func addGhost(_ name: NodeID) {
-        let seat = ScriptGroup.Seat(store: Identifier(high: 8, low: 8), role: .learner, match: 0)
+        let seat = ScriptedGroup.Seat(store: Identifier(high: 8, low: 8), role: .learner, match: 0)
         for group in world.groups.keys { world.groups.update(group) { $0.change(name, seat) } }
     }
 
@@ -308,8 +309,8 @@ extension ScriptRunner {
             }
             guard let store = world.nodes[name]?.identity.store else { continue }
             let match = world.groups[group]?.members[name]?.match ?? 0
-            let learner = ScriptGroup.Seat(store: store, role: .learner, match: match)
-            let voter = ScriptGroup.Seat(store: store, role: .voter, match: match)
+            let learner = ScriptedGroup.Seat(store: store, role: .learner, match: match)
+            let voter = ScriptedGroup.Seat(store: store, role: .voter, match: match)
             switch words[0] {
             case "demote": world.groups.update(group) { $0.change(name, learner) }
             case "promote": world.groups.update(group) { $0.change(name, voter) }
@@ -331,13 +332,13 @@ extension ScriptRunner {
 
     /// Creates a group of these voters. All agents list it.
     private mutating func found(_ group: GroupID, _ voters: [NodeID]) {
-        var seats = SortedMap<NodeID, ScriptGroup.Seat>()
+        var seats = SortedMap<NodeID, ScriptedGroup.Seat>()
         for name in voters {
             guard let store = world.nodes[name]?.identity.store else { continue }
-            seats[name] = ScriptGroup.Seat(store: store, role: .voter, match: 1000)
+            seats[name] = ScriptedGroup.Seat(store: store, role: .voter, match: 1000)
             world.running.update(name, default: []) { $0.append(group) }
         }
-        world.groups[group] = ScriptGroup(members: seats, leader: voters[0])
+        world.groups[group] = ScriptedGroup(members: seats, leader: voters[0])
         for name in world.nodes.keys { list(name) { if !$0.contains(group) { $0.append(group) } } }
     }
 
@@ -373,14 +374,14 @@ extension ScriptRunner {
         }
     }
 
-    /// `anew n3 CLUSTER`: somebody empties the data of the node's servers and starts each of them as a
-    /// new cluster with one member. The node keeps its store.
+    /// `anew n3 CLUSTER`: somebody empties the data of the node's servers and starts each of them
+    /// as a new cluster with one member. The node keeps its store.
     private mutating func beginAnew(_ name: NodeID, _ cluster: String) {
         guard let store = world.nodes[name]?.identity.store else { return }
-        let seat = ScriptGroup.Seat(store: store, role: .voter, match: 5)
-        var own = SortedMap<GroupID, ScriptGroup>()
+        let seat = ScriptedGroup.Seat(store: store, role: .voter, match: 5)
+        var own = SortedMap<GroupID, ScriptedGroup>()
         for group in world.groups.keys {
-            var alone = ScriptGroup(members: SortedMap(), leader: name)
+            var alone = ScriptedGroup(members: SortedMap(), leader: name)
             alone.members[name] = seat
             (alone.term, alone.versionIndex, alone.commit) = (1, 2, 5)
             own[group] = alone

@@ -1,6 +1,7 @@
 import MusterCore
 import MusterModel
 import MusterState
+import MusterTesting
 
 /// Runs a script.
 ///
@@ -161,15 +162,15 @@ struct ScriptRunner {
         let parts = words.split(separator: "groups")
         let names = nodes(Array(parts[0]))
         let groups = parts.count > 1 ? parts[1].map(GroupID.init(unchecked:)) : []
-        var seats = SortedMap<NodeID, ScriptGroup.Seat>()
+        var seats = SortedMap<NodeID, ScriptedGroup.Seat>()
         for name in names {
             add(name, groups: groups, applied: LogIndex(1000), blank: false, role: .voter)
             guard let store = world.nodes[name]?.identity.store else { continue }
-            seats[name] = ScriptGroup.Seat(store: store, role: .voter, match: 1000)
+            seats[name] = ScriptedGroup.Seat(store: store, role: .voter, match: 1000)
             world.running[name] = groups
         }
         for group in groups {
-            world.groups[group] = ScriptGroup(members: seats, leader: names[0])
+            world.groups[group] = ScriptedGroup(members: seats, leader: names[0])
         }
         for name in names { announce(name) }
     }
@@ -221,8 +222,8 @@ struct ScriptRunner {
             })
     }
 
-    /// `up n4 [applied=NNN] [in=g1] [role=readonly] [data=CLUSTER] [obstacle=CODE] [address=A]`: a new
-    /// node.
+    /// `up n4 [applied=NNN] [in=g1] [role=readonly] [data=CLUSTER] [obstacle=CODE] [address=A]`: a
+    /// new node.
     private mutating func up(_ words: [String]) {
         let name = NodeID(unchecked: words[0])
         var (applied, role): (LogIndex?, Role) = (nil, .voter)
@@ -256,8 +257,8 @@ struct ScriptRunner {
         announce(name)
     }
 
-    /// `obstacle n4 [CODE]`: the agent reports what prevents the start of its server, or that nothing
-    /// does.
+    /// `obstacle n4 [CODE]`: the agent reports what prevents the start of its server, or that
+    /// nothing does.
     private mutating func obstacle(_ words: [String]) {
         guard let identity = world.nodes[NodeID(unchecked: words[0])]?.identity else { return }
         let problems = Self.obstacles(Array(words.dropFirst()))

@@ -1,4 +1,5 @@
 import MusterModel
+import MusterTesting
 
 // The execution of commands by their agents.
 
@@ -69,23 +70,12 @@ extension ScriptWorld {
         case .syncGroup(let source, _): copy(command, name, source)
         case .startMember: running.update(node, default: []) { $0.append(name) }
         case .stopMember: running.update(node) { $0.removeAll { $0 == name } }
-        case .addMember(let role):
-            var seat = ScriptGroup.Seat(store: command.store, role: role.member, match: 0)
-            seat.promotesItself = capabilities.selfPromotes && role == .learner
-            groups.update(name) { $0.change(node, seat) }
+        case .addMember:
+            let selfPromotes = capabilities.selfPromotes
+            groups.update(name) { $0.apply(command, learnersPromoteThemselves: selfPromotes) }
             noteLearner(on: node)
             if capabilities.sharesServer { serve(name, on: node) }
-        case .promoteMember, .demoteMember:
-            let role: MemberRole = command.action == .promoteMember ? .voter : .learner
-            groups.update(name) { group in
-                guard var seat = group.members[node] else { return }
-                seat.role = role
-                group.change(node, seat)
-            }
-        case .removeMember: groups.update(name) { $0.change(node, nil) }
-        case .transferLeadership(let target): groups.update(name) { $0.lead(target) }
-        case .observeGroup: groups.update(name) { $0.isNews = true }
-        default: break
+        default: groups.update(name) { $0.apply(command) }
         }
     }
 

@@ -1,5 +1,6 @@
 import MusterModel
 import MusterState
+import MusterTesting
 
 extension ScriptWorld {
     /// Creates a possible world of a cluster after its newest decision. A new manager has just read
@@ -48,17 +49,17 @@ extension ScriptWorld {
         _ name: GroupID, _ known: GroupState, _ configuration: GroupState.Configuration,
         commit: UInt64
     ) {
-        var seats = SortedMap<NodeID, ScriptGroup.Seat>()
+        var seats = SortedMap<NodeID, ScriptedGroup.Seat>()
         for member in configuration.members {
             guard let store = member.store ?? nodes[member.node]?.identity.store else { continue }
-            seats[member.node] = ScriptGroup.Seat(
+            seats[member.node] = ScriptedGroup.Seat(
                 store: store, role: member.role, match: commit, contact: now)
         }
         let voters = seats.filter { $0.value.role == .voter }.map(\.key)
         let living = voters.first { !silent.contains($0) }
         let leader = known.leader.flatMap { voters.contains($0) ? $0 : nil }
         guard let first = leader ?? living ?? voters.first else { return }
-        var group = ScriptGroup(members: seats, leader: first)
+        var group = ScriptedGroup(members: seats, leader: first)
         group.term = max(known.term.value, configuration.version.term.value)
         group.versionIndex = configuration.version.index.value
         group.commit = max(commit, group.versionIndex, group.commit)

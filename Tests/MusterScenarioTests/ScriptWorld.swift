@@ -2,6 +2,7 @@ import MusterCore
 import MusterModel
 import MusterSimulation
 import MusterState
+import MusterTesting
 
 /// A minimal manager in its own world: a state, its evidence, nodes that send heartbeats, and
 /// groups that are observed. Every decision is repeated from its stored evidence, and the
@@ -15,7 +16,7 @@ struct ScriptWorld {
     var silent: Set<NodeID> = []
     /// Nodes that are silent to the manager but in contact with their leaders.
     var inContact: Set<NodeID> = []
-    var groups = SortedMap<GroupID, ScriptGroup>()
+    var groups = SortedMap<GroupID, ScriptedGroup>()
     var capabilities = Capabilities()
     var carriesOut = true
     /// The failures of the next commands, by the name of the command, optionally with a group.
@@ -31,7 +32,8 @@ struct ScriptWorld {
     /// A request that is considered after the given number of decisions. `age` is the time since it
     /// was written.
     var interruption: (after: UInt64, action: Request.Action, age: Duration)?
-    /// When the interruption was decided. That is later than its request if it has waited for evidence.
+    /// When the interruption was decided. That is later than its request if it has waited for
+    /// evidence.
     private(set) var interrupted: Timestamp?
     /// All commands with their issue times.
     var issued: [(at: Timestamp, command: Command)] = []
@@ -117,17 +119,13 @@ struct ScriptWorld {
     @discardableResult
     private mutating func decide(_ input: Input, _ cause: Decision.Cause) -> Bool {
         let at = max(now, state.at)
-        let (events, part) = state.answer(to: input, evidence: evidence, at: at)
-        if events.isEmpty { return false }
-        if state.decide(input, evidence: part ?? Evidence(), at: at) != events {
+        guard var decision = state.decision(about: input, cause, evidence: evidence, at: at) else {
+            return false
+        }
+        if !state.reproduces(decision, about: input) {
             problems.append("the stored evidence leads to other events")
         }
-        let origin = input.origin(of: events, in: state)
-        var decision = Decision(
-            at: at, cause: cause, considered: [], evidence: part, principal: origin.principal,
-            correlation: origin.correlation,
-            manager: ManagerIdentity(id: Identifier(high: 0, low: 1), version: "script"),
-            events: events)
+        let events = decision.events
         mischief.past.append(state)
         chain += 1
         let hash =
@@ -171,10 +169,7 @@ struct ScriptWorld {
         guard let interruption, interruption.after == chain else { return }
         self.interruption = nil
         interrupted = now
-        let request = Request(
-            id: RequestID(unchecked: "interruption"), principal: Principal(unchecked: "ann"),
-            reason: "test", validFor: .seconds(60), onlyAt: nil, overrides: [],
-            action: interruption.action)
+        let request = Request.ofOperator("interruption", interruption.action)
         consider(.request(request), now - interruption.age)
     }
 
@@ -225,8 +220,8 @@ struct ScriptWorld {
 
     mutating func observe() {
         if mischief.views.contains("none") { return }
-        for (name, group) in groups {
-            elect(name, group)
+        for name in groups.keys {
+            elect(name)
             guard let leads = groups[name]?.leader, !silent.contains(leads) else { continue }
             let isNews = groups[name]?.isNews ?? false
             touch(name)
@@ -277,20 +272,20 @@ struct ScriptWorld {
 
     var running = SortedMap<NodeID, [GroupID]>()
 
-    private mutating func elect(_ name: GroupID, _ group: ScriptGroup) {
-        guard silent.contains(group.leader), !inContact.contains(group.leader) else { return }
-        let voters = group.members.filter { $0.value.role == .voter }.map(\.key)
-        let alive = voters.filter { !silent.contains($0) || inContact.contains($0) }
-        if alive.count >= Proof.quorum(of: voters.count), let first = alive.first {
-            groups.update(name) { $0.lead(first) }
-        }
+    private mutating func elect(_ name: GroupID) {
+        guard var group = groups[name] else { return }
+        group.electIfLeaderIsDown(isAlive: isAlive)
+        groups[name] = group
+    }
+
+    private func isAlive(_ node: NodeID) -> Bool {
+        !silent.contains(node) || inContact.contains(node)
     }
 
     private mutating func touch(_ name: GroupID) {
         let moment = now
         let reached = (groups[name]?.members.keys ?? []).filter { node in
-            let isAlive = !silent.contains(node) || inContact.contains(node)
-            return isAlive && (running[node] ?? []).contains(name)
+            isAlive(node) && (running[node] ?? []).contains(name)
         }
         let reaches = reached.map { reach(of: $0, in: name) }
         groups.update(name) { group in
@@ -313,31 +308,16 @@ struct ScriptWorld {
         groups[name].flatMap { report(name, $0) }
     }
 
-    private func report(_ name: GroupID, _ group: ScriptGroup) -> GroupsReport? {
+    private func report(_ name: GroupID, _ group: ScriptedGroup) -> GroupsReport? {
         guard let up = nodes[group.leader] else { return nil }
-        let voters = group.members.filter { $0.value.role == .voter }.map(\.key)
-        let alive = voters.filter { !silent.contains($0) || inContact.contains($0) }
-        let confirmed = alive.count >= Proof.quorum(of: voters.count)
-        let views = group.members.map { node, seat in
-            MemberView(
-                member: Member(node: node, store: seat.store, role: seat.role),
-                match: LogIndex(node == group.leader ? group.commit : seat.match),
-                contactAge: node == group.leader ? .zero : seat.contact.map { now - $0 })
+        let isConfirmed =
+            group.hasMajority(isAlive: isAlive) && !mischief.views.contains("unconfirmed")
+        var report = group.report(as: name, isConfirmed: isConfirmed) { node, seat in
+            if node == group.leader { return (group.commit, .zero) }
+            return (seat.match, seat.contact.map { now - $0 })
         }
-        let isConfirmed = confirmed && !mischief.views.contains("unconfirmed")
-        let view = LeaderView(
-            confirmed: isConfirmed,
-            changePermitted: isConfirmed && !mischief.views.contains("forbidden"),
-            pending: mischief.views.contains("pending"),
-            version: group.version, commit: LogIndex(group.commit),
-            firstIndex: LogIndex(group.firstIndex), members: views)
-        return GroupsReport(
-            observer: up.identity,
-            groups: [
-                GroupReport(
-                    group: name, state: .leader, term: Term(group.term), leader: group.leader,
-                    applied: LogIndex(group.commit), view: view, replicas: group.replicas,
-                    incarnation: group.incarnation)
-            ])
+        if mischief.views.contains("forbidden") { report.view?.changePermitted = false }
+        report.view?.pending = mischief.views.contains("pending")
+        return GroupsReport(observer: up.identity, groups: [report])
     }
 }

@@ -1,6 +1,7 @@
 import MusterAllocator
 import MusterModel
 import MusterState
+import MusterTesting
 import MusterViews
 import Testing
 

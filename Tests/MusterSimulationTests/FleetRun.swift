@@ -84,12 +84,7 @@ final class FleetRun {
 
     func ask(_ action: Request.Action, _ overrides: [Request.Override] = []) {
         asked += 1
-        hear(
-            .request(
-                Request(
-                    id: RequestID(unchecked: "r\(asked)"), principal: Principal(unchecked: "ann"),
-                    reason: "test", validFor: .seconds(60), onlyAt: nil, overrides: overrides,
-                    action: action)))
+        hear(.request(.ofOperator("r\(asked)", action, overrides: overrides)))
     }
 
     /// Whether both groups have the given number of voters, in the model and in the state.
@@ -187,14 +182,9 @@ final class FleetRun {
 
     private func decide(_ input: Input, _ cause: Decision.Cause) -> Bool {
         let at = max(fleet.now, state.at)
-        let (decided, seen) = state.answer(to: input, evidence: evidence, at: at)
-        if decided.isEmpty { return false }
-        let origin = input.origin(of: events, in: state)
-        let decision = Decision(
-            at: at, cause: cause, considered: [], evidence: seen, principal: origin.principal,
-            correlation: origin.correlation,
-            manager: ManagerIdentity(id: Identifier(high: 0, low: 0), version: "test"),
-            events: decided)
+        guard let decision = state.decision(about: input, cause, evidence: evidence, at: at) else {
+            return false
+        }
         let envelope = JournalEnvelope(extending: state.head, of: state.id)
         let value = JournalRecord(envelope, decision).bytes
         if case .input = cause { causes[journal.count] = input }
@@ -202,7 +192,7 @@ final class FleetRun {
         let hash = SHA256.hash(of: value)
         state.evolve(decision, hash: hash)
         violations += state.checkInvariants()
-        events += decided
+        events += decision.events
         for (id, command) in decision.commands(at: state.head.sequence, hash: hash) {
             check(command)
             publish(CommandRecord(cluster: state.id, id: id, command: command, correlation: ""))
