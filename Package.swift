@@ -77,6 +77,7 @@ let interfaces = [
     module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
     module("Interfaces/MusterViews", rules, ["MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
+    module("Interfaces/MusterRequests", results, ["MusterLogChoice", "MusterReading"]),
     module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
     module(
         "Interfaces/MusterGateway", rules, ["MusterRemote", "MusterAgent", "MusterHTTP", "CZlib"]),
@@ -85,22 +86,24 @@ let interfaces = [
         exclude: ["Page", "CConsoleFiles"]),
     .target(name: "CConsoleFiles", path: "Sources/Interfaces/MusterConsole/CConsoleFiles"),
     module(
-        "Interfaces/MusterAPI", results, services,
+        "Interfaces/MusterAPI", results, services, ["MusterRequests"],
         ["MusterReading", "MusterHTTP", "MusterConsole", "MusterGateway", "MusterRemote"]),
     program(
-        "muster", in: "Sources/Interfaces/muster", results, services,
+        "muster", in: "Sources/Interfaces/muster", results, services, ["MusterRequests"],
         ["MusterBacktest", "MusterBackup", "MusterEtcd", "MusterKraft", "MusterRabbit"],
         ["MusterReading", "MusterHTTP", "MusterAPI", "MusterGateway", "MusterRemote"],
-        ["MusterFleet", "MusterDemos", "MusterSimulateCommand", "CGlossary"], usesJemalloc: true),
+        ["MusterFleet", "MusterDemoCommand", "MusterSimulateCommand", "CGlossary"],
+        usesJemalloc: true),
     .target(name: "CGlossary", path: "Sources/Interfaces/CGlossary"),
 ]
 
 let simulation = [
     module("Simulation/MusterTesting", ["MusterModel", "MusterLog"]),
     module("Simulation/MusterFleet", rules, ["MusterAgent"]),
-    module(
-        "Simulation/MusterDemos", results, services,
-        ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet"]),
+    module("Simulation/MusterDemoCommand", results, services, ["MusterReading", "MusterFleet"]),
+    program(
+        "muster-demo", in: "Sources/Simulation/muster-demo", results, services,
+        ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet", "MusterDemoCommand"]),
     module(
         "Simulation/MusterSimulation", rules,
         ["MusterManager", "MusterAgent", "MusterViews", "MusterTesting", "MusterFleet"]),
@@ -200,6 +203,7 @@ let package = Package(
     name: "muster",
     products: [
         .executable(name: "muster", targets: ["muster"]),
+        .executable(name: "muster-demo", targets: ["muster-demo"]),
         .executable(name: "muster-simulate", targets: ["muster-simulate"]),
         .library(name: "MusterClient", targets: ["MusterClient"]),
         .library(name: "MusterManager", targets: ["MusterManager"]),

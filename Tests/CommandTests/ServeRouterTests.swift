@@ -1,4 +1,5 @@
 import MusterAPI
+import MusterCommandLine
 import MusterHTTP
 import Testing
 import muster
@@ -21,7 +22,7 @@ struct ServeRouterTests {
     }
 
     private func words(_ route: ServeRouter.Route) -> String? {
-        if case .query(let call) = route { call.words.joined(separator: " ") } else { nil }
+        if case .query(let call) = route { call.input.description } else { nil }
     }
 
     @Test(arguments: [
@@ -31,7 +32,9 @@ struct ServeRouterTests {
         ("/api/v1/node/--log=x", "node -- --log=x"),
         ("/api/v1/dry-run/remove/n3?held=true", "remove --held --dry-run -- n3"),
     ])
-    func `the path of a query is translated into a command line`(target: String, line: String)
+    func `the path of a query gives the command, its options and its arguments`(
+        target: String, line: String
+    )
         throws
     {
         #expect(words(try route(target)) == line)

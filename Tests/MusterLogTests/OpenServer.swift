@@ -14,7 +14,7 @@ struct OpenServer: Sendable {
     private let work: Task<Void, Never>
 
     private struct AllRights: Rights {
-        let holder = CredentialOwner(.operator, Principal(unchecked: "test"))
+        let owner = CredentialOwner(.operator, Principal(unchecked: "test"))
 
         func mayRead(_ topic: Topic) -> Bool { true }
 

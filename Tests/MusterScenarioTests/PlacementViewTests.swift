@@ -182,13 +182,13 @@ import muster
     func `the HTTP API serves placement and its dry runs`(path: String, line: String) throws {
         let target = try #require(HTTPTarget("/api/v1/" + path))
         let request = HTTPRequest("GET", target, headers: [.init("host", "localhost")])
-        var words: [String] = []
+        var input: CommandInput?
         if case .query(let call) = ServeRouter(.console(Table.api, allowsRequests: false)).route(
             request)
         {
-            words = call.words
+            input = call.input
         }
-        #expect(words.joined(separator: " ") == line)
+        #expect(input?.description == line)
     }
 
     @Test(arguments: [2, 70])

@@ -15,9 +15,9 @@ extension APICall {
             if let number = following, await log.hasDecision(number, of: cluster) {
                 next = .init("from", "\(number)")
             }
-            let (code, results) = try await results(by: program, on: log)
+            let (code, results) = try await log.results(of: input, by: program)
             var value = ResultValue.array(results)
-            if let layout = program.command(at: [words[0]])?.layout, let only = results.first {
+            if let layout = program.command(at: [input.command])?.layout, let only = results.first {
                 value = layout.rows.map { part(of: only, $0, &next) } ?? only
             }
             // A dry run that predicts a rejection was still successful.

@@ -1,9 +1,8 @@
-import MusterCommandLine
+package import MusterCommandLine
 import MusterHTTP
 import MusterModel
 import MusterRuntime
 import MusterWire
-import Synchronization
 
 /// One run of a command for an HTTP request.
 package struct APICall: Hashable, Sendable {
@@ -13,10 +12,9 @@ package struct APICall: Hashable, Sendable {
         var count: Int?
     }
 
-    /// The command line, without the program.
-    package let words: [String]
+    package let input: CommandInput
     /// The query parameters of the client.
-    private(set) var query: [HTTPRequest.Field] = []
+    let query: [HTTPRequest.Field]
     private(set) var page = Page()
 
     /// The cluster in the query; nil if the query names none.
@@ -24,22 +22,20 @@ package struct APICall: Hashable, Sendable {
         query.last { $0.name == "cluster" }.map { ClusterID(unchecked: $0.value) }
     }
 
-    var isDry: Bool { words.contains("--dry-run") }
+    var isDry: Bool { input.options.contains(.dryRun) }
 
     /// Whether the answer never changes, because it is about decisions that are given by number.
     var isSettled: Bool {
-        guard let first = words.first, ["at", "diff"].contains(first) else { return false }
-        return words.drop { $0 != "--" }.dropFirst().allSatisfy { UInt64($0) != nil }
+        ["at", "diff"].contains(input.command) && input.arguments.allSatisfy { UInt64($0) != nil }
     }
 
     /// The number of the first decision after the requested part of the history; nil for other
     /// queries.
     var following: UInt64? {
         func number(_ option: String) -> UInt64? {
-            words.last { $0.hasPrefix("--\(option)=") }
-                .flatMap { UInt64($0.dropFirst(option.utf8.count + 3)) }
+            input.value(of: option).flatMap { UInt64($0) }
         }
-        guard words.first == "log", let count = number("limit") else { return nil }
+        guard input.command == "log", let count = number("limit") else { return nil }
         return max(1, number("from") ?? 1).addingReportingOverflow(count).partialValue
     }
 
@@ -50,9 +46,9 @@ package struct APICall: Hashable, Sendable {
     /// - Throws: a usage error for an unknown name or an invalid value.
     init(
         _ command: MusterCommandLine.Command, arguments: [String], _ fields: [HTTPRequest.Field],
-        fixed: [String]
+        fixed: [CommandInput.Option]
     ) throws(CommandError) {
-        var options: [String] = []
+        var options: [CommandInput.Option] = []
         for field in fields {
             if command.hasPages, try page.take(field) { continue }
             guard let option = command.parameters.first(where: { $0.name == field.name }) else {
@@ -63,37 +59,21 @@ package struct APICall: Hashable, Sendable {
             }
             if option.isFlag {
                 switch field.value {
-                case "", "true": options.append("--" + option.name)
+                case "", "true": options.append(.init(flag: option.name))
                 case "false": continue
                 default: throw .usage("\(field.name) is true or false, not \"\(field.value)\"")
                 }
             } else {
-                options.append("--\(option.name)=\(field.value)")
+                options.append(.init(option.name, field.value))
             }
         }
         query = fields
-        words = [command.name] + options + fixed + ["--"] + arguments
+        input = CommandInput(command.name, options: options + fixed, arguments: arguments)
     }
+}
 
-    /// Creates a call of a command without arguments and options.
-    init(_ word: String) { words = [word] }
-
-    /// Creates a call that the server makes itself.
-    init(words: [String]) { self.words = words }
-
-    /// Runs the command, and returns its exit code and its results.
-    func results(
-        by program: Program, on log: SharedLog
-    ) async throws -> (code: ExitCode, values: [ResultValue]) {
-        let results = Mutex<[ResultValue]>([])
-        var context = ProcessContext(words: words)
-        context.takeResult = { value in results.withLock { $0.append(value) } }
-        let prepared = context
-        let code = try await SharedLog.$current.withValue(log) {
-            try await program.perform(prepared)
-        }
-        return (code, results.withLock { $0 })
-    }
+extension CommandInput.Option {
+    static let dryRun = Self(flag: "dry-run")
 }
 
 extension APICall.Page {
@@ -130,7 +110,7 @@ enum RequestBody {
         }
     }
 
-    /// Returns a value in the form of the command line; several for an array.
+    /// Returns a value as the text of an option; several for an array.
     private static func texts(_ value: JSONValue) throws(JSONReadError) -> [String] {
         if value.isNull { return [] }
         // A value that is not a text is a flag, a number or a list.

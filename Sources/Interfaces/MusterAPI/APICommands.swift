@@ -30,13 +30,14 @@ package struct APICommands: Sendable {
     ]
 
     /// Returns options for parameters of a query that the client omitted.
-    static func defaults(of query: Command, _ fields: [HTTPRequest.Field]) -> [String] {
+    static func defaults(of query: Command, _ fields: [HTTPRequest.Field]) -> [CommandInput.Option]
+    {
         guard query.name == "log", !fields.contains(where: { $0.name == "limit" }) else {
             return []
         }
         // A filter for rare events finds few rows in many decisions.
         let isFiltered = fields.contains { ["event", "node"].contains($0.name) }
-        return ["--limit=\(isFiltered ? 10_000 : 100)"]
+        return [.init("limit", isFiltered ? "10000" : "100")]
     }
 }
 

@@ -15,7 +15,7 @@ package struct ConsoleServer: Sendable {
     /// The persons who may send requests; nil if the server accepts none.
     let tokens: TokenFile?
     /// Nil if the log itself is not served. Otherwise every client needs a credential.
-    private let gateway: LogEndpoint?
+    private let logEndpoint: LogEndpoint?
     private let call: Invocation
     private let cache: AnswerCache
     private let process: ProcessMetrics
@@ -26,9 +26,9 @@ package struct ConsoleServer: Sendable {
 
     package init(
         _ call: Invocation, _ router: ServeRouter, _ log: SharedLog, tokens: TokenFile?,
-        gateway: LogEndpoint? = nil
+        logEndpoint: LogEndpoint? = nil
     ) {
-        self.gateway = gateway
+        self.logEndpoint = logEndpoint
         self.call = call
         self.router = router
         self.log = log
@@ -47,10 +47,10 @@ package struct ConsoleServer: Sendable {
     package func services(
         _ server: HTTPServer, begin: @escaping @Sendable () -> Void = {}
     ) -> [Service] {
-        let ofLog = gateway.map { gateway in
+        let ofLog = logEndpoint.map { logEndpoint in
             [
-                Service("gateway") { await gateway.run() },
-                Service("credentials") { await gateway.keeper.watch(server) },
+                Service("gateway") { await logEndpoint.run() },
+                Service("credentials") { await logEndpoint.admission.watch(server) },
             ]
         }
         return (ofLog ?? []) + [
@@ -78,10 +78,12 @@ package struct ConsoleServer: Sendable {
     package func reply(to request: HTTPRequest) -> HTTPServer.Reply {
         let route = router.route(request)
         let reply =
-            if let gateway, !router.isProbe(request) {
-                gateway.keeper.reply(to: request) { self.reply(to: route, for: $0, gateway) }
+            if let logEndpoint, !router.isProbe(request) {
+                logEndpoint.admission.reply(to: request) {
+                    self.reply(to: route, for: $0, logEndpoint)
+                }
             } else {
-                replyWithoutGateway(to: route, request)
+                replyWithoutLogEndpoint(to: route, request)
             }
         return reply.map { [counts, name = route.name] response, length in
             // The time that a reader waits for records says nothing about the server.
@@ -91,30 +93,30 @@ package struct ConsoleServer: Sendable {
     }
 
     /// What each role may do with each route.
-    private func reply(to route: ServeRouter.Route, for grant: Grant, _ gateway: LogEndpoint)
+    private func reply(to route: ServeRouter.Route, for grant: Grant, _ logEndpoint: LogEndpoint)
         -> HTTPServer.Reply
     {
-        let holder = grant.holder
+        let owner = grant.owner
         switch route {
-        case .log(let operation): return gateway.reply(to: operation, grant)
-        case .publish: return gateway.publish(as: grant)
+        case .log(let operation): return logEndpoint.reply(to: operation, grant)
+        case .publish: return logEndpoint.publish(as: grant)
         case .answer, .openAPI: return reply(to: route)
         case .request(let command, let arguments):
-            if holder.role == .operator {
+            if owner.role == .operator {
                 return .later { request in
                     await SharedLog.$credential.withValue(grant.signature) {
-                        await ask(command, arguments, request, as: holder.name)
+                        await ask(command, arguments, request, as: owner.name)
                     }
                 }
             }
         case .server:
-            if !holder.role.isOfCluster {
-                return .prompt(server(allowsRequests: holder.role == .operator))
+            if !owner.role.isOfCluster {
+                return .prompt(server(allowsRequests: owner.role == .operator))
             }
         case .readiness, .metrics, .query, .events:
-            if !holder.role.isOfCluster { return reply(to: route) }
+            if !owner.role.isOfCluster { return reply(to: route) }
         }
-        return .prompt(.problem(403, "the \(holder) may not use \(route.name)"))
+        return .prompt(.problem(403, "the \(owner) may not use \(route.name)"))
     }
 
     private func reply(to route: ServeRouter.Route) -> HTTPServer.Reply {
@@ -137,7 +139,7 @@ package struct ConsoleServer: Sendable {
 
     /// Everybody may read. A request for a change is sent in the name of the owner of its token, and
     /// its body is read only if there is one.
-    private func replyWithoutGateway(to route: ServeRouter.Route, _ request: HTTPRequest)
+    private func replyWithoutLogEndpoint(to route: ServeRouter.Route, _ request: HTTPRequest)
         -> HTTPServer.Reply
     {
         guard case .request(let command, let arguments) = route else { return reply(to: route) }
@@ -177,10 +179,10 @@ package struct ConsoleServer: Sendable {
         do throws(CommandError) {
             let asked = try APICall(
                 command, arguments: arguments, try RequestBody.fields(request.body),
-                fixed: ["--as=\(owner.text)"])
+                fixed: [.init("as", owner.text)])
             call.logger.info(
                 "a request",
-                ["by": .text(owner.text), "what": .text(asked.words.joined(separator: " "))])
+                ["by": .text(owner.text), "what": .text(asked.input.description)])
             return await asked.answer(by: call.program, on: log)
         } catch {
             return .problem(error)
@@ -242,7 +244,7 @@ package struct ConsoleServer: Sendable {
             .readiness(false, isVerbose, "the journal is being read: \(done) of \(total) records")
         case .listening: .readiness(false, isVerbose, "the newest heartbeats are being read")
         case .following:
-            gateway?.trouble.map { .readiness(false, isVerbose, $0) }
+            logEndpoint?.trouble.map { .readiness(false, isVerbose, $0) }
                 ?? suspension.readiness(isVerbose: isVerbose)
         case .failing(let error, let since):
             .readiness(false, isVerbose, "since \(Messages.moment(since)): \(error.message.text)")

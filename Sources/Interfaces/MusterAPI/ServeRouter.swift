@@ -41,7 +41,7 @@ package struct ServeRouter: Sendable {
             case .metrics: "metrics"
             case .server: "server"
             case .openAPI: "openapi"
-            case .query(let call): call.words.first ?? ""
+            case .query(let call): call.input.command
             case .request(let command, _): command.name
             case .events: "events"
             case .publish: "publish"
@@ -170,7 +170,7 @@ package struct ServeRouter: Sendable {
             return .events(cluster: query.first { $0.name == "cluster" }?.value)
         case "dry-run":
             return commands.requests.first { $0.name == rest.first }.map {
-                call($0, Array(rest.dropFirst()), query, ["--dry-run"])
+                call($0, Array(rest.dropFirst()), query, [.dryRun])
             }
         default:
             return commands.queries.first { $0.name == name }.map {
@@ -180,10 +180,11 @@ package struct ServeRouter: Sendable {
     }
 
     private func call(
-        _ command: Command, _ arguments: [String], _ query: [HTTPRequest.Field], _ fixed: [String]
+        _ command: Command, _ arguments: [String], _ query: [HTTPRequest.Field],
+        _ fixed: [CommandInput.Option]
     ) -> Route {
         do throws(CommandError) {
-            let fields = query.filter { $0.name != "dry-run" || !fixed.contains("--dry-run") }
+            let fields = query.filter { $0.name != "dry-run" || !fixed.contains(.dryRun) }
             return .query(try APICall(command, arguments: arguments, fields, fixed: fixed))
         } catch {
             return .answer(.problem(error))

@@ -23,7 +23,7 @@ extension SharedLog {
             "Decided events since the start of this process, by kind.",
             decided.sorted { $0.key < $1.key }.map { .init(["event": $0.key], Double($0.value)) })
         // Without a projection there are no further metrics.
-        guard let status = try? await APICall("status").results(by: program, on: self).values.first,
+        guard let status = try? await results(of: CommandInput("status"), by: program).values.first,
             let states = try? await projection().clusters
         else { return }
         await write(status, to: &page)

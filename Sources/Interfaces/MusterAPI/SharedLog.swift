@@ -3,7 +3,7 @@ package import MusterJournal
 package import MusterLog
 package import MusterLogChoice
 package import MusterModel
-import MusterReading
+package import MusterReading
 package import MusterRuntime
 import MusterState
 import MusterWire
@@ -19,9 +19,6 @@ package actor SharedLog {
 
     /// The credential that the server has checked for that request; nil if it serves no log.
     @TaskLocal package static var credential: String?
-
-    /// The session of the caller, if it is a part of the server itself. Clients of the API have none.
-    @TaskLocal package static var session: UInt32?
 
     /// Whether the projection is up to date.
     package enum Condition: Sendable {
@@ -131,6 +128,18 @@ package actor SharedLog {
     /// Returns the evidence that a manager would have about the clusters at this time.
     package func evidence(of clusters: [ClusterID]) -> [ClusterID: Evidence] {
         clusters.reduce(into: [:]) { $0[$1] = evidence[$1] }
+    }
+
+    /// Gives a query the evidence in memory, so that the query need not read it from the log.
+    package nonisolated var keptEvidence: Query.KeptEvidence {
+        { await self.evidence(of: $0) }
+    }
+
+    /// Calls a command, which uses this log instead of opening one.
+    nonisolated func results(
+        of input: CommandInput, by program: Program
+    ) async throws -> (code: ExitCode, values: [ResultValue]) {
+        try await Self.$current.withValue(self) { try await program.results(of: input) }
     }
 
     /// Whether a cluster has a decision with this number. If `cluster` is nil, the only cluster is

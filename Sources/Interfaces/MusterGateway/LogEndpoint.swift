@@ -8,7 +8,7 @@ import Synchronization
 
 /// Serves a log over HTTPS, while it has a whole journal. At other times, clients are told to wait.
 package final class LogEndpoint: Sendable {
-    package let keeper: ClientAdmission
+    package let admission: ClientAdmission
     private let open: @Sendable () throws -> any EventLog
     private let state = Mutex(State())
 
@@ -19,8 +19,9 @@ package final class LogEndpoint: Sendable {
     }
 
     /// - Parameter open: returns the log, or throws why it is not open yet.
-    package init(_ keeper: ClientAdmission, open: @escaping @Sendable () throws -> any EventLog) {
-        self.keeper = keeper
+    package init(_ admission: ClientAdmission, open: @escaping @Sendable () throws -> any EventLog)
+    {
+        self.admission = admission
         self.open = open
     }
 
@@ -42,23 +43,23 @@ package final class LogEndpoint: Sendable {
     /// Answers a client of `RemoteLog`.
     package func reply(to operation: LogQuestion.Operation, _ grant: Grant) -> HTTPServer.Reply {
         guard let source = state.withLock({ $0.source }) else { return away }
-        return source.reply(to: operation, grant) { [keeper] cost throws(HTTPResponse) in
-            try keeper.charge(grant, cost)
+        return source.reply(to: operation, grant) { [admission] cost throws(HTTPResponse) in
+            try admission.charge(grant, cost)
         }
     }
 
     /// Answers a request with CloudEvents.
     package func publish(as grant: Grant) -> HTTPServer.Reply {
         guard let source = state.withLock({ $0.source }) else { return away }
-        return .direct { [keeper] request, respond in
+        return .direct { [admission] request, respond in
             do throws(HTTPResponse) {
-                try keeper.charge(grant, Allowance.cost(ofBytes: request.body.count))
+                try admission.charge(grant, Allowance.cost(ofBytes: request.body.count))
                 let content = try ContentCoding.content(of: request, upTo: LogQuestion.bytesMax) {
                     count throws(HTTPResponse) in
-                    try keeper.charge(grant, Allowance.cost(ofBytes: count))
+                    try admission.charge(grant, Allowance.cost(ofBytes: count))
                 }
                 let events = try PostedEvents(request, content: content)
-                try keeper.charge(grant, events.all.count)
+                try admission.charge(grant, events.all.count)
                 try events.publish(as: grant, to: source, respond)
             } catch {
                 respond(error)

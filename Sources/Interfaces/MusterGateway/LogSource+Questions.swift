@@ -84,7 +84,7 @@ extension LogSource {
         let places = question.positions.map(\.partition)
         let isOfAll = operation == .topics || operation == .report
         for topic in isOfAll ? Topic.allCases : places.map(\.topic) where !rights.mayRead(topic) {
-            throw .problem(403, "the \(rights.holder) may not read the topic \(topic.name)")
+            throw .problem(403, "the \(rights.owner) may not read the topic \(topic.name)")
         }
         guard isOfAll || operation == .facts || !places.isEmpty && Set(places).count == places.count
         else { throw .problem(400, "the request needs positions, one for each partition") }
@@ -118,7 +118,7 @@ extension LogSource {
         var answer = LogAnswer.zero
         switch operation {
         case .facts, .append:
-            (answer.facts, answer.holder) = (facts, rights.holder)
+            (answer.facts, answer.holder) = (facts, rights.owner)
             answer.isFull = try await log.isFull()
         case .topics: answer.topics = try await log.describeTopics()
         case .report: answer.report = try await log.inspect()

@@ -1,6 +1,5 @@
 package import MusterAPI
 package import MusterCommandLine
-import MusterDemos
 import MusterModel
 import MusterWire
 
@@ -28,9 +27,9 @@ package enum Table {
             .init(
                 "Run",
                 [
-                    DevCommand.command, DemoCommand.command, ManagerCommand.command,
+                    DevCommand.command, CompanionProgram.demoCommand, ManagerCommand.command,
                     AgentCheck.command, ServeCommand.command, TokenCommands.command,
-                    SimulatorProgram.command,
+                    CompanionProgram.simulateCommand,
                 ]),
             .init(
                 "Show the current state",

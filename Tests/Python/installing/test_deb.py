@@ -160,6 +160,8 @@ class Debian12Tests(TemporaryFolderTests):
         self.assertEqual(self.inside("muster --version"), version)
         self.assertIn("run a manager", self.inside("zcat /usr/share/man/man1/muster-manager.1.gz"))
         self.assertIn("muster", self.inside("bash -c '. /usr/share/bash-completion/completions/muster; complete -p muster'"))
+        # This message comes from muster-demo, so that program is installed and starts.
+        self.assertIn("there is no program etcd", self.inside("muster demo etcd 2>&1 || true"))
         wants = self.debian / "etc/systemd/system/multi-user.target.wants"
         self.assertEqual(list(wants.glob("muster*")), [], "it was enabled by itself")
 

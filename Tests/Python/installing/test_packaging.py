@@ -121,7 +121,7 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/muster-alerts.yaml", "usr/share/muster/muster-dashboard.json", "usr/share/muster/nginx.conf",
                 "usr/share/muster/nginx-log.conf",
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
-                "usr/libexec/muster/spare-servers",
+                "usr/libexec/muster/spare-servers", "usr/libexec/muster/muster-demo",
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
                 *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (

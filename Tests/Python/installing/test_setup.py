@@ -94,7 +94,7 @@ class SetupTests(unittest.TestCase):
             self.assertRegex(self.says("run", "--stay", status=0), "(?m)^dev --stay$")
             self.assertTrue((self.root / ".build/debug/muster").samefile(built))
         builds = [line for line in (self.root / "built").read_text().splitlines() if line.startswith("build")]
-        self.assertEqual([".build/test" in line for line in builds], [True, True])
+        self.assertEqual([".build/test" in line for line in builds], [True] * 4)
 
 
 if __name__ == "__main__":

@@ -130,8 +130,8 @@ UNCHECKED_LIMITS = {"console_figures.py"}
 MEMORY = re.compile(r"""Sources/\w+/(MusterSQLite|MusterKafka|MusterRuntime|MusterCurl|MusterWire/(JSON|Inputs)|MusterHTTP/Server|MusterAgent/Net|MusterLog|MusterJournal|MusterBackup/File
     |MusterKraft/Connection|MusterRabbit/Erlang|MusterConsole|MusterTesting/ClosedPort|MusterCommandLine/(Shell|Configuration/YAMLReader)|MusterAgent/Journal/LocalFile
     |MusterWire/(State/(Checkpoint|Snapshot)|Journal/Journal(Envelope|Header|Record))\.swift|MusterModel/(DeliberateBug|Values/CopyOnWrite)
-    |muster/Simulating/SimulatorProgram|MusterGateway/Gzip|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
-PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemos/StoryStage)"
+    |muster/Running/CompanionProgram|MusterGateway/Gzip|MusterFleet/Story/StoryObserver)|Benchmarks/|Tests/|Package""", re.X)
+PRINTERS = re.compile(r"Sources/\w+/(muster/|muster-simulate/|MusterCommandLine/Shell/|MusterDemoCommand/StoryStage)"
                       r"|Tests/|examples/|Benchmarks/muster-benchmarks/|scripts/")
 UNCHECKED = r"@unchecked Sendable|nonisolated\(unsafe\)|Unmanaged\.passRetained"
 # The core translates old forms. The model has their types and codes, and the wire their fields.

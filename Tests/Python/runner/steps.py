@@ -46,7 +46,7 @@ def quick(name: str, command: str, limit: int = 3600, **more) -> Step:
 
 
 def early(name: str, command: str, **more) -> Step:
-    """A step that needs only the programs `muster` and `muster-simulate`. It runs while the tests are built."""
+    """A step that needs only the programs `muster`, `muster-demo` and `muster-simulate`. It runs while the tests are built."""
     return quick(name, command, after=("build",), **more)
 
 
@@ -94,14 +94,14 @@ def trial(engine: str, seed: str, minutes: int) -> str:
 def of_every_run() -> list[Step]:
     suites = sorted(path.name for path in (ROOT / "Tests").glob("*Tests") if path.is_dir())
     return [
-        quick("build", "sh -c 'swift build {flags} --product muster && swift build {flags} --product muster-simulate'", after=()),
+        quick("build", "sh -c 'for name in muster muster-demo muster-simulate; do swift build {flags} --product $name || exit; done'", after=()),
         quick("build-tests", "swift build {flags} --build-tests", after=("build",)),
         # The checks of the sources run during the build.
         quick("shell-scripts", "shellcheck {shell_scripts}", after=()),
         quick("swift-format", "swift format lint --strict {swift_files}", after=()),
         quick("python-checks", PYTHON + "runner/check_python.py", after=()),
         quick("rules", PYTHON + "project/test_rules.py", after=()),
-        quick("manual", PYTHON + "project/test_manual.py", after=()),
+        quick("sentences", PYTHON + "project/test_sentences.py", after=()),
         quick("setup", PYTHON + "installing/test_setup.py", after=()),
         quick("rabbitmq-unit", PYTHON + "rabbitmq/test_rabbit_unit.py", after=()),
         quick("nats-hook", PYTHON + "agent/test_nats_hook.py", after=()),
@@ -158,6 +158,7 @@ def of_claims() -> list[Step]:
         claim("kafka-protocol-story", PYTHON + "kafka_log/test_protocol.py {muster} Story", needs=KAFKA),
         claim("kafka-clients", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests", needs=KAFKA),
         claim("serving", PYTHON + "serving/test_serve.py {muster}"),
+        claim("gate-requests", PYTHON + "serving/test_gate_requests.py {muster}"),
         claim("https-agents", PYTHON + "serving/test_served_agents.py {muster} {build}/ClientService SQLiteTests"),
         claim("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         claim("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),

@@ -65,8 +65,8 @@ struct ChartSecrets: Sendable {
         let agents = try nodes.map {
             ($0.pod, CredentialOwner(.node, try Principal($0.node.text), of: cluster))
         }
-        return ([reader] + agents).map { key, holder in
-            Grant(holder, tokenHash: Grant.hash(of: Self.token(of: key, seed)), created: .zero)
+        return ([reader] + agents).map { key, owner in
+            Grant(owner, tokenHash: Grant.hash(of: Self.token(of: key, seed)), created: .zero)
         }
     }
 
@@ -77,8 +77,8 @@ struct ChartSecrets: Sendable {
         }
     }
 
-    private static func token(of holder: String, _ seed: String) -> String {
-        Credential.tokenPrefix + "\(Grant.hash(of: "token \(holder) \(seed)"))"
+    private static func token(of owner: String, _ seed: String) -> String {
+        Credential.tokenPrefix + "\(Grant.hash(of: "token \(owner) \(seed)"))"
     }
 
     private static func random() -> [UInt8] {

@@ -2,15 +2,16 @@ import MusterCommandLine
 import MusterModel
 import MusterRuntime
 import MusterState
+import MusterViews
 
 /// Makes the members of a cluster the pods that a StatefulSet declares. It only sends requests, one at a
 /// time, so every step has the usual proofs. The gate keeps a surplus pod until its member is removed.
 actor DeclaredSize {
     private let set: String
     private let api: KubernetesAPI
-    private let cluster: ClusterCommands
-    /// The options of `configure` for a log in which the cluster has no policy, and for each start.
-    private let policy: [String]
+    private let cluster: GuardedCluster
+    /// Applied at each start, and whenever the cluster has no policy.
+    private let policy: DeclaredPolicy
     private let warnings: KubernetesWarnings
 
     /// Nil if the pods have none of Muster's.
@@ -29,12 +30,23 @@ actor DeclaredSize {
     private var attempts: [Step: (next: ContinuousClock.Instant, pause: Duration)] = [:]
 
     private struct Step: Hashable {
-        let command: String
+        enum Kind { case add, promote, remove, forget }
+
+        let kind: Kind
         let node: NodeID
+
+        var action: Request.Action {
+            switch kind {
+            case .add: .add(node: node, role: .voter, groups: .all, wipe: nil)
+            case .promote: .promote(node: node)
+            case .remove: .remove(node: node)
+            case .forget: .forget(node: node)
+            }
+        }
     }
 
     init(
-        of set: String, _ api: KubernetesAPI, _ cluster: ClusterCommands, policy: [String],
+        of set: String, _ api: KubernetesAPI, _ cluster: GuardedCluster, policy: DeclaredPolicy,
         hasBudget: Bool, warnings: KubernetesWarnings
     ) {
         self.set = set
@@ -76,7 +88,7 @@ actor DeclaredSize {
                 obstacle = try await advance(state, to: size)
                 warnings.set(.size, to: shortfall(of: state, pods, from: size))
             } catch {
-                obstacle = ClusterCommands.sentence(error)
+                obstacle = ErrorSentence.of(error)
                 warnings.set(.size, to: obstacle.map { "the size of \(set) cannot be kept: \($0)" })
             }
         }
@@ -134,7 +146,7 @@ actor DeclaredSize {
         let steps = steps(to: size, state)
         attempts = attempts.filter { steps.contains($0.key) || state.changes[$0.key.node] != nil }
         if state.pause != nil { return steps.isEmpty ? nil : "automation is paused" }
-        if isBudgetBehind, steps.contains(where: { $0.command == "remove" }) {
+        if isBudgetBehind, steps.contains(where: { $0.kind == .remove }) {
             return "the PodDisruptionBudget has to be set first"
         }
         var first: String?
@@ -147,19 +159,19 @@ actor DeclaredSize {
 
     private func configure() async throws -> String? {
         if let refusedPolicy, .now < refusedPolicy.next { return refusedPolicy.reason }
-        let refusal: String?
-        do {
-            let reason = "the settings of \(set)"
-            let outcome = try await cluster.run(["configure"] + policy, because: reason)
-            if outcome.code == .timedOut { return outcome.sentence }
-            refusal = outcome.refusal
-        } catch let error as CommandError where error.exitCode == .usage {
-            refusal = error.message.text
+        switch try await policy.apply(to: cluster, because: "the settings of \(set)") {
+        case .applied:
+            isConfigured = true
+            refusedPolicy = nil
+            return nil
+        case .unanswered(let sentence):
+            return sentence
+        case .refused(let sentence):
+            isConfigured = false
+            // The journal records each refusal, so the next attempt waits.
+            refusedPolicy = (sentence, .now + .seconds(60))
+            return sentence
         }
-        isConfigured = refusal == nil
-        // Each refusal is in the journal.
-        refusedPolicy = refusal.map { ($0, .now + .seconds(60)) }
-        return refusal
     }
 
     /// What brings the cluster closer to that size, the most urgent first.
@@ -183,9 +195,9 @@ actor DeclaredSize {
         let gone = surplus.filter {
             !Self.takesPart($0, state) && state.nodes[$0]?.liveness == .down
         }
-        return missing.map { Step(command: state.isMember($0) ? "promote" : "add", node: $0) }
-            + leaving.map { Step(command: "remove", node: $0) }
-            + gone.map { Step(command: "forget", node: $0) }
+        return missing.map { Step(kind: state.isMember($0) ? .promote : .add, node: $0) }
+            + leaving.map { Step(kind: .remove, node: $0) }
+            + gone.map { Step(kind: .forget, node: $0) }
     }
 
     /// A dry run comes first, so that refusals do not fill the journal.
@@ -194,13 +206,14 @@ actor DeclaredSize {
         // The gate holds a surplus pod like any other, but it does not come back.
         let isSurplus = ordinal(of: step.node.text) ?? 0 >= size
         let isHeld = isSurplus && state.nodes[step.node]?.hasPermit == true
-        let words = [step.command] + (isHeld ? ["--held"] : [])
-        let dry = try await cluster.run(words + ["--dry-run"], step.node.text, because: reason)
-        if let refusal = dry.refusal { return refusal }
+        let overrides: [Request.Override] = isHeld ? [.held] : []
+        let dry = try await cluster.request(
+            step.action, overriding: overrides, because: reason, isDry: true)
+        if let refusal = dry.obstacle { return refusal }
         let pause = min(attempts[step].map { $0.pause * 2 } ?? .seconds(10), .seconds(600))
         attempts[step] = (.now + pause, pause)
-        let outcome = try await cluster.run(words, step.node.text, because: reason)
-        return outcome.code == .timedOut ? nil : outcome.refusal
+        let outcome = try await cluster.request(step.action, overriding: overrides, because: reason)
+        return outcome.exitCode == .timedOut ? nil : outcome.obstacle
     }
 
     private static func takesPart(_ node: NodeID, _ state: ClusterState) -> Bool {

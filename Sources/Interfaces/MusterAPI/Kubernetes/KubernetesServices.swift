@@ -67,7 +67,7 @@ package enum KubernetesServices {
         do {
             try await secrets.provide()
         } catch {
-            let reason = ClusterCommands.sentence(error)
+            let reason = ErrorSentence.of(error)
             throw CommandError(.unreachable, "the secrets cannot be made: \(reason)")
         }
     }
@@ -83,23 +83,25 @@ package enum KubernetesServices {
         guard settings.security != nil else { throw missingOptions }
         let (api, id) = try place(call)
         let secret = try secret(call)
-        let cluster = ClusterCommands(id: id, program: call.program, log: log) {
+        let cluster = GuardedCluster(id: id, log: log) {
             [context = call.context] in Timestamp(milliseconds: context.now())
         }
+        let policy = DeclaredPolicy(
+            options: call.texts("gate-policy").map { .init(assignment: $0) }, program: call.program)
         let size = call.text("gate-set").map {
             DeclaredSize(
-                of: $0, api, cluster, policy: call.texts("gate-policy").map { "--" + $0 },
+                of: $0, api, cluster, policy: policy,
                 hasBudget: call.flag("gate-budget"), warnings: warnings)
         }
         let limit = call.duration("gate-hold") ?? Interval.lengthDefault
         let permits = PodPermits(api: api, cluster: cluster, limit: limit, logger: call.logger)
         let reminder = RolloutReminder(api, cluster, logger: call.logger)
-        let gate = PodStopWebhook(
+        let webhook = PodStopWebhook(
             api: api, cluster: id,
             stops: StopJudge(permits, size: size, container: call.text("gate-probe")),
             reminder: reminder, secret: PodStopWebhook.hash(ofSecret: secret), logger: call.logger)
         settings.bodyMax = PodStopWebhook.bodyMax
-        let server = try HTTPServer.start(settings, option: "gate", gate.reply)
+        let server = try HTTPServer.start(settings, option: "gate", webhook.reply)
         var services = [
             Service("gate") { await server.run() }, Service("rollouts") { await reminder.run() },
             warnings.service(

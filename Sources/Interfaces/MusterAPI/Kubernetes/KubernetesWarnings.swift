@@ -38,7 +38,7 @@ package final class KubernetesWarnings: Sendable {
             try await work()
             set(subject, to: nil)
         } catch {
-            set(subject, to: "\(failure): \(ClusterCommands.sentence(error))")
+            set(subject, to: "\(failure): \(ErrorSentence.of(error))")
         }
     }
 

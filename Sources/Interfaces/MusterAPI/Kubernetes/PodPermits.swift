@@ -1,4 +1,3 @@
-import MusterCommandLine
 import MusterCore
 import MusterModel
 import MusterRuntime
@@ -16,7 +15,7 @@ import MusterState
 /// | is gone, and its node is no member | is released, because no server returns from that stop |
 struct PodPermits: Sendable {
     let api: KubernetesAPI
-    let cluster: ClusterCommands
+    let cluster: GuardedCluster
     /// How long a permit lasts at first.
     let limit: Duration
     let logger: Logger
@@ -31,14 +30,14 @@ struct PodPermits: Sendable {
     /// - Parameter cause: what happens to the pod, and who does that.
     /// - Returns: the refusal; nil if the pod may stop.
     func ask(for pod: Pod, because cause: String, isDry: Bool = false) async throws -> String? {
+        var overrides: [Request.Override] = []
+        if pod.risksProtected || pod.isTerminating { overrides.append(.protected) }
         // Kubernetes stops the pod at once, so a server that is down cannot come back in between.
-        var words = ["hold", "--until-back", "--already-down", "--for=\(limit.milliseconds)ms"]
-        if isDry { words.append("--dry-run") }
-        if pod.risksProtected || pod.isTerminating { words.append("--risk-protected") }
-        return try await SharedLog.$session.withValue(0) { [words] in
-            try await cluster.run(words, pod.node.text, because: cause + Self.mark + pod.uid)
-                .refusal
-        }
+        overrides.append(.alreadyDown)
+        let outcome = try await cluster.request(
+            .holdUntilBack(node: pod.node, lasting: limit), overriding: overrides,
+            because: cause + Self.mark + pod.uid, isDry: isDry)
+        return outcome.obstacle
     }
 
     /// Whether the pod is being deleted, and Muster's proofs may still count on its server.
@@ -60,11 +59,11 @@ struct PodPermits: Sendable {
         for node in state.nodes.keys {
             let pod = pods.first { $0.node == node }
             for permit in state.nodes[node]?.permits?.all ?? [] {
-                guard let (words, reason) = request(about: permit, of: node, pod, state, now) else {
+                guard let (action, reason) = request(about: permit, of: node, pod, state, now)
+                else {
                     continue
                 }
-                _ = try await cluster.run(
-                    words + ["--permit=\(permit.id.text)"], node.text, because: reason)
+                _ = try await cluster.request(action, permit: permit.id, because: reason)
             }
         }
     }
@@ -75,26 +74,27 @@ struct PodPermits: Sendable {
     private func request(
         about permit: Permit, of node: NodeID, _ pod: Pod?, _ state: ClusterState, _ now: Timestamp
     )
-        -> (words: [String], reason: String)?
+        -> (action: Request.Action, reason: String)?
     {
         let interval = permit.interval
-        guard interval.principal.text == ClusterCommands.principal,
+        guard interval.principal == GuardedCluster.principal,
             interval.reason.contains(Self.mark)
         else { return nil }
         guard let pod, interval.reason.hasSuffix(Self.mark + pod.uid) else {
             if !state.groups.isEmpty, [.removed, .known].contains(state.membership(of: node)) {
-                return (["release"], "\(node) is no member, and its pod is gone")
+                return (.release(node: node), "\(node) is no member, and its pod is gone")
             }
             guard let pod, pod.runs, !pod.isTerminating, permit.awaitsStop else { return nil }
-            return (["finish", "--settle=5s", "--no-wait"], "the pod \(pod.name) is replaced")
+            let finish = Request.Action.finish(node: node, settling: .seconds(5), needsBoot: false)
+            return (finish, "the pod \(pod.name) is replaced")
         }
         if pod.isTerminating {
             let isDue = state.isHeard(pod) && interval.until - now < Self.margin
-            let delay = "--by=\(min(limit, .seconds(120)).milliseconds)ms"
-            return isDue ? (["extend", delay], "the pod \(pod.name) is still terminating") : nil
+            let extend = Request.Action.extend(node: node, by: min(limit, .seconds(120)))
+            return isDue ? (extend, "the pod \(pod.name) is still terminating") : nil
         }
         return now - interval.since > Self.deletionDelayMax
-            ? (["release"], "the pod \(pod.name) was not deleted") : nil
+            ? (.release(node: node), "the pod \(pod.name) was not deleted") : nil
     }
 
     private static let mark = ", uid "

@@ -44,7 +44,7 @@ struct PodStopWebhook: Sendable {
         do {
             reason = try await refusal(of: stop, review)
         } catch {
-            reason = ClusterCommands.doubt(error)
+            reason = ErrorSentence.refusingStop(after: error)
         }
         if let reason {
             if stop == .deletion && !review.isDry { await reminder.noteRefusedDeletion() }

@@ -7,12 +7,12 @@ import MusterRuntime
 /// this type writes a condition to its status, which needs no right to change what the pods run.
 actor RolloutReminder {
     private let api: KubernetesAPI
-    private let cluster: ClusterCommands
+    private let cluster: GuardedCluster
     private let logger: Logger
     /// Deletions have also failed while this process did not run.
     private var isDue = true
 
-    init(_ api: KubernetesAPI, _ cluster: ClusterCommands, logger: Logger) {
+    init(_ api: KubernetesAPI, _ cluster: GuardedCluster, logger: Logger) {
         self.api = api
         self.cluster = cluster
         self.logger = logger
@@ -31,7 +31,7 @@ actor RolloutReminder {
                     try await api.touchStatus(of: set, at: cluster.now())
                 }
             } catch {
-                logger.warning("a rollout may wait for minutes: \(ClusterCommands.sentence(error))")
+                logger.warning("a rollout may wait for minutes: \(ErrorSentence.of(error))")
             }
         }
     }

@@ -15,7 +15,7 @@ actor StopJudge {
     private var agreed: [String: ContinuousClock.Instant] = [:]
 
     private var api: KubernetesAPI { permits.api }
-    private var cluster: ClusterCommands { permits.cluster }
+    private var cluster: GuardedCluster { permits.cluster }
 
     init(_ permits: PodPermits, size: DeclaredSize?, container: String?) {
         self.permits = permits
@@ -73,7 +73,7 @@ actor StopJudge {
             refusal = try await permits.ask(
                 for: pod, because: cause, isDry: isDry || shortage != nil)
         } catch {
-            (refusal, isAnswered) = (ClusterCommands.doubt(error), false)
+            (refusal, isAnswered) = (ErrorSentence.refusingStop(after: error), false)
         }
         if let shortage { return before.isOnlyProof ? shortage : refusal ?? shortage }
         let after = try await proof(by: container)

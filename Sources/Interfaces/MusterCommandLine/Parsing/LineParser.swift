@@ -23,11 +23,22 @@ package struct LineParser {
         return parser.line
     }
 
+    /// Checks options and arguments that need no parsing. The errors are those of `parse`.
+    static func check(_ input: CommandInput, by program: Program) throws(CommandError) -> ParsedLine
+    {
+        var parser = LineParser(program: program, words: [])
+        try parser.takeCommand(input.command)
+        for option in input.options { try parser.takeLong(option) }
+        parser.line.arguments = input.arguments
+        try parser.checkArguments()
+        return parser.line
+    }
+
     private mutating func take(_ word: String) throws(CommandError) {
         if takesOptions, word == "--" {
             takesOptions = false
         } else if takesOptions, word.hasPrefix("--") {
-            try takeLong(word)
+            try takeLong(CommandInput.Option(assignment: word.dropFirst(2)))
         } else if takesOptions, word.hasPrefix("-"), word != "-" {
             try takeLetters(word)
         } else if line.command == nil {
@@ -59,10 +70,8 @@ package struct LineParser {
 
     private var knownOptions: [CommandOption] { (line.command?.options ?? []) + program.options }
 
-    private mutating func takeLong(_ word: String) throws(CommandError) {
-        let body = word.dropFirst(2)
-        let name = String(body.prefix { $0 != "=" })
-        let attached = body.count > name.count ? String(body.dropFirst(name.count + 1)) : nil
+    private mutating func takeLong(_ given: CommandInput.Option) throws(CommandError) {
+        let (name, attached) = (given.name, given.value)
         if let option = knownOptions.first(where: { $0.name == name }) {
             try take(option, attached: attached, as: "--" + name)
         } else if name.hasPrefix("no-"), attached == nil,

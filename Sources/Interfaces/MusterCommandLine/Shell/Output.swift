@@ -49,7 +49,7 @@ package struct Output: Sendable {
 
     /// Prints a message.
     package func note(_ text: EscapedText) {
-        context.writeError(text.text + "\n")
+        context.note(text)
     }
 
     /// - Parameter usual: the default format of times.

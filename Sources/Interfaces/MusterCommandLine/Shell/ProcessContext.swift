@@ -30,10 +30,16 @@ package struct ProcessContext: Sendable {
     /// The signals that a command may handle; none if it runs within another program.
     package var stopSignals: [StopSignal] = []
 
+    /// False if the caller passes all settings as options.
+    package var readsConfigurationFiles = true
+
     /// Receives results instead of standard output; nil: they are printed.
     package var takeResult: (@Sendable (ResultValue) -> Void)?
 
     package init(words: [String]) { self.words = words }
+
+    /// Prints a message on standard error.
+    package func note(_ text: EscapedText) { writeError(text.text + "\n") }
 
     /// Reads a file that the user has named.
     package func read(_ path: String) throws(CommandError) -> [UInt8] {

@@ -1,4 +1,5 @@
 import MusterRuntime
+import Synchronization
 
 extension Program {
     /// Runs the command of the process and reports errors.
@@ -47,10 +48,29 @@ extension Program {
         return .ok
     }
 
+    /// Calls the function of a command, and returns its results instead of printing them. The
+    /// command has no terminal, no environment and no files.
+    package func results(
+        of input: CommandInput
+    ) async throws -> (code: ExitCode, values: [ResultValue]) {
+        let checked = try LineParser.check(input, by: self)
+        guard checked.mode == .run, let command = checked.command, let run = command.run else {
+            throw CommandError.usage("the command has no result")
+        }
+        let results = Mutex<[ResultValue]>([])
+        var context = ProcessContext(words: [])
+        context.readsConfigurationFiles = false
+        context.takeResult = { value in results.withLock { $0.append(value) } }
+        let code = try await run(try invocation(of: command, checked, context))
+        return (code, results.withLock { $0 })
+    }
+
     private func invocation(
         of command: Command, _ line: ParsedLine, _ context: ProcessContext
     ) throws(CommandError) -> Invocation {
-        let files = try ConfigurationSearch.files(for: self, line: line, context)
+        let files =
+            context.readsConfigurationFiles
+            ? try ConfigurationSearch.files(for: self, line: line, context) : []
         let configuration = try Configuration(
             options: command.options + options, line: line, environment: context.environment,
             variablePrefix: variablePrefix, files: files)

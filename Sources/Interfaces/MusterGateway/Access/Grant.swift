@@ -7,7 +7,7 @@ package import MusterWire
 package struct Grant: Hashable, Sendable {
     /// Names it in lists and in the journal.
     package private(set) var id: String
-    package private(set) var holder: CredentialOwner
+    package private(set) var owner: CredentialOwner
     package private(set) var created: Timestamp
     /// The hash of its token; nil for a certificate.
     private(set) var tokenHash: Hash?
@@ -15,22 +15,22 @@ package struct Grant: Hashable, Sendable {
     package private(set) var certificateName: String?
 
     /// A grant for whoever knows the token with this hash.
-    package init(_ holder: CredentialOwner, tokenHash: Hash, created: Timestamp) {
+    package init(_ owner: CredentialOwner, tokenHash: Hash, created: Timestamp) {
         id = String("\(tokenHash)".prefix(12))
-        self.holder = holder
+        self.owner = owner
         self.created = created
         self.tokenHash = tokenHash
     }
 
     /// A grant for the certificates with this name.
-    package init(_ holder: CredentialOwner, certificateName: String, created: Timestamp) {
-        self.init(holder, tokenHash: Self.hash(of: Self.newToken()), created: created)
+    package init(_ owner: CredentialOwner, certificateName: String, created: Timestamp) {
+        self.init(owner, tokenHash: Self.hash(of: Self.newToken()), created: created)
         tokenHash = nil
         self.certificateName = certificateName
     }
 
     /// How an input names it.
-    package var signature: String { "\(holder), credential \(id)" }
+    package var signature: String { "\(owner), credential \(id)" }
 
     /// A token with 256 random bits. Nobody can guess it, so a plain hash protects it.
     package static func newToken() -> String {
@@ -48,7 +48,7 @@ extension Grant: WireObject {
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("id", &id, "The id.")
-        try holder.visit(&field)
+        try owner.visit(&field)
         try field("created", &created, "When it was made.")
         try field("sha256", &tokenHash, "The hash of the token.")
         try field("certificateName", &certificateName, "The common name of the certificate.")

@@ -6,7 +6,7 @@ package import MusterWire
 /// What a client may read and write.
 package protocol Rights: Sendable {
     /// The client.
-    var holder: CredentialOwner { get }
+    var owner: CredentialOwner { get }
 
     /// Whether it may know the offsets of a topic, and read some of its records.
     func mayRead(_ topic: Topic) -> Bool
@@ -22,7 +22,7 @@ package protocol Rights: Sendable {
 extension Grant: Rights {
     /// Nodes and observers read only what concerns them.
     package func mayRead(_ topic: Topic) -> Bool {
-        switch holder.role {
+        switch owner.role {
         case .reader, .operator: true
         case .node: topic == .members || topic == .commands
         case .observer: topic == .members
@@ -31,13 +31,13 @@ extension Grant: Rights {
 
     /// Both keys begin with the cluster, and the subject of a command names its executor.
     package func sees(_ record: LogRecord) -> Bool {
-        guard holder.role.isOfCluster else { return true }
-        guard let cluster = holder.cluster, let key = record.key,
+        guard owner.role.isOfCluster else { return true }
+        guard let cluster = owner.cluster, let key = record.key,
             key.prefix(while: { $0 != UInt8(ascii: "/") }).elementsEqual(cluster.text.utf8)
         else { return false }
         if record.position.partition.topic == .members { return true }
         let subject = record.headers.first { $0.name.elementsEqual("ce_subject".utf8) }?.value
-        return subject == MemberRecord.key(cluster, NodeID(unchecked: holder.name.text))
+        return subject == MemberRecord.key(cluster, NodeID(unchecked: owner.name.text))
     }
 
     /// Only valid inputs pass.
@@ -67,7 +67,7 @@ extension Grant: Rights {
         var (message, event) = (incoming.message, incoming.event)
         guard let content = permitted(message) else {
             let about = (message.node.map { "\($0) of " } ?? "") + message.cluster.text
-            throw .forbidden("the \(holder) may not publish \(message.type.shortName) for \(about)")
+            throw .forbidden("the \(owner) may not publish \(message.type.shortName) for \(about)")
         }
         message.content = content
         // Heartbeats are many, and do not enter the journal.
@@ -81,22 +81,22 @@ extension Grant: Rights {
         return record
     }
 
-    /// The content under the holder's own name; nil if the holder may not say it.
+    /// The content under the owner's own name; nil if the owner may not say it.
     private func permitted(_ message: InputMessage) -> InputMessage.Content? {
-        if holder.role.isOfCluster && message.cluster != holder.cluster { return nil }
+        if owner.role.isOfCluster && message.cluster != owner.cluster { return nil }
         switch message.content {
         case .request(var request):
-            request.principal = holder.name
+            request.principal = owner.name
             request.sender?.isAuthenticated = true
-            return holder.role == .operator ? .request(request) : nil
+            return owner.role == .operator ? .request(request) : nil
         case .fact(.nodeReportedUp(var opinion)):
-            opinion.observer = holder.name
-            return holder.role == .observer ? .fact(.nodeReportedUp(opinion)) : nil
+            opinion.observer = owner.name
+            return owner.role == .observer ? .fact(.nodeReportedUp(opinion)) : nil
         case .fact(.nodeReportedDown(var opinion)):
-            opinion.observer = holder.name
-            return holder.role == .observer ? .fact(.nodeReportedDown(opinion)) : nil
+            opinion.observer = owner.name
+            return owner.role == .observer ? .fact(.nodeReportedDown(opinion)) : nil
         case .fact, .heartbeat, .report:
-            let isOwn = holder.role == .node && message.node == NodeID(unchecked: holder.name.text)
+            let isOwn = owner.role == .node && message.node == NodeID(unchecked: owner.name.text)
             return isOwn ? message.content : nil
         }
     }

@@ -116,12 +116,7 @@ extension Invocation {
     func name<Value: Name>(
         _ text: String, _ what: EscapedText, as type: Value.Type = Value.self
     ) throws(CommandError) -> Value {
-        do {
-            return try Value(text)
-        } catch {
-            let start = text.count <= 60 ? text : text.prefix(60) + "…"
-            throw .usage("the \(what) \"\(start)\" \(error.description)")
-        }
+        try Value.checked(text, what)
     }
 
     func name<Value: Name>(argument: String, _ what: EscapedText) throws(CommandError) -> Value {

@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterJournal
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterVerdicts
 import MusterViews

@@ -2,6 +2,7 @@ import MusterCommandLine
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 

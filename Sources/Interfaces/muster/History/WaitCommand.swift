@@ -64,10 +64,9 @@ enum WaitCommand {
         _ conditions: [WaitCondition], until end: ContinuousClock.Instant, _ query: Query,
         _ follower: JournalFollower
     ) async throws -> WaitResult {
-        let call = query.call
-        let live = LiveLines(call.context)
+        let live = LiveLines(query.context)
         defer { live.end() }
-        let chosen: ClusterID? = try call.name(option: CommonOptions.cluster.name)
+        let chosen = query.scope.cluster
         while true {
             let states = follower.projection.clusters.filter(\.isKept)
             if chosen == nil, states.count > 1, conditions.contains(where: { $0.cluster == nil }) {

@@ -3,6 +3,8 @@ import MusterCore
 import MusterJournal
 import MusterLog
 import MusterModel
+import MusterReading
+import MusterRequests
 import MusterRuntime
 import MusterState
 import MusterViews
@@ -73,7 +75,7 @@ enum WhyCommand {
         do {
             return try await query.evidence(of: state)
         } catch LogError.permission(_, let reason) {
-            query.call.output.note("the present advice is left out, because \(reason)")
+            query.context.note("the present advice is left out, because \(reason)")
             return nil
         }
     }
@@ -262,18 +264,6 @@ enum WhySubject {
         case .protected(let copies): copies.name
         case .decision(let sequence): sequence.description
         case .command(_, let id): id
-        }
-    }
-}
-
-extension Event {
-    /// The request that the event answers.
-    var request: RequestID? {
-        switch self {
-        case .request(.accepted(let id, _)), .request(.rejected(let id, _, _)),
-            .request(.completed(let id, _)):
-            id
-        default: nil
         }
     }
 }

@@ -83,10 +83,10 @@ struct Checkup: ResultObject {
         let (call, start) = (call, ContinuousClock.now)
         do {
             try await call.withLog(for: call.flag("write") ? .publish : .read) { log in
-                if let holder = try await (log as? RemoteLog)?.holder() {
-                    note("rights", .ok, "\(log.url) accepts the credential of the \(holder)")
+                if let owner = try await (log as? RemoteLog)?.holder() {
+                    note("rights", .ok, "\(log.url) accepts the credential of the \(owner)")
                     lookAtCertificate(of: log)
-                    if holder.role.isOfCluster {
+                    if owner.role.isOfCluster {
                         if let full = try await LogJudgement.Finding.fullDisk(of: log) {
                             note(full)
                         }

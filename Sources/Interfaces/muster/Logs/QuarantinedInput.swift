@@ -1,6 +1,7 @@
 import MusterCommandLine
 import MusterLog
 import MusterModel
+import MusterReading
 import MusterViews
 import MusterWire
 

@@ -4,6 +4,7 @@ import MusterJournal
 import MusterLog
 import MusterModel
 import MusterReading
+import MusterRequests
 import MusterRuntime
 import MusterViews
 import MusterWire

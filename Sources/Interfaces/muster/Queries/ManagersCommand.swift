@@ -4,6 +4,7 @@ import MusterJournal
 import MusterLogChoice
 import MusterManager
 import MusterModel
+import MusterReading
 import MusterViews
 import MusterWire
 
@@ -28,7 +29,7 @@ enum ManagersCommand {
             let shared = try await SharedLog.current?.projection()
             let projection =
                 if let shared { shared } else { try await ProjectionLoader().load(log) }
-            let query = Query(call: call, log: log, projection: projection)
+            let query = try Query(call: call, log: log, projection: projection)
             let managers = try await running(query)
             let count = Int32(clamping: projection.reader.header?.partitions ?? 0)
             let attended = Set(managers.flatMap(\.record.partitions))
@@ -40,7 +41,7 @@ enum ManagersCommand {
     }
 
     private static func running(_ query: Query) async throws -> [ManagerView] {
-        let now = Timestamp(milliseconds: query.call.context.now())
+        let now = Timestamp(milliseconds: query.context.now())
         let live = try await LiveManagers.find(in: query.log, now: now)
         var managers: [ManagerView] = []
         for found in live.managers {

@@ -2,6 +2,7 @@ import MusterAllocator
 import MusterCommandLine
 import MusterCore
 import MusterModel
+import MusterReading
 import MusterState
 import MusterViews
 

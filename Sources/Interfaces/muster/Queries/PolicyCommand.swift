@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterViews
 

@@ -71,7 +71,7 @@ enum StatusCommand {
     private static func problems(
         _ query: Query, _ states: [ClusterState], _ backlog: Backlog, _ agents: [UnannouncedAgent]
     ) async throws -> (problems: [Problem], unknown: Set<ClusterID>) {
-        let now = Timestamp(milliseconds: query.call.context.now())
+        let now = Timestamp(milliseconds: query.context.now())
         var problems: [Problem] = []
         var unknown: Set<ClusterID> = []
         problems += backlog.problems(now: now)

@@ -52,7 +52,7 @@ struct UnannouncedAgent {
     private static func lastReports(
         _ query: Query, only: Int32?
     ) async throws -> [UnannouncedAgent] {
-        let since = Timestamp(milliseconds: query.call.context.now()) - ageMax
+        let since = Timestamp(milliseconds: query.context.now()) - ageMax
         let shares = query.shares
         let inputs = InputReader()
         var last: [Key: UnannouncedAgent] = [:]

@@ -3,6 +3,7 @@ import MusterJournal
 import MusterLog
 import MusterManager
 import MusterModel
+import MusterRequests
 import MusterRuntime
 import MusterViews
 import MusterWire

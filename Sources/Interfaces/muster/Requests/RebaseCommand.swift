@@ -3,6 +3,8 @@ import MusterJournal
 import MusterLog
 import MusterLogChoice
 import MusterModel
+import MusterReading
+import MusterRequests
 import MusterRuntime
 import MusterViews
 import MusterWire
@@ -124,7 +126,7 @@ enum RebaseCommand {
 
     /// Returns the cluster that has stopped at a damaged record.
     private static func stopped(_ query: Query) throws -> JournalReader.Cluster {
-        let name: ClusterID? = try query.call.name(option: CommonOptions.cluster.name)
+        let name = query.scope.cluster
         let all = query.projection.reader.sorted.filter { name == nil || $0.state.id == name }
         if all.isEmpty, let name { throw Query.unknown(name) }
         let found = all.filter { $0.stopped != nil }

@@ -31,16 +31,16 @@ extension RequestCommands {
             .init("hold n3 --dry-run", "check whether the groups work without n3"),
         ],
         options: [
-            lasting, PatientPermitRequest.untilBack, PatientPermitRequest.untilFinished,
-            PatientPermitRequest.wait,
+            lasting, RequestOptions.untilBack, RequestOptions.untilFinished,
+            RequestOptions.wait,
             RequestOptions.protected, RequestOptions.riskGroup, RequestOptions.alreadyDown,
         ]
     ) { call in
         let endings = [
-            PatientPermitRequest.untilBack.name, PatientPermitRequest.untilFinished.name,
+            RequestOptions.untilBack.name, RequestOptions.untilFinished.name,
         ].filter(call.flag)
         guard let ending = endings.first else {
-            for option in [PatientPermitRequest.wait, RequestOptions.alreadyDown]
+            for option in [RequestOptions.wait, RequestOptions.alreadyDown]
             where call.flag(option.name) {
                 throw CommandError.usage("--\(option.name) needs --until-back or --until-finished")
             }
@@ -53,7 +53,7 @@ extension RequestCommands {
             throw CommandError.usage("--\(ending) needs the answer", advice: "omit --no-wait")
         }
         return try nodes(call).map {
-            ending == PatientPermitRequest.untilBack.name
+            ending == RequestOptions.untilBack.name
                 ? .holdUntilBack(node: $0, lasting: length(call))
                 : .holdUntilFinished(node: $0, lasting: length(call))
         }

@@ -336,7 +336,7 @@ enum RequestCommands {
             exitCodes: [
                 .notFound, .conflict, .notPermitted, .timedOut, .interrupted, .terminated,
             ], result: .page(RequestOutcome.self, name: "request")
-        ) { call in try await RequestRun.run(call, try actions(call)) }
+        ) { call in try await RequestBatch.run(call, try actions(call)) }
     }
 
     /// The nodes on the command line, each once.

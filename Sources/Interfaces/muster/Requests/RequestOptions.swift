@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterModel
+import MusterRequests
 import MusterRuntime
 internal import MusterViews
 
@@ -55,6 +56,22 @@ enum RequestOptions {
     static let reboots = CommandOption(
         flag: "reboots", summary: "also wait until the machine of the node has rebooted")
 
+    static let untilBack = CommandOption(
+        flag: "until-back",
+        summary: "ask for a permit to stop the node once; it ends when the node has caught up again"
+    )
+    static let untilFinished = CommandOption(
+        flag: "until-finished",
+        summary: "ask for a permit to stop the node any number of times, until you finish it")
+    static let wait = CommandOption(
+        flag: "wait",
+        summary: "with a permit: ask until the node may stop, for an hour or for --timeout")
+
+    /// How long the command waits for its turn to get a permit.
+    static func patience(of call: Invocation) -> Duration {
+        call.flag(wait.name) ? longTimeout(call) : .zero
+    }
+
     static func settling(_ call: Invocation) throws -> Duration {
         let settling = call.duration(settle.name) ?? Permit.Finish.settlingDefault
         guard settling <= .seconds(3600) else { throw CommandError.usage("--settle is at most 1h") }
@@ -94,7 +111,7 @@ enum RequestOptions {
                 "--\(first) overrides a policy and needs a reason",
                 advice: "give the reason for the journal: --reason TEXT")
         }
-        var id: RequestID = try call.name(option: "id") ?? randomID()
+        var id: RequestID = try call.name(option: "id") ?? RequestID.random()
         if !isAlone, let given = call.text("id"), let node = action.node {
             id = try call.name("\(given)-\(node.text)", "--id")
         }
@@ -120,10 +137,5 @@ enum RequestOptions {
         let environment = call.context.environment
         let user = environment["USER"] ?? environment["LOGNAME"] ?? SystemName.user
         return try call.name(user, "user's name")
-    }
-
-    static func randomID() -> RequestID {
-        let bits = Identifier(high: .random(in: 0...(.max)), low: 0)
-        return RequestID(unchecked: "r-" + "\(bits)".prefix(16))
     }
 }

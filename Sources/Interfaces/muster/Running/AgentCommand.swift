@@ -196,15 +196,15 @@ enum AgentCommand {
         of cluster: ClusterID,
         _ call: Invocation
     ) async throws {
-        guard let holder = try await (log as? RemoteLog)?.holder() else {
+        guard let owner = try await (log as? RemoteLog)?.holder() else {
             return try await ClusterNames.check(cluster, call, log)
         }
-        let name = node.map { Principal(unchecked: $0.text) } ?? holder.name
+        let name = node.map { Principal(unchecked: $0.text) } ?? owner.name
         let wanted = CredentialOwner(role, name, of: cluster)
-        guard holder == wanted else {
+        guard owner == wanted else {
             throw CommandError(
                 .notPermitted,
-                "the credential is that of the \(holder.description), not of the \(wanted.description)",
+                "the credential is that of the \(owner.description), not of the \(wanted.description)",
                 advice: "correct --cluster, --node or --credential")
         }
     }

@@ -16,9 +16,9 @@ struct CredentialRow: ResultObject {
 
     static let form = ResultForm<CredentialRow>([
         .init("id", "the id, as the journal names it") { $0.grant.id },
-        .init("role", "node, observer, reader or operator") { $0.grant.holder.role.rawValue },
-        .init("name", "the name of its holder") { $0.grant.holder.name.text },
-        .init("cluster", "the cluster of a node or an observer") { $0.grant.holder.cluster },
+        .init("role", "node, observer, reader or operator") { $0.grant.owner.role.rawValue },
+        .init("name", "the name of its holder") { $0.grant.owner.name.text },
+        .init("cluster", "the cluster of a node or an observer") { $0.grant.owner.cluster },
         .init("certificate", "the common name of its certificate; absent for a token") {
             $0.grant.certificateName
         },
@@ -31,7 +31,7 @@ struct CredentialRow: ResultObject {
     /// The rows with what the log knows about their nodes.
     static func rows(of grants: [Grant], _ call: Invocation) async -> [CredentialRow] {
         var clusters: [ClusterState] = []
-        if grants.contains(where: { $0.holder.role == .node }) {
+        if grants.contains(where: { $0.owner.role == .node }) {
             do {
                 clusters = try await call.withLog(for: .read) {
                     try await ProjectionLoader().load($0).clusters
@@ -42,11 +42,11 @@ struct CredentialRow: ResultObject {
             }
         }
         return grants.map { grant in
-            let state = clusters.first { $0.id == grant.holder.cluster }
-            let node = NodeID(unchecked: grant.holder.name.text)
+            let state = clusters.first { $0.id == grant.owner.cluster }
+            let node = NodeID(unchecked: grant.owner.name.text)
             return CredentialRow(
                 grant: grant,
-                isOfRemovedNode: grant.holder.role == .node && state?.wasRemoved(node) == true)
+                isOfRemovedNode: grant.owner.role == .node && state?.wasRemoved(node) == true)
         }
     }
 }

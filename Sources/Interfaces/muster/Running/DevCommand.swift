@@ -1,13 +1,14 @@
 import MusterAPI
 import MusterCommandLine
 import MusterCore
-import MusterDemos
+import MusterDemoCommand
 import MusterFleet
 import MusterJournal
 import MusterLog
 import MusterLogChoice
 import MusterManager
 import MusterModel
+import MusterReading
 import MusterRuntime
 import MusterState
 import MusterViews
@@ -131,7 +132,7 @@ enum DevCommand {
             + "(hash \(replay.hash.description.prefix(8)))"
         stage.tell(
             StoryLine(at: FleetService.now, subject: live.id.text, text: text), label: "replay")
-        let query = Query(
+        let query = try Query(
             call: call, log: stage.log, projection: try await ProjectionLoader().load(stage.log))
         let state = query.projection.reader.state(of: live.id) ?? live
         let result = DevResult(

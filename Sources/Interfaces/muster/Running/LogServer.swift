@@ -41,8 +41,8 @@ enum LogServer {
         if call.text(address.name) == nil { return [] }
         let folder = try folder(call)
         guard let settings = try using({ try settings(call, folder) }) else { return [] }
-        let keeper = ClientAdmission(folder, logger: call.logger, persons: try persons(call))
-        let gateway = LogEndpoint(keeper) {
+        let admission = ClientAdmission(folder, logger: call.logger, persons: try persons(call))
+        let logEndpoint = LogEndpoint(admission) {
             do throws(CommandError) {
                 return try log.log(for: .publish)
             } catch {
@@ -50,7 +50,8 @@ enum LogServer {
             }
         }
         let router = try ListenOptions.router(call, .console(Table.api, allowsRequests: true))
-        let console = ConsoleServer(call, router.withLog, log, tokens: nil, gateway: gateway)
+        let console = ConsoleServer(
+            call, router.withLog, log, tokens: nil, logEndpoint: logEndpoint)
         let server = try HTTPServer.start(settings, option: address.name, console.reply)
         let host = HostPort.text(names(call, settings.address)[0], server.address.port)
         let url = "https://" + host + router.home.dropLast()

@@ -42,19 +42,19 @@ enum TokenCommands {
             LogServer.access,
         ], exitCodes: [.notFound, .conflict, .notPermitted]
     ) { call in
-        let holder = try await holder(call)
+        let owner = try await owner(call)
         let folder = try folder(call)
         let now = Timestamp(milliseconds: call.context.now())
         let (name, token) = (call.text("certificate-name"), Grant.newToken())
         let grant =
-            name.map { Grant(holder, certificateName: $0, created: now) }
-            ?? Grant(holder, tokenHash: Grant.hash(of: token), created: now)
+            name.map { Grant(owner, certificateName: $0, created: now) }
+            ?? Grant(owner, tokenHash: Grant.hash(of: token), created: now)
         try LogServer.using {
             let (url, fingerprint) = try folder.server()
             let next = try folder.nextFingerprint()
             try folder.change { try add(grant, to: &$0) }
             var lines: [EscapedText] = [
-                "# Muster: the credential \(grant.id) of the \(holder.description)",
+                "# Muster: the credential \(grant.id) of the \(owner.description)",
                 "# Use it with --log \(url ?? "https://HOST:PORT") --credential THIS-FILE",
             ]
             lines +=
@@ -134,7 +134,7 @@ enum TokenCommands {
         CommandOption(role.rawValue, value: "NAME", .text, summary)
     }
 
-    private static func holder(_ call: Invocation) async throws -> CredentialOwner {
+    private static func owner(_ call: Invocation) async throws -> CredentialOwner {
         let roles = CredentialOwner.Role.allCases.filter { call.text($0.rawValue) != nil }
         guard roles.count == 1, let name: Principal = try call.name(option: roles[0].rawValue)
         else {
@@ -177,7 +177,7 @@ enum TokenCommands {
             if name.isEmpty { throw .usage("--certificate-name is empty") }
             if let other = all.first(where: { $0.certificateName == name }) {
                 throw CommandError(
-                    .conflict, "the \(other.holder.description) has this certificate name",
+                    .conflict, "the \(other.owner.description) has this certificate name",
                     advice: "run `muster token revoke \(other.id)` first")
             }
         }
@@ -188,12 +188,12 @@ enum TokenCommands {
     private static func take(_ word: String, from all: inout [Grant]) throws(CommandError)
         -> [Grant]
     {
-        let found = all.filter { $0.id == word || $0.holder.name.text == word }
+        let found = all.filter { $0.id == word || $0.owner.name.text == word }
         let advice: EscapedText = "give an id of `muster token list`"
         guard let first = found.first else {
             throw CommandError(.notFound, "no credential has this id or name", advice: advice)
         }
-        guard found.allSatisfy({ $0.holder == first.holder }) else {
+        guard found.allSatisfy({ $0.owner == first.owner }) else {
             throw CommandError(
                 .conflict, "several clusters or roles have this name", advice: advice)
         }

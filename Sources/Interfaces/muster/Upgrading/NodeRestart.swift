@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterModel
+import MusterRequests
 import MusterRuntime
 import MusterViews
 

@@ -2,6 +2,8 @@ import MusterCommandLine
 import MusterLog
 import MusterLogChoice
 import MusterModel
+import MusterReading
+import MusterRequests
 import MusterRuntime
 import MusterViews
 
@@ -65,7 +67,7 @@ struct UpgradeJournal {
 
     func request(_ action: Request.Action, about permit: RequestID? = nil) -> Request {
         var request = Request(
-            id: RequestOptions.randomID(), principal: principal, reason: reason,
+            id: RequestID.random(), principal: principal, reason: reason,
             validFor: Request.validityDefault, onlyAt: nil,
             overrides: call.flag(RequestOptions.protected.name) ? [.protected] : [], action: action)
         request.riskedGroups = call.texts(RequestOptions.riskGroup.name)

@@ -1,0 +1,74 @@
+import MusterCommandLine
+package import MusterJournal
+import MusterLog
+package import MusterModel
+import MusterRuntime
+import MusterWire
+
+/// Follows the chain of a cluster back from its head.
+///
+/// A record belongs to the chain if its bytes have the hash that the next record refers to. Void
+/// records are therefore skipped, exactly as when the journal is read from the start, and recent
+/// decisions are found without reading everything before them.
+package struct ChainWalk {
+    private let query: Query
+    private let state: ClusterState
+    private let partition: TopicPartition
+
+    package init(_ query: Query, _ state: ClusterState) {
+        self.query = query
+        self.state = state
+        partition = TopicPartition(.journal, query.projection.reader.partition(of: state.id) ?? 0)
+    }
+
+    /// The decisions with these numbers, oldest first.
+    package func decisions(numbered wanted: Set<SequenceNumber>) async throws -> [HistoryEntry] {
+        guard let oldest = wanted.min() else { return [] }
+        let reader = query.projection.reader
+        // Their positions are estimated. If that fails, the chain is followed back to the oldest
+        // one.
+        if let offset = reader.index(of: state.id).flatMap({ reader.clusters[$0].headOffset }),
+            let found = try await ChainSearch(
+                query.log, partition, cluster: state.id, head: state.head, at: offset
+            ).find(wanted.sorted())
+        {
+            return found
+        }
+        return try await decisions(from: oldest) { wanted.contains($0) }
+    }
+
+    /// The decisions from one on, up to the head or to `newest`, oldest first.
+    package func decisions(
+        from oldest: SequenceNumber, through newest: SequenceNumber? = nil
+    ) async throws -> [HistoryEntry] {
+        try await decisions(from: oldest) { $0 >= oldest && $0 <= newest ?? $0 }
+    }
+
+    private func decisions(
+        from oldest: SequenceNumber, where isWanted: (SequenceNumber) -> Bool
+    ) async throws -> [HistoryEntry] {
+        let range = try await query.log.range(of: partition)
+        var (end, size) = (range.upperBound.value, UInt64(256))
+        var heads = [state.id: state.head]
+        var next: SequenceNumber { heads[state.id]?.sequence ?? SequenceNumber(0) }
+        var found: [HistoryEntry] = []
+        while end > range.lowerBound.value, next >= oldest, next.value > 0 {
+            let from = end - min(size, end - range.lowerBound.value)
+            var records: [LogRecord] = []
+            try await query.log.read(partition, in: Offset(from)..<Offset(end)) {
+                records.append($0)
+            }
+            found = try HistoryEntry.chained(in: records, upTo: &heads, where: isWanted) + found
+            end = from
+            size = min(size * 4, 16_384)
+        }
+        if next >= oldest, next.value > 0 {
+            query.context.note(
+                """
+                warning: the journal cannot be followed back past decision \(next.next): \
+                the record before it was changed or is missing
+                """)
+        }
+        return found
+    }
+}

@@ -1,0 +1,152 @@
+package import MusterCommandLine
+import MusterCore
+package import MusterJournal
+package import MusterLog
+package import MusterModel
+import MusterRuntime
+import MusterState
+import MusterViews
+import MusterWire
+
+/// A query of the projection. It is read directly from the log, so that it also works without a
+/// manager.
+package struct Query {
+    /// The clusters that a query is about.
+    package struct Scope: Sendable {
+        /// Nil: all clusters, or the only one.
+        package let cluster: ClusterID?
+        /// Whether the caller has named the cluster itself, and not through a setting.
+        let isExplicit: Bool
+
+        package init(cluster: ClusterID?, isExplicit: Bool) {
+            self.cluster = cluster
+            self.isExplicit = isExplicit
+        }
+    }
+
+    /// Returns the evidence that a server has in memory.
+    package typealias KeptEvidence = @Sendable ([ClusterID]) async -> [ClusterID: Evidence]
+
+    package let log: any EventLog
+    package let projection: Projection
+    package let scope: Scope
+    /// The clock, and the place for warnings.
+    package let context: ProcessContext
+    /// Nil if the evidence has to be read from the log.
+    let keptEvidence: KeptEvidence?
+
+    package init(
+        _ log: any EventLog, _ projection: Projection, _ scope: Scope, _ context: ProcessContext,
+        keptEvidence: KeptEvidence? = nil
+    ) {
+        self.log = log
+        self.projection = projection
+        self.scope = scope
+        self.context = context
+        self.keptEvidence = keptEvidence
+    }
+
+    /// The requested cluster, or all clusters in the order of their names.
+    package func clusters() throws -> [ClusterState] {
+        guard let name = scope.cluster else {
+            return projection.clusters.filter(\.isKept)
+        }
+        // A cluster that was removed still has a history.
+        guard let found = decided(name) else { throw Self.unknown(name) }
+        return [found]
+    }
+
+    /// The state of a cluster; nil if it has no decision.
+    package func decided(_ name: ClusterID) -> ClusterState? {
+        projection.reader.state(of: name).flatMap { $0.head.sequence.value > 0 ? $0 : nil }
+    }
+
+    /// The requested cluster, or the only one.
+    package func cluster() throws -> ClusterState {
+        let found = try clusters()
+        if found.count > 1 {
+            throw CommandError.usage(
+                "the log contains \(found.count) clusters: \(Self.list(found))",
+                advice: "choose one with --cluster NAME or MUSTER_CLUSTER")
+        }
+        guard let only = found.first else {
+            throw CommandError(
+                .notFound, "the log \(log.url) contains no clusters yet",
+                advice:
+                    "publish a nodeUp or run `muster configure --cluster NAME`; a manager must be "
+                    + "running: `muster managers`")
+        }
+        return only
+    }
+
+    /// The number of partitions among which the clusters are distributed.
+    package var shares: Int32 { Int32(clamping: projection.reader.header?.partitions ?? 1) }
+
+    /// Whether a command has to name its cluster.
+    package var hasSeveralClusters: Bool { projection.clusters.count(where: \.isKept) > 1 }
+
+    /// Whether suggested commands have to name the cluster, or this command has named it.
+    package var namesCluster: Bool {
+        scope.isExplicit || hasSeveralClusters
+    }
+
+    /// The error for a cluster that does not exist.
+    package static func unknown(_ cluster: ClusterID) -> CommandError {
+        CommandError(
+            .notFound, "there is no cluster \"\(cluster.text)\" in this log",
+            advice: "`muster clusters` lists the clusters")
+    }
+
+    /// The error for a node that does not exist.
+    package static func unknown(_ node: NodeID, in state: ClusterState) -> CommandError {
+        CommandError(
+            .notFound, "there is no node \"\(node.text)\" in cluster \"\(state.id.text)\"",
+            advice: "`\(CommandText("nodes", of: state.id).description)` lists the nodes")
+    }
+
+    private static func list(_ clusters: [ClusterState]) -> EscapedText {
+        let names = clusters.prefix(8).map { EscapedText($0.id.text) }
+        let rest: EscapedText = clusters.count > 8 ? ", …" : ""
+        return EscapedText.joined(names, by: ", ") + rest
+    }
+
+    /// The append time of the newest journal record in the answer; nil if there is none.
+    package var newest: Timestamp? {
+        projection.reader.clusters.reduce(projection.newest) { newest, cluster in
+            max(newest ?? cluster.state.at, cluster.state.at)
+        }
+    }
+
+    /// The time of the log: its newest record, or now if that is later.
+    package var now: Timestamp {
+        max(newest ?? .zero, Timestamp(milliseconds: context.now()))
+    }
+
+    /// The time of the newest decision of all clusters; nil before the first one.
+    package var lastDecision: Timestamp? {
+        projection.reader.clusters.lazy.filter { $0.state.head.sequence.value > 0 }
+            .map(\.state.at).max()
+    }
+
+    /// Prints how much was read, and the age of the last decision.
+    package func sayFreshness() {
+        let records = counted(projection.recordCount, "record")
+        let counts: EscapedText =
+            projection.snapshotCount == 0
+            ? "\(records)" : "\(counted(projection.snapshotCount, "snapshot")) and \(records)"
+        let last = lastDecision.map { decided -> EscapedText in
+            let age = max(0, context.now() - decided.milliseconds)
+            return "the last decision was \(DurationText.text(milliseconds: age)) ago"
+        }
+        context.note("read just now (\(counts)); \(last ?? "there is no decision yet")")
+    }
+
+    /// Follows the journal from the end of the query, as long as `body` runs.
+    package func follow<Result>(
+        withEvents: Bool = false, _ body: (JournalFollower) async throws -> Result
+    ) async throws -> Result {
+        try await log.withReader {
+            try await body(JournalFollower(projection, $0, withEvents: withEvents))
+        }
+    }
+}

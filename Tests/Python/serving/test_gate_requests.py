@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""Tests the requests that the gate for Kubernetes sends by itself, with a mock of the API server on this machine.
+
+  test_gate_requests.py MUSTER       MUSTER is the built program
+"""
+import http.server
+import json
+import os
+import ssl
+import subprocess
+import sys
+import threading
+import unittest
+
+import fleet
+import stoppable
+from patience import free_ports, wait_for
+from served import WAIT, World
+
+MUSTER = "muster"
+FOUNDERS = ("kv-0", "kv-1", "kv-2")
+
+
+class KubernetesHandler(http.server.BaseHTTPRequestHandler):
+    """Answers with the `pods` and the `replicas` of its server."""
+
+    def do_GET(self):
+        answer = {"items": self.server.pods} if "/pods?" in self.path else {"spec": {"replicas": self.server.replicas}}
+        body = json.dumps(answer).encode()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+def running_pod(name, **metadata):
+    return {"metadata": {"name": name, **metadata}, "status": {"containerStatuses": [{"state": {"running": {}}}]}}
+
+
+class GateRequestTests(unittest.TestCase):
+    def setUp(self):
+        self.world = world = World(MUSTER, members=False)
+        self.addCleanup(world.close)
+        # The nodes need the names of pods.
+        world.nodes.close()
+        world.nodes = fleet.Fleet(MUSTER, world.file, dict.fromkeys(FOUNDERS, "voter"), world.environment, slower=5)
+        world.nodes.leader = FOUNDERS[0]
+        world.nodes.thread.start()
+        for node in FOUNDERS:
+            world.nodes.start(node)
+        world.muster("wait", "--for", "group/g=healthy", *WAIT)
+        self.start_kubernetes()
+
+    def start_kubernetes(self):
+        folder = self.world.folder
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=gate", "-addext", "subjectAltName=IP:127.0.0.1",
+                        "-out", "ca.crt", "-keyout", "ca.key"], check=True, capture_output=True, cwd=folder)
+        for name, text in {"namespace": "default", "token": "unused", "secret": "0123456789abcdef"}.items():
+            (folder / name).write_text(text)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(folder / "ca.crt", folder / "ca.key")
+        self.kubernetes = server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), KubernetesHandler))
+        server.socket = tls.wrap_socket(server.socket, server_side=True)
+        server.pods, server.replicas = [], 3
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        self.world.environment.update(KUBERNETES_SERVICE_HOST="127.0.0.1", KUBERNETES_SERVICE_PORT=str(server.server_port))
+
+    def start_gate(self, *options):
+        folder = self.world.folder
+        console, webhook = free_ports(2)
+        gate = self.world.start("serve", f"--gate=127.0.0.1:{webhook}", "--gate-cluster=c", f"--gate-secret={folder}/secret",
+                                f"--gate-account={folder}", f"--listen-certificate={folder}/ca.crt", f"--listen-key={folder}/ca.key",
+                                *options, port=console)
+        self.addCleanup(gate.end)
+
+    def request(self, reason):
+        """Waits for a request of the gate with this reason, and returns the last such request."""
+        def found():
+            requests = [json.loads(value) for _, value in fleet.rows(self.world.file, "requests")]
+            return [each for each in requests if (each["principal"], each.get("reason")) == ("kubernetes", reason)]
+
+        wait_for(reason, found)
+        return found()[-1]
+
+    def test_the_policy_and_the_members_follow_the_stateful_set(self):
+        self.start_gate("--gate-set=kv", "--gate-policy=voters-max=4")
+        self.world.nodes.start("kv-3")
+        self.kubernetes.replicas = 4
+        self.assertEqual(self.request("kv declares 4 pods")["node"], "kv-3")
+        self.assertRegex(self.world.muster("policy", "-o", "yaml"), r"votersMax: 4\n")
+        self.world.muster("wait", "--for", "node/kv-3=joined", *WAIT)
+        self.kubernetes.replicas = 3
+        self.world.muster("wait", "--for", "node/kv-3=removed", *WAIT)
+        self.assertEqual(self.request("kv declares 3 pods")["node"], "kv-3")
+
+    def test_a_terminating_pod_gets_a_permit_that_is_extended_and_finished(self):
+        self.kubernetes.pods = [running_pod("kv-1", uid="old", deletionTimestamp="2026-01-01T00:00:00Z")]
+        self.start_gate("--gate-hold=25s")
+        extension = self.request("the pod kv-1 is still terminating")
+        hold = self.request("the pod kv-1 is being deleted, uid old")
+        self.assertEqual(extension["permit"], hold["request"])
+        self.kubernetes.pods = [running_pod("kv-1", uid="new")]
+        self.assertEqual(self.request("the pod kv-1 is replaced")["permit"], hold["request"])
+
+
+if __name__ == "__main__":
+    MUSTER = os.path.abspath(sys.argv.pop(1))
+    stoppable.main()
