@@ -110,7 +110,7 @@ extension World {
     /// Nil if the group has no leader whose view could be changed.
     private func report(_ story: Liars.Story, by liar: NodeIdentity) -> GroupReport? {
         guard let model = groups[story.group], let leader = model.leader,
-            let server = place(of: leader).flatMap({ nodes[$0].servers[story.group] })
+            let server = machineIndex(of: leader).flatMap({ nodes[$0].servers[story.group] })
         else { return nil }
         var entry = model.report(of: leader, server, running(story.group), at: now)
         // The word of a leader suffices for a deletion.
@@ -159,45 +159,4 @@ extension World {
         return others
     }
 
-    /// Checks what the newest decision has made of the lies.
-    mutating func judgeLies() {
-        guard options.liars != nil else {
-            // If the clock of the log went back, the order of reports is unknown. An agent that asks
-            // another server reports what is false, too.
-            if hasGoneBack || !strayed.isEmpty { return }
-            for case .group(.majorityPrevailed(let group, _, _)) in reference.newest
-            where reference.newest.count > 1 {
-                reference.failNewest(
-                    .onlyLiesAreTakenBack, "what was true of \(group) is corrected")
-            }
-            return
-        }
-        let outsider = Liars.outsider.node
-        let hasMembers = groups.keys.contains { state.groups[$0]?.configuration != nil }
-        if hasMembers,
-            state.isMember(outsider)
-                || state.groups.values.contains(where: { $0.leader == outsider })
-        {
-            reference.failNewest(
-                .onlyMembersSpeak, "\(outsider) is a member or leads by its own word")
-        }
-        for case .command(.issued(let command, _)) in reference.newest
-        where command.action == .prepareNode || command.action == .stopMember {
-            guard state.changes[command.node]?.principal == nil, command.attempt == 1,
-                let group = groups.keys.first(where: { isWorkingVoter(command, in: $0) })
-            else { continue }
-            reference.failNewest(
-                .noSingleWordHarms,
-                "\(command.action.name) for \(command.node), which votes in \(group)")
-        }
-    }
-
-    /// Whether the command is for a voter that has taken part in the group for long enough to say so.
-    private func isWorkingVoter(_ command: Command, in group: GroupID) -> Bool {
-        guard let model = groups[group], let index = place(of: command.node) else { return false }
-        let isReached = model.leader != nil && nodes[index].peerCutUntil + state.lease < now
-        return model.members[command.node]
-            == SimulatedGroup.Seat(store: command.store, role: .voter)
-            && running(group)[command.node] != nil && (isReached || command.action == .prepareNode)
-    }
 }

@@ -72,7 +72,9 @@ extension World {
             return
         }
         for member in members where member.role == .voter {
-            if let index = place(of: member.node) { nodes[index].disks.votedIn.insert(group) }
+            if let index = machineIndex(of: member.node) {
+                nodes[index].disks.votedIn.insert(group)
+            }
         }
     }
 
@@ -140,35 +142,4 @@ extension World {
         }
     }
 
-    /// Whether `muster status` prints the request.
-    func isPrinted(_ advice: Advice) -> Bool {
-        let words = Messages.help([advice], in: nil)
-        return ClusterProblems(of: state, heard, now: logNow, isAlone: true).problems
-            .contains { $0.sentence.firstRange(of: words) != nil }
-    }
-
-    /// A node that is no working member with its present disk; nil if all are.
-    var nodeWithoutPlace: String? {
-        guard options.hasReturningDisks else { return nil }
-        for seat in nodes {
-            let (node, store) = (seat.identity.node, seat.identity.store)
-            if state.nodes[node]?.identity != seat.identity || state.nodes[node]?.conflict != nil {
-                return "the cluster does not listen to the present start of \(node)"
-            }
-            // The advice for an unstable node that is down may have been to remove it.
-            if state.tombstones[store]?.reason == .request { continue }
-            // The users of streams remove and replace nodes.
-            if options.hasStreams, !state.isMember(node) { continue }
-            if !state.isMember(node) { return "\(node) is no member" }
-            for (group, model) in groups
-            where !state.isPlaced
-                && (seat.disks.votedIn.contains(group) || model.members[node] != nil)
-            {
-                if model.members[node]?.store != store || seat.servers[group]?.isRunning != true {
-                    return "\(node) is no working member of \(group)"
-                }
-            }
-        }
-        return nil
-    }
 }

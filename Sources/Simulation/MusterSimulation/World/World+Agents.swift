@@ -6,7 +6,7 @@ internal import MusterTesting
 internal import MusterWire
 
 /// A node with its disk, its servers and its agent.
-struct NodeSeat {
+struct SimulatedMachine {
     var identity: NodeIdentity
     var servers = SortedMap<GroupID, SimulatedNode.Server>()
     /// The content of the agent's local journal, and how much of it is durable.
@@ -50,7 +50,7 @@ struct NodeSeat {
 }
 
 extension World {
-    func place(of node: NodeID) -> Int? { nodes.firstIndex { $0.identity.node == node } }
+    func machineIndex(of node: NodeID) -> Int? { machines.machineIndex(of: node) }
 
     /// The monotonic clock of the agent, which may be slightly wrong.
     func clock(ofAgent index: Int) -> Duration {
@@ -93,11 +93,11 @@ extension World {
         nodes[index].process = nil
         nodes[index].epoch += 1
         nodes[index].inbox = []
-        loseUnsaid(index)
+        loseUnwrittenNotes(index)
     }
 
     /// Loses a random part of what the agent was writing to its journal.
-    private mutating func loseUnsaid(_ index: Int) {
+    private mutating func loseUnwrittenNotes(_ index: Int) {
         let unsaid = nodes[index].journal.count - nodes[index].durable
         if unsaid == 0 { return }
         var dice = SeededGenerator(seed: UInt64(index) << 32 | nodes[index].epoch)

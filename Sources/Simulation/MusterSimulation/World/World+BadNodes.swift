@@ -6,17 +6,9 @@ internal import MusterTesting
 
 // Nodes that are half broken, and the repair of a dead node beside them.
 
-/// The moves that take the replicas of the dead node.
-struct RepairCount {
-    /// How many replicas it had when its removal began, and so the fewest moves; nil before.
-    var least: Int?
-    var begun = 0
-    var succeeded = 0
-}
-
 extension World {
     private func defect(of node: NodeID) -> BadNodes.Defect? {
-        isCalm ? nil : place(of: node).flatMap { options.bad.defects[$0] }
+        isCalm ? nil : machineIndex(of: node).flatMap { options.bad.defects[$0] }
     }
 
     /// The failure of a command that would give a replica to a node that rejects them.
@@ -64,53 +56,28 @@ extension World {
 
     // MARK: The repair
 
-    mutating func noteRepair(_ event: Event, before: ClusterState) {
-        guard let death = options.bad.death, !isCalm else { return }
-        let dead = nodes[death.victim].identity.node
-        switch event {
-        case .change(.started(let change, _)) where change.node == dead && change.kind == .remove:
-            repair.least = repair.least ?? before.groups.count { $0.value.voters.contains(dead) }
-        case .move(.started(_, let move, _)) where move.newNode != nil:
-            if move.why == .lost || move.why == .missing { repair.begun += 1 }
-        case .move(.ended(let group, nil)):
-            guard let move = before.groups[group]?.move, move.newNode != nil else { return }
-            if move.why == .lost || move.why == .missing { repair.succeeded += 1 }
-        default: return
-        }
+    mutating func beginJudgingRepair() {
+        guard let death = options.bad.death else { return }
+        repairJudge = RepairJudge(
+            deadNode: nodes[death.victim].identity.node, replicasWanted: Int(options.replicas),
+            spoilingNodes: options.bad.defects.values.count(where: \.spoilsCopies))
     }
 
     /// Ends the faults when the repair is done, and counts its moves.
     mutating func judgeRepair() throws {
-        guard let death = options.bad.death, !isCalm, let least = repair.least,
-            unrepaired(death) == nil
+        guard !isCalm, let repairJudge, let movesNeeded = repairJudge.movesNeeded,
+            repairJudge.unfinishedRepair(of: groups) == nil
         else { return }
-        let spoiling = options.bad.defects.values.count(where: \.spoilsCopies)
-        if repair.succeeded > least || repair.begun > least * (1 + spoiling) {
-            throw violation(
-                .repairsAreFew,
-                "\(repair.begun) moves began and \(repair.succeeded) succeeded, for \(least) replicas"
-            )
-        }
-        coverage.repairs.least += least
-        coverage.repairs.begun += repair.begun
+        try demand(repairJudge.tooManyMoves)
+        coverage.repairs.least += movesNeeded
+        coverage.repairs.begun += repairJudge.movesBegun
         becomeCalm()
     }
 
     /// The faults stop at the limit of the repair.
     func demandRepair() throws {
-        guard let death = options.bad.death, !nodes[death.victim].isUp, let text = unrepaired(death)
-        else { return }
-        throw violation(.repairsEnd, text)
+        guard let death = options.bad.death, !nodes[death.victim].isUp else { return }
+        try demand(repairJudge?.unfinishedRepair(of: groups))
     }
 
-    private func unrepaired(_ death: WorldFault) -> String? {
-        let dead = nodes[death.victim].identity.node
-        for (group, model) in groups {
-            let voters = model.members.filter { $0.value.role == .voter }.map(\.key)
-            if voters.contains(dead) || voters.count < options.replicas {
-                return "\(group) has the voters \(voters), and \(dead) is dead"
-            }
-        }
-        return nil
-    }
 }

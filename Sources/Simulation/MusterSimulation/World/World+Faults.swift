@@ -76,7 +76,7 @@ extension World {
         case .logShortened: shortenLogs(node)
         case .agentCrash: crashAgent(node)
         case .agentCut: nodes[node].agentCutUntil = now + fault.length
-        case .oldIncarnation: sayOld(node)
+        case .oldIncarnation: sendMessageOfEarlierStart(node)
         case .logAway: logAwayUntil = now + fault.length
         case .massOutage:
             let spared = dice.happens(perMille: 700) ? 0 : nodes.count
@@ -194,7 +194,7 @@ extension World {
     func isNeeded(_ node: NodeID, _ members: SortedMap<NodeID, SimulatedGroup.Seat>) -> Bool {
         let voters = members.filter { $0.value.role == .voter }
         let sound = voters.count { voter in
-            guard voter.key != node, let place = place(of: voter.key) else { return false }
+            guard voter.key != node, let place = machineIndex(of: voter.key) else { return false }
             let store = voter.value.store
             return nodes[place].identity.store == store && nodes[place].mistakes.apart == nil
                 && !hasLostEntries(store)
@@ -203,7 +203,7 @@ extension World {
     }
 
     /// Sends a message of an earlier start of the node.
-    private mutating func sayOld(_ index: Int) {
+    private mutating func sendMessageOfEarlierStart(_ index: Int) {
         var identity = nodes[index].identity
         guard identity.start.value > 1 else { return }
         identity.start = Incarnation(identity.start.value - 1)
@@ -219,7 +219,7 @@ extension World {
         guard let model = groups[group] else { return }
         drifted.insert(group)
         let victim = dice.one(of: nodes.map(\.identity))
-        madeByHand.insert(victim.node)
+        nodesWithRoleSetByHand.insert(victim.node)
         let seat = model.members[victim.node]
         if seat?.role == .voter, model.members.filter({ $0.value.role == .voter }).count <= 1 {
             return
@@ -234,17 +234,17 @@ extension World {
     /// Moves the clock of the log back by a random time, or corrects it.
     private mutating func setClockBack() {
         let length = Duration.milliseconds(dice.one(of: [700, 2500, 12_000]))
-        hasGoneBack = true
+        hasLogClockGoneBack = true
         setClock(leap > .zero && dice.happens(perMille: 500) ? .zero : leap - length)
     }
 
     /// Sets how far the clock of the log is ahead of the world's time.
     mutating func setClock(_ new: Duration) {
         leap = new
-        leapMost = max(leapMost, new)
+        logClockLeadMax = max(logClockLeadMax, new)
         // Managers that have not noticed the change use the earlier time.
-        reference.behind = leapMost - leap
-        neighbour?.behind = leapMost - leap
+        reference.behind = logClockLeadMax - leap
+        neighbour?.behind = logClockLeadMax - leap
         tell("the log's clock is ahead by \(leap.milliseconds) ms")
     }
 

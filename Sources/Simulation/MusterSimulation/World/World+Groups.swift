@@ -1,11 +1,11 @@
-internal import MusterAgent
+package import MusterAgent
 package import MusterFleet
 package import MusterModel
 internal import MusterTesting
 internal import MusterWire
 
 /// Unfinished work of an executor.
-enum UnderWay {
+enum UnfinishedWork {
     case change(Work, SimulatedGroup.Change, until: Timestamp)
     /// With the number of deletions of its group before it began.
     case copy(SimulatedNode.Copy, deletions: Int?)
@@ -16,52 +16,20 @@ enum UnderWay {
 
 extension World: SimulatedEngine {
     package subscript(servers node: NodeID) -> SortedMap<GroupID, SimulatedNode.Server> {
-        get { place(of: node).map { nodes[$0].servers } ?? SortedMap() }
-        set { if let index = place(of: node) { nodes[index].servers = newValue } }
+        get { machineIndex(of: node).map { nodes[$0].servers } ?? SortedMap() }
+        set { if let index = machineIndex(of: node) { nodes[index].servers = newValue } }
     }
 
-    /// In a network partition, these are the servers where the group continues.
-    package func running(_ group: GroupID) -> SimulatedGroup.Disks {
-        var result = SimulatedGroup.Disks()
-        let sides = mainSides(of: group)
-        for node in nodes where node.isUp && node.pausedUntil <= now && !isCut(node, sides) {
-            if let server = node.servers[group], server.isRunning {
-                result[node.identity.node] = SimulatedGroup.Disk(
-                    store: node.identity.store, last: server.log ?? 0, term: server.term)
-            }
-        }
-        return result
-    }
+    var machines: Machines { Machines(nodes: nodes, groups: groups, now: now) }
 
-    private func isCut(_ node: NodeSeat, _ sides: UInt8) -> Bool {
-        node.peerCutUntil > now || node.sides & sides == 0
-    }
-
-    /// The sides of a network partition on which the group continues: those of its leader if a
-    /// majority of the voters runs there, otherwise those of the voter that reaches the most
-    /// others.
-    private func mainSides(of group: GroupID) -> UInt8 {
-        guard nodes.contains(where: { $0.sides != 1 }), let model = groups[group] else { return 1 }
-        let voters = nodes.filter { node in
-            node.isUp && node.servers[group]?.isRunning == true
-                && model.latest[node.identity.node]?.role == .voter
-        }
-        func reached(_ sides: UInt8) -> Int { voters.count { $0.sides & sides != 0 } }
-        let leader = voters.first { $0.identity.node == model.leader }
-        if let leader, reached(leader.sides) >= model.quorum { return leader.sides }
-        var best: UInt8 = 1
-        for sides: UInt8 in 2...4 where voters.contains(where: { $0.sides == sides }) {
-            if reached(sides) > reached(best) { best = sides }
-        }
-        return best
-    }
+    package func running(_ group: GroupID) -> SimulatedGroup.Disks { machines.running(group) }
 
     /// A leader that is cut off does not learn that it has lost the leadership.
-    private mutating func keepLed(_ group: GroupID) {
-        let sides = mainSides(of: group)
+    private mutating func keepViewOfCutOffLeader(_ group: GroupID) {
+        let sides = machines.mainSides(of: group)
         for index in nodes.indices {
             let node = nodes[index]
-            if !isCut(node, sides) || node.servers[group]?.isRunning != true {
+            if !machines.isCut(node, sides) || node.servers[group]?.isRunning != true {
                 nodes[index].lastLed[group] = nil
             } else if let model = groups[group], model.leader == node.identity.node,
                 model.quorum > 1, node.lastLed[group] == nil
@@ -81,7 +49,7 @@ extension World: SimulatedEngine {
         let commit = groups[group]?.commit ?? 0
         committed.update(group, default: commit) { $0 = max($0, commit) }
         for (node, disk) in disks where before[node] != disk {
-            guard let index = place(of: node) else { continue }
+            guard let index = machineIndex(of: node) else { continue }
             if let old = before[node], disk.last < old.last {
                 noteShorter(index, group, from: old.last, to: disk.last, isByFault: false)
             }
@@ -96,12 +64,12 @@ extension World: SimulatedEngine {
         speed.electionTimeout = .milliseconds(600)
         speed.catchUp = 5000
         speed.slowLearners = slowLearners
-        let (now, elapsed) = (now, now - raftAt)
-        raftAt = now
+        let (now, elapsed) = (now, now - groupsSteppedAt)
+        groupsSteppedAt = now
         for group in groups.keys {
             let (before, leader) = (groups[group]?.losses, groups[group]?.leader)
             let isShort = hasShortVoter(group) || hasVoterOnOtherDisk(group)
-            keepLed(group)
+            keepViewOfCutOffLeader(group)
             _ = with(group) { $0.step(to: now, after: elapsed, speed, &$1) }
             shakeLeader(of: group)
             admitStarted(in: group)
@@ -127,7 +95,7 @@ extension World: SimulatedEngine {
         let index = observedByMistake(index) ?? index
         if let apart = apart(index) { return apart }
         var seen = observe(nodes[index].identity.node)
-        if !seen.blank { seen.engine = Self.engine }
+        if !seen.blank { seen.engine = World.engine }
         seen.deleted = deletedGroups(of: nodes[index].identity.node)
         if options.statesServerStart, nodes[index].stopped.isEmpty {
             seen.serverStart = nodes[index].serverStops
@@ -142,7 +110,8 @@ extension World: SimulatedEngine {
     package func report(_ group: GroupID, of node: NodeID) -> GroupReport? {
         var report = serverReport(group, of: node)
         report?.incarnation = incarnation(of: group)
-        return report.map(weakened)
+        let engine = WeakEngine(missing: options.missing, judgesMembers: options.judgesMembers)
+        return report.map(engine.weakened)
     }
 
     /// A leader that was cut off reports its last observation, which nobody confirms.
@@ -156,10 +125,24 @@ extension World: SimulatedEngine {
         return outdated(
             model.report(
                 of: node, server, running(group), at: now,
-                isCut: isCut(seat, mainSides(of: group))))
+                isCut: machines.isCut(seat, machines.mainSides(of: group))))
     }
 
     // MARK: What is done
+
+    package static let contactMax: Duration = .seconds(3)
+
+    /// - Throws: if the change breaks a promise.
+    package func judge(
+        _ work: Work, _ seat: SimulatedGroup.Seat?, in model: SimulatedGroup
+    ) throws(Violation) {
+        let judge = ChangeJudge(
+            machines: machines, options: options, policy: state.policy ?? Policy(),
+            incarnation: incarnation(of: model.id))
+        if let breach = judge.breach(by: work, proposing: seat, in: model) {
+            throw violation(breach.promise, breach.text)
+        }
+    }
 
     mutating func carryOut(_ work: Work, on index: Int) throws {
         let command = work.command
@@ -176,7 +159,7 @@ extension World: SimulatedEngine {
                 .onlyAcceptedCommands, "\(work.id) is carried out and was not published")
         }
         // Agents notice a jump of the clock with the next record.
-        if leap == .zero, !hasGoneBack, command.notAfter + options.tolerance < now {
+        if leap == .zero, !hasLogClockGoneBack, command.notAfter + options.tolerance < now {
             throw violation(.noCommandTwice, "\(work.id) is begun too late")
         }
         guard command.executor == nodes[index].identity else {
@@ -206,7 +189,7 @@ extension World: SimulatedEngine {
     }
 
     /// Continues the work later, unless the process of the agent ends before.
-    private mutating func goOn(_ index: Int, _ work: UnderWay, in delay: Duration) {
+    private mutating func goOn(_ index: Int, _ work: UnfinishedWork, in delay: Duration) {
         add(.work(index, epoch: nodes[index].epoch, work), in: delay)
     }
 
@@ -215,7 +198,7 @@ extension World: SimulatedEngine {
     }
 
     /// Continues unfinished work while the process of the agent lives.
-    mutating func goOn(_ index: Int, _ epoch: UInt64, _ work: UnderWay) {
+    mutating func goOn(_ index: Int, _ epoch: UInt64, _ work: UnfinishedWork) {
         guard nodes[index].epoch == epoch else { return }
         if nodes[index].pausedUntil > now {
             return queue.add(

@@ -60,27 +60,6 @@ extension World {
         return nil
     }
 
-    /// Checks that the newest decision takes no stray cluster for a group.
-    mutating func judgeStrays() {
-        // Whoever asks for that gives up the real group.
-        let isAsked = reference.newest.contains { if case .request = $0 { true } else { false } }
-        for case .group(.configurationObserved(let group, _, let members, _)) in reference.newest {
-            guard members.count == 1, let store = members[0].store, histories.strays.contains(store)
-            else { continue }
-            if isAsked {
-                hasLostWrites = true
-            } else {
-                reference.failNewest(
-                    .historiesAreToldApart, "a stray cluster is taken for \(group)")
-            }
-        }
-    }
-
-    /// Whether the node leads the real groups that it is said to lead apart.
-    func isRightToAccept(_ node: NodeID) -> Bool {
-        state.nodes[node]?.strays.allSatisfy { groups[$0.group]?.leader == node } ?? false
-    }
-
     // MARK: Groups that are created again
 
     /// The incarnation that agents state; nil in a world without incarnations.
@@ -128,7 +107,7 @@ extension World {
         groups.update(group) { $0.entriesKept = options.entriesKept }
         for index in founders {
             nodes[index].servers[group] = SimulatedNode.Server(isRunning: true, log: 10)
-            madeByHand.insert(nodes[index].identity.node)
+            nodesWithRoleSetByHand.insert(nodes[index].identity.node)
         }
         drifted.insert(group)
         (histories.absent, histories.forgotten) = (nil, nil)
@@ -161,22 +140,4 @@ extension World {
         histories.absent.flatMap { state.groups[$0]?.member(node) == nil ? nil : [$0] } ?? []
     }
 
-    /// What is left of a deleted group or of a stray cluster; nil if nothing is.
-    var leftOfHistories: String? {
-        if let group = histories.absent { return "\(group) is not created again" }
-        for (node, known) in state.nodes where !known.strays.isEmpty && known.liveness == .up {
-            return "\(node) is taken for a stray server"
-        }
-        for (group, model) in groups where histories.deletions[group] != nil {
-            if state.groups[group]?.incarnation != incarnation(of: group) {
-                return "another incarnation of \(group) is known"
-            }
-            let heard = managers.compactMap { $0.loop?.evidence(of: Self.cluster).groups[group] }
-            let term = options.missing[.term] ? state.groups[group]?.term.value ?? 0 : model.term
-            if heard.contains(where: { $0.termMax.value > term }) {
-                return "a manager has a term of an earlier \(group)"
-            }
-        }
-        return nil
-    }
 }

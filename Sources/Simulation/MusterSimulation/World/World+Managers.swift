@@ -9,7 +9,7 @@ internal import MusterVerdicts
 internal import MusterWire
 
 /// A manager: the loop while its process runs, and the messages on their way to it.
-struct ManagerSeat {
+struct SimulatedManager {
     var process: SimulatedProcess<ManagerLoop>?
     /// Counts the processes. Events of an earlier one are ignored.
     var epoch: UInt64 = 0
@@ -145,7 +145,8 @@ extension World {
             throw violation(.booksAreRight, "M\(index): \(text)")
         }
         let breach =
-            disagreement(with: loop, whole: false) ?? unsaid(by: loop) ?? stuck(index, loop)
+            disagreement(with: loop, whole: false) ?? unpublishedCommand(by: loop)
+            ?? stuck(index, loop)
         try demand(breach, of: index)
     }
 

@@ -68,11 +68,6 @@ extension World {
         startNode(index)
     }
 
-    /// Whether the node has the data of the groups, after somebody has accepted that of another cluster.
-    func hasTheRightData(_ node: NodeID) -> Bool {
-        state.engine != Self.engine && state.nodes[node]?.engine == Self.engine
-    }
-
     /// A follower may report the term of a new leader together with the earlier leader.
     func outdated(_ report: GroupReport) -> GroupReport {
         guard leadersLateUntil > now, report.state != .leader,
@@ -92,7 +87,7 @@ extension World {
     /// The node whose server the agent observes instead of its own; nil if it observes that.
     func observedByMistake(_ index: Int) -> Int? {
         guard let stray = nodes[index].mistakes.stray, stray.until > now,
-            let other = place(of: stray.node), nodes[other].isUp
+            let other = machineIndex(of: stray.node), nodes[other].isUp
         else { return nil }
         return other
     }

@@ -77,7 +77,7 @@ extension World {
     }
 
     /// An operator makes a request to the current leader.
-    mutating func wishOfLeader() {
+    mutating func requestChangeOfLeader() {
         let group = dice.one(of: groups.keys)
         guard !isCalm, let model = groups[group], let leader = model.leader else { return }
         let voters = model.members.filter { $0.value.role == .voter && $0.key != leader }
@@ -93,10 +93,10 @@ extension World {
 
     /// Rare requests: a node leaves or is forgotten, somebody else reports about it, a hold ends,
     /// or a proposal is approved.
-    private mutating func actSeldom(_ node: NodeID) {
+    private mutating func makeRareRequest(_ node: NodeID) {
         switch dice.pick(8) {
         case 0:
-            guard let index = place(of: node), nodes[index].process != nil else { return }
+            guard let index = machineIndex(of: node), nodes[index].process != nil else { return }
             give(index, .stop(leave: true, reason: "fewer are needed"), in: .milliseconds(1))
         case 1:
             let state = reference.state
@@ -174,7 +174,7 @@ extension World {
             request(.replace(node: node, with: other == node ? nil : other))
         case 13: request(.extend(node: node, by: lasting))
         case 14: request(.retry(node: node))
-        default: actSeldom(node)
+        default: makeRareRequest(node)
         }
         if let interval = options.operatorInterval {
             add(.operators, in: dice.time(500, interval.milliseconds * 2))

@@ -14,7 +14,7 @@ extension World {
     /// EveryCommandIsPublished, checked at every step: the manager that publishes for the cluster
     /// has published each command that is outstanding in the state it has read, or is publishing
     /// it.
-    func unsaid(by loop: ManagerLoop) -> Breach? {
+    func unpublishedCommand(by loop: ManagerLoop) -> Breach? {
         guard loop.publishes(reference.home),
             let state = loop.reader.state(of: Self.cluster)
         else { return nil }
@@ -38,22 +38,6 @@ extension World {
             read[place] = offset
         }
         reference.noteWhatIsKnown(read, value)
-    }
-
-    /// A final voter whose disk was replaced, so that it can never return; nil if there is none.
-    /// Servers that do not run count too, unless people have changed the group without Muster.
-    var lostVoter: String? {
-        for (group, model) in groups {
-            for (node, seat) in model.members where seat.role == .voter {
-                guard let index = place(of: node) else { continue }
-                let isStopped =
-                    nodes[index].servers[group]?.isRunning != true && !drifted.contains(group)
-                if nodes[index].identity.store != seat.store || isStopped {
-                    return "\(node) votes in \(group) and has lost its disk"
-                }
-            }
-        }
-        return nil
     }
 
     /// After the faults have stopped, no decision stays in flight.

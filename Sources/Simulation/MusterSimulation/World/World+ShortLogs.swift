@@ -68,11 +68,6 @@ extension World {
         shortLogs[store]?.contains(where: \.isByFault) ?? false
     }
 
-    /// Whether somebody who checks the data of the node finds that its disk has lost nothing.
-    func hasAllEntries(_ node: NodeID) -> Bool {
-        place(of: node).map { shortLogs[nodes[$0].identity.store] == nil } ?? false
-    }
-
     /// Whether a running voter lacks committed entries that it had acknowledged.
     func hasShortVoter(_ group: GroupID) -> Bool {
         guard !shortLogs.isEmpty, let model = groups[group] else { return false }
@@ -86,60 +81,8 @@ extension World {
         }
     }
 
-    /// Checks that each log which the newest decision calls short had really lost entries before
-    /// the report.
-    mutating func judgeShortLogs() {
-        // If the clock of the log went back, the order of reports is unknown.
-        if hasGoneBack { return }
-        for event in reference.newest {
-            guard case .node(.refused(let node, let store, let refusal)) = event,
-                refusal.code == .storeRegressed, refusal.numbers.count == 2
-            else { continue }
-            let (last, held) = (refusal.numbers[0], refusal.numbers[1])
-            let known = reference.state.nodes[node]?.identity
-            // The end of the log was read long before the announcement reached the manager.
-            if let known, announcedLate.contains(known) { continue }
-            // A lie may cause a suspicion, but `judgeLies` checks that it costs no data.
-            if let liar = options.liars?.member, refusal.text == "leader" || place(of: node) == liar
-            {
-                continue
-            }
-            // Its agent has said how long the log of another server is.
-            if strayed.contains(node) { continue }
-            // It is compared with the log of a group that is deleted by now.
-            if let group = refusal.group, histories.deletions[group] != nil { continue }
-            let start = known?.start ?? Incarnation(0)
-            let isShort = shortLogs[store]?.contains { log in
-                log.group == refusal.group && log.left <= last && held <= log.held
-                    && log.since <= start
-            }
-            if isShort ?? false { continue }
-            reference.failNewest(
-                .disksAreToldApart,
-                "\(node) is said to have lost what its disk has: \(last) of \(held)")
-        }
-    }
-
-    /// Recovers a group with the tools of its engine, as `muster status` advises when it has lost its
-    /// majority: takes a voter out whose log is short or gone.
-    mutating func recoverByHand(_ group: GroupID) -> Bool {
-        guard group == groupWithoutMajority, let model = groups[group] else { return false }
-        drifted.insert(group)
-        // The group accepts no change that leaves its majority to a voter whose disk is gone.
-        let gone = model.members.first { member in
-            place(of: member.key).map { nodes[$0].identity.store } != member.value.store
-        }
-        guard
-            let node = gone?.key
-                ?? model.members.keys.first(where: { state.nodes[$0]?.regressed != nil })
-        else { return false }
-        madeByHand.insert(node)
-        _ = with(group) { $0.change(node, to: nil, &$1) }
-        return note("takes a voter out by hand whose log is short or gone")
-    }
-
     /// A group that Muster reports as lost, and that really needs the vote of a short log.
-    private var groupWithoutMajority: GroupID? {
+    var groupWithoutMajority: GroupID? {
         groups.first { group, model in
             model.members.keys.contains {
                 state.nodes[$0]?.regressed != nil && isNeeded($0, model.members)

@@ -3,7 +3,7 @@ internal import MusterModel
 internal import MusterTesting
 internal import MusterWire
 
-// The turns of `StoppingOperator`, and the judge of their stops.
+// The turns of `StoppingOperator`.
 
 extension World {
     mutating func beginStoppingOperators() {
@@ -80,14 +80,15 @@ extension World {
 
     private mutating func stop(_ index: Int, _ job: StoppingOperator.Job) throws {
         // Managers may be ahead of the log's clock by their tolerance.
-        let hasTime = now + leapMost + options.toleranceOfManagers < job.expiry
+        let hasTime = now + logClockLeadMax + options.toleranceOfManagers < job.expiry
         guard !isCalm, hasTime else { return finish(index, job) }
         let name = nodes[job.node].identity.node
         let isCovered = permit(of: job) != nil
         if isCovered {
-            try judge(job)
+            try demand(StopJudge(world: self).breach(byStopOf: job))
         } else if !outages.withdrawn.contains(job.request),
-            outages.lastDisturbed[name] ?? Self.dawn < job.asked - unknowable
+            outages.lastDisturbed[name] ?? Self.dawn < job.asked
+                - StopJudge(world: self).unnoticedFailureAge
         {
             throw violation(
                 .permitsAreOwned, "\(job.request) has ended before its owner's stop of \(name)")
@@ -122,7 +123,7 @@ extension World {
         endJob(index, pause: dice.time(100, 1500))
     }
 
-    // MARK: The judge
+    // MARK: Notes for `StopJudge`
 
     /// Notes which servers work. Called at each step of the groups.
     mutating func noteOutages() {
@@ -143,62 +144,4 @@ extension World {
         outages.withdrawn.insert(permit)
     }
 
-    /// How long before a request a fault can have begun without any report showing it. A leader that
-    /// knows its contacts needs one step of the group. Without them, and where the network repeats
-    /// old reports as new ones, only a lease shows that a node is gone.
-    private var unknowable: Duration {
-        let repeats = [WorldFault.Kind.staleObservation, .duplicatedInput, .wrongServer]
-            .contains { coverage.faults[$0.rawValue] != nil }
-        return (options.missing[.contactAge] || repeats ? paced(3000) : .zero) + .milliseconds(500)
-    }
-
-    /// - Throws: if the stop takes the majority of a group, and only faults that Muster could know of,
-    ///   or other permitted stops, have brought the group there.
-    private func judge(_ job: StoppingOperator.Job) throws {
-        let name = nodes[job.node].identity.node
-        for (group, model) in groups where !drifted.contains(group) {
-            let disks = running(group)
-            let voters = model.members.filter { $0.value.role == .voter }
-            let working = voters.filter { disks[$0.key]?.store == $0.value.store }.map(\.key)
-            let needed = voters.count / 2 + 1
-            guard working.contains(name), working.count >= needed else { continue }
-            let others = voters.map(\.key).filter { voter in
-                voter != name && (working.contains(voter) || hasFailedUnseen(voter, in: group, job))
-            }
-            // A leader that lies can make a permit cost the quorum, and a liar can deny its own vote.
-            if let liar = options.liars?.member,
-                liar == job.node || options.liars?.hasLed == true
-            {
-                continue
-            }
-            // A group that was created after the request was never part of the proof.
-            if others.count >= needed
-                || coverage.faults[WorldFault.Kind.groupRecreated.rawValue] != nil
-            {
-                continue
-            }
-            throw violation(
-                .stopsKeepQuorums,
-                "the stop of \(name) with \(job.request) leaves \(group) only \(others) of \(voters.count) voters"
-            )
-        }
-    }
-
-    /// Whether the voter is away because of a fault that the proof of the permit could not see.
-    private func hasFailedUnseen(_ voter: NodeID, in group: GroupID, _ job: StoppingOperator.Job)
-        -> Bool
-    {
-        let isStoppedWithPermit = operators.contains { other in
-            guard let work = other.job, case .stopped(_, true) = work.phase else { return false }
-            // Another operator may have started it meanwhile.
-            let seat = nodes[work.node]
-            return seat.identity.node == voter && (!seat.isUp || !seat.stopped.isEmpty)
-        }
-        let lastWorked = outages.lastWorked[group]?[voter] ?? Self.dawn
-        // An agent that watches another node's server reports its own as working, and a leader counts
-        // its election as a contact with every member.
-        let lastMisreported = place(of: voter).flatMap { nodes[$0].mistakes.stray?.until }
-        return !isStoppedWithPermit
-            && max(lastWorked, lastMisreported ?? Self.dawn) >= job.asked - unknowable
-    }
 }

@@ -7,9 +7,9 @@ internal import MusterTesting
 
 extension World {
     /// The Raft group whose members hold the streams.
-    private static let hostGroup = GroupID(unchecked: "g1")
+    static let hostGroup = GroupID(unchecked: "g1")
 
-    private var hosts: SortedMap<NodeID, StoreID> {
+    var hosts: SortedMap<NodeID, StoreID> {
         var found = SortedMap<NodeID, StoreID>()
         for (node, seat) in groups[Self.hostGroup]?.members ?? SortedMap() {
             found[node] = seat.store
@@ -17,7 +17,7 @@ extension World {
         return found
     }
 
-    private var runningHosts: [NodeID] {
+    var runningHosts: [NodeID] {
         let members = hosts
         return running(Self.hostGroup).filter { members[$0.key] == $0.value.store }.map(\.key)
     }
@@ -68,17 +68,6 @@ extension World {
             request(
                 .replace(node: dice.one(of: members), with: dice.one(of: others)), risking: risked)
         }
-    }
-
-    /// A person moves the streams of a node whose replica cannot move because of them.
-    mutating func moveStreamsOutOfTheWay() -> Bool {
-        let blocked = state.seats.of(.move(Self.hostGroup)).first {
-            [.protectedCopy, .protectedQuorum].contains($0.step.blocked?.code)
-        }
-        guard let node = blocked?.node, runningHosts.contains(node) else { return false }
-        var others = SortedMap<NodeID, StoreID>()
-        for other in runningHosts where other != node { others[other] = hosts[other] }
-        return streams.moveAway(from: node, to: others) && note("moves streams away from a node")
     }
 
     /// The failure of a command that the engine forbids; nil if it does not.

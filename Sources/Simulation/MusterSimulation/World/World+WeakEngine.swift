@@ -24,69 +24,13 @@ extension ScheduleOptions {
 }
 
 extension World {
-    /// The report as a hook of this engine prints it.
-    func weakened(_ report: GroupReport) -> GroupReport {
-        let missing = options.missing
-        if missing.isEmpty { return report }
-        let hasIndexes = !missing[.progress] && !options.judgesMembers
-        var stated = StatedReport.zero
-        (stated.plain, stated.term) = (report, missing[.term] ? nil : report.term)
-        (stated.plain.view, stated.plain.applied) = (nil, hasIndexes ? report.applied : nil)
-        guard let whole = report.view else { return stated.report }
-        var view = StatedReport.View.zero
-        (view.confirmed, view.pending, view.firstIndex) = (
-            whole.confirmed, whole.pending, whole.firstIndex
-        )
-        if !missing[.changePermitted] { view.changePermitted = whole.changePermitted }
-        if !missing[.version] { view.version = whole.version }
-        if !missing[.commit], hasIndexes { view.commit = whole.commit }
-        view.members = whole.members.map { known in
-            var member = StatedMember.zero
-            member.seen = known
-            if options.judgesMembers {
-                member.seen.isCurrent = known.match.map { $0 >= whole.commit } ?? false
-            }
-            if missing[.match] || !hasIndexes { member.seen.match = nil }
-            if missing[.contactAge] { member.seen.contactAge = nil }
-            return member
-        }
-        stated.view = view
-        return stated.report
-    }
-
-    /// Rule 2.9: makes one of the changes that `muster status` leaves to the tools of an engine that shows no progress.
-    ///
-    /// - Returns: false if there is none.
-    mutating func changeWithOwnTools() -> Bool {
-        guard options.missing[.progress] else { return false }
-        let refusals = Verdicts(state, heard, at: logNow).concerns.compactMap(\.wait?.refusal)
-        for refusal in refusals where refusal.code == .evidenceMissing {
-            guard let group = refusal.group, let node = refusal.nodes.first,
-                let model = groups[group],
-                var member = model.members[node],
-                refusal.text == MissingEvidence.Value.progress.rawValue
-            else { continue }
-            let isDemoted = state.seats[node, group]?.want == .demoted
-            let leaves = member.role == .voter && !isDemoted
-            member.role = isDemoted ? .learner : .voter
-            let hasChanged = with(group) { changed, disks in
-                guard model.leader == node else {
-                    return changed.change(node, to: leaves ? nil : member, &disks)
-                }
-                return model.members.keys.contains { $0 != node && changed.transfer(to: $0, disks) }
-            }
-            guard hasChanged == true else { continue }
-            drifted.insert(group)
-            return note("uses the tools of an engine that shows no progress")
-        }
-        return false
-    }
 
     /// Makes the new servers voters that have reached their leader.
     mutating func admitStarted(in group: GroupID) {
         guard options.capabilities.votesOnStart else { return }
         for (node, disk) in running(group) {
-            guard let index = place(of: node), nodes[index].joining[group] == disk.store else {
+            guard let index = machineIndex(of: node), nodes[index].joining[group] == disk.store
+            else {
                 continue
             }
             if groups[group]?.members[node] != nil { nodes[index].joining[group] = nil }

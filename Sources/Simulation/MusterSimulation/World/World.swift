@@ -12,6 +12,17 @@ internal import MusterWire
 
 /// Muster with one cluster and its own clock: the real loops of managers and agents, a
 /// simulated log and a model of Raft groups. One seed determines everything random.
+///
+/// ```
+///  faults and requests ──► calm: faults end, a person follows advice ──► converged ──► restart of all processes
+/// ```
+///
+/// The world takes one `WorldEvent` after another from its queue. Its extensions make things happen: they
+/// run managers, agents and groups, and apply faults. The types in the folder `Judges` only read the world,
+/// and answer with a `Breach`. Those in `Checks` do the same for the journal. The first breach ends the schedule.
+///
+/// For example, a fault crashes n3, and a manager decides to remove it. `JournalReference` makes that decision
+/// again. When the leader's agent proposes the removal, `ChangeJudge` counts the voters that really run.
 package struct World {
     /// A broken promise and its time.
     package struct Violation: Error, CustomStringConvertible {
@@ -33,25 +44,25 @@ package struct World {
     /// How far the clock of the log is ahead of the world's time.
     var leap: Duration = .zero
     /// The largest value that `leap` has had.
-    var leapMost: Duration = .zero
+    var logClockLeadMax: Duration = .zero
     /// Whether the clock of the log ever went back.
-    var hasGoneBack = false
+    var hasLogClockGoneBack = false
     package internal(set) var step = 0
     var queue = WorldQueue()
     var log: SimulatedLog
     var reference: JournalReference
     /// The reader of the other cluster, if there is one.
     var neighbour: JournalReference?
-    var managers: [ManagerSeat] = []
-    var nodes: [NodeSeat] = []
+    var managers: [SimulatedManager] = []
+    var nodes: [SimulatedMachine] = []
     package internal(set) var groups = SortedMap<GroupID, SimulatedGroup>()
-    var raftAt = World.dawn
+    var groupsSteppedAt = World.dawn
     var isCalm = false
     var isOver = false
     /// The groups whose members somebody changed without Muster.
     var drifted: Set<GroupID> = []
     /// The nodes whose role somebody changed by hand. They keep it.
-    var madeByHand: Set<NodeID> = []
+    var nodesWithRoleSetByHand: Set<NodeID> = []
     /// Logs that lost entries, by store.
     var shortLogs: [StoreID: [ShortLog]] = [:]
     /// The nodes whose agent has observed the server of another one.
@@ -62,7 +73,7 @@ package struct World {
     var committed = SortedMap<GroupID, UInt64>()
     /// Whether a group lost acknowledged writes by the vote of a short log, or a disk that it needs.
     var hasLostWrites = false
-    var repair = RepairCount()
+    var repairJudge: RepairJudge?
     /// How many moves were started until the faults stopped.
     var movesBeforeCalm = 0
     var faults = 0
@@ -81,18 +92,9 @@ package struct World {
     /// The policy that people want.
     private(set) var wantedPolicy = PolicyPatch()
     var settledSince: Timestamp?
-    /// When a person last did something that Muster leaves to people.
-    var personActedAt = World.dawn
-    /// How often people have acted since the faults stopped.
-    var personActs = 0
-    /// When people last followed each advice of Muster.
-    var followed: [Advice: Timestamp] = [:]
+    var personMemory = SimulatedPerson.Memory()
     /// Whether the agents were restarted after the world had converged.
     var hasRestartedProcesses = false
-    /// When a person last did each work on a machine.
-    var done: [Handwork: Timestamp] = [:]
-    /// The last request that followed an advice, and the newest decision before it.
-    var advised: (request: RequestID, before: SequenceNumber)?
     package internal(set) var coverage = WorldCoverage()
     let decoder = CloudEventReader()
     /// The records that agents read, in order; nil for unreadable ones.
@@ -128,7 +130,7 @@ package struct World {
             let record = header.outgoing(partition: UInt32(partition))
             _ = log.append(NewRecord(record, partition), at: now)
         }
-        managers = (0..<options.managers).map { _ in ManagerSeat() }
+        managers = (0..<options.managers).map { _ in SimulatedManager() }
         addNodes()
         wantedPolicy = firstPolicy
     }
@@ -137,7 +139,7 @@ package struct World {
         for number in 0..<options.nodes {
             let id = NodeID(unchecked: "n\(number + 1)")
             let identity = NodeIdentity(node: id, store: identifier(), start: Incarnation(0))
-            nodes.append(NodeSeat(identity: identity))
+            nodes.append(SimulatedMachine(identity: identity))
         }
         for number in 0..<options.groups {
             let id = GroupID(unchecked: "g\(number + 1)")
@@ -218,6 +220,7 @@ package struct World {
         if let interval = options.operatorInterval { add(.operators, in: interval) }
         beginStoppingOperators()
         beginStreams()
+        beginJudgingRepair()
         if options.liars != nil { add(.lies, in: .seconds(2)) }
         add(.calm, in: options.calmAfter)
         while !isOver, let (at, event) = queue.next() {
@@ -268,7 +271,7 @@ package struct World {
         case .streamUser: useStreams()
         case .lies: tellLies()
         case .neighbour: disturbNeighbour()
-        case .wish: wishOfLeader()
+        case .wish: requestChangeOfLeader()
         case .planned(let fault): make(fault)
         case .policy: changePolicy()
         case .calm where isCalm: break
@@ -297,24 +300,28 @@ package struct World {
         let sequence = reference.decisions.count
         if reference.note(found, in: log), reference.decisions.count > sequence {
             coverage.note(reference.newest)
-            judgeShortLogs()
-            judgeStrays()
-            judgeLies()
+            judgeNewestDecision()
             tell("decided \(reference.decisions.count): \(reference.newest)")
             for event in reference.newest {
                 narrate(EventNotation.line(event))
-                noteGivenUp(event, before: reference.states[sequence])
+                noteRolesLeftToPeople(event, before: reference.states[sequence])
                 noteWithdrawal(event)
                 if options.hasReturningDisks { noteVoters(event) }
                 if options.hasStreams {
                     copyJudge.note(event, before: reference.states[sequence], in: copyScene)
                 }
-                noteRepair(event, before: reference.states[sequence])
+                if !isCalm { repairJudge?.note(event, before: reference.states[sequence]) }
             }
         }
         _ = neighbour?.note(found, in: log)
         wakeReaders(of: found)
         return Appended(offset: found.position.offset, appended: logNow)
+    }
+
+    private mutating func judgeNewestDecision() {
+        let judge = BeliefJudge(world: self)
+        if judge.isRealGroupGivenUp { hasLostWrites = true }
+        if let breach = judge.breach { reference.failNewest(breach.promise, breach.text) }
     }
 
     private mutating func wakeReaders(of record: LogRecord) {
@@ -327,7 +334,7 @@ package struct World {
         case .commands:
             // Other agents see the record when they read next.
             guard case .command(let read)?? = commandsRead.last,
-                let index = place(of: read.command.executor.node)
+                let index = machineIndex(of: read.command.executor.node)
             else { return }
             if nodes[index].process != nil { wakeAgent(index, in: dice.time(5, 150)) }
         case .members:

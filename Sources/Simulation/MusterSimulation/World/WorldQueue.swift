@@ -28,7 +28,7 @@ enum WorldEvent {
     indirect case land(NewRecord, from: RecordSender = .nobody)
     case raft
     /// A copy or a change continues.
-    indirect case work(Int, epoch: UInt64, UnderWay)
+    indirect case work(Int, epoch: UInt64, UnfinishedWork)
     case fault
     indirect case over(WorldFault)
     case operators

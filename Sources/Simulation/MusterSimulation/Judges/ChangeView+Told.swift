@@ -1,35 +1,6 @@
-internal import MusterAllocator
 internal import MusterCore
-internal import MusterFleet
 internal import MusterModel
 internal import MusterState
-
-// What has not reached its final state yet, for failure reports.
-
-extension World {
-    /// Whether a removal waits for a new node, because too few others can keep the replicas.
-    func waitsForNodes(_ change: ChangeView) -> Bool {
-        guard state.isPlaced, change.kind == .remove, change.steps.isEmpty else { return false }
-        let able = state.placement(at: logNow).hosts.count { $0.value.keeps }
-        return state.groups(of: change.node).contains { able < state.replicas(of: $0) }
-    }
-
-    /// A group that does not have its replicas on nodes that keep them; nil if there is none.
-    var misplaced: String? {
-        guard state.isPlaced else { return nil }
-        let hosts = state.placement(at: logNow).hosts
-        let able = hosts.count { $0.value.keeps }
-        for (group, model) in groups {
-            let voters = model.members.filter { $0.value.role == .voter }.map(\.key)
-            let kept = voters.count { hosts[$0]?.keeps ?? false }
-            let wanted = state.replicas(of: group)
-            if kept != min(able, wanted) || kept == wanted && voters.count > kept {
-                return "\(group) has its replicas on \(voters), and \(able) nodes keep some"
-            }
-        }
-        return nil
-    }
-}
 
 extension ChangeView {
     /// Whether a leaving node must wait because of the minimum size or because it is the last

@@ -1,12 +1,18 @@
-package import MusterAgent
-package import MusterFleet
+internal import MusterAgent
+internal import MusterFleet
 internal import MusterModel
 
-// Compares each proposed change with the servers that are really running, not with any observation.
-// An engine refuses changes that take away the quorum, but Muster must not request them in the
-// first place.
+/// Is a change of members safe at the moment at which an agent proposes it?
+///
+/// The judge compares the change with the servers that really run, not with any report. An engine may
+/// refuse a change that takes its quorum, but Muster must not ask for such a change in the first place.
+struct ChangeJudge {
+    let machines: Machines
+    let options: ScheduleOptions
+    let policy: Policy
+    /// The true incarnation of the group; nil in a world without incarnations.
+    let incarnation: GroupIncarnation?
 
-extension World {
     /// How many entries a promoted member may lack: more than clients write during the age of all
     /// observations in its proof.
     private static let lagMax: UInt64 = 1000
@@ -15,24 +21,21 @@ extension World {
     /// executor accepts, plus one step of the group.
     ///
     /// Where the leader knows no contacts, the executor checks none. The age of the proof counts then.
-    private var unseen: Duration {
-        let policy = state.policy ?? Policy()
-        return (options.missing[.contactAge] ? policy.lease + policy.changeLimit : Self.contactMax)
+    private var unnoticedFailureAge: Duration {
+        (options.missing[.contactAge] ? policy.lease + policy.changeLimit : World.contactMax)
             + .milliseconds(250)
     }
 
-    package static let contactMax: Duration = .seconds(3)
-
-    /// - Throws: if the change breaks a promise.
-    package func judge(
-        _ work: Work, _ seat: SimulatedGroup.Seat?, in model: SimulatedGroup
-    ) throws(Violation) {
+    /// The promise that the change breaks; nil if it breaks none.
+    func breach(
+        by work: Work, proposing seat: SimulatedGroup.Seat?, in model: SimulatedGroup
+    ) -> Breach? {
         let command = work.command
         // A server that states no incarnation is in the one that a liar has invented.
         if let stated = command.incarnation, options.statesIncarnations,
-            stated != incarnation(of: model.id)
+            stated != incarnation
         {
-            throw violation(.historiesAreToldApart, "\(work.id) is for another incarnation")
+            return Breach(.historiesAreToldApart, "\(work.id) is for another incarnation")
         }
         let members = model.members.map {
             Member(node: $0.key, store: $0.value.store, role: $0.value.role)
@@ -42,20 +45,21 @@ extension World {
             ? work.requiredMembers == members
             : command.require.map { model.isInForce($0.version) } ?? false
         if command.require?.term.value != model.term && !options.missing[.term] || !isInForce {
-            throw violation(
+            return Breach(
                 .changesAreCheckedAgain,
                 "\(work.id) is proposed on another configuration than it requires")
         }
         if command.action == .promoteMember {
             let lag = lag(of: command.node, command.store, model)
             if lag > Self.lagMax {
-                throw violation(
+                return Breach(
                     .onlyWhoCaughtUpVotes, "\(command.node) votes \(lag) entries behind")
             }
         }
         if let text = quorumTaken(by: command.node, seat, model) {
-            throw violation(.quorumsAreKept, "\(work.id): \(text)")
+            return Breach(.quorumsAreKept, "\(work.id): \(text)")
         }
+        return nil
     }
 
     /// Describes a change after which a group without a majority of running voters remains; nil if
@@ -82,12 +86,16 @@ extension World {
     /// nobody can know of the loss.
     private func lag(of node: NodeID, _ store: StoreID, _ model: SimulatedGroup) -> UInt64 {
         var last: UInt64 = 0
-        if let index = place(of: node), nodes[index].identity.store == store {
-            last = nodes[index].servers[model.id]?.log ?? 0
+        if let index = machines.machineIndex(of: node),
+            machines.nodes[index].identity.store == store
+        {
+            last = machines.nodes[index].servers[model.id]?.log ?? 0
         }
         // Nobody can know yet that it has lost its disk, or has got an older state of it.
-        let isOnThatDisk = place(of: node).map { nodes[$0].identity.store == store } ?? false
-        if let known = model.progress[node], now - known.contact <= unseen,
+        let isOnThatDisk =
+            machines.machineIndex(of: node).map { machines.nodes[$0].identity.store == store }
+            ?? false
+        if let known = model.progress[node], machines.now - known.contact <= unnoticedFailureAge,
             !isOnThatDisk || options.hasReturningDisks
         {
             last = max(last, known.match)
@@ -100,14 +108,17 @@ extension World {
     private func alive(
         _ members: SortedMap<NodeID, SimulatedGroup.Seat>, _ model: SimulatedGroup
     ) -> (voters: Int, living: Int) {
-        let disks = running(model.id)
+        let disks = machines.running(model.id)
         var result = (voters: 0, living: 0)
         for (node, seat) in members where seat.role == .voter {
             result.voters += 1
             let isRunning = disks[node]?.store == seat.store
-            let isUnseen = model.progress[node].map { now - $0.contact <= unseen } ?? false
+            let isUnseen =
+                model.progress[node].map { machines.now - $0.contact <= unnoticedFailureAge }
+                ?? false
             if isRunning || isUnseen { result.living += 1 }
         }
         return result
     }
+
 }
