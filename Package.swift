@@ -98,7 +98,7 @@ let interfaces = [
 ]
 
 let simulation = [
-    module("Simulation/MusterTesting", ["MusterModel", "MusterLog"]),
+    module("Simulation/MusterTesting", rules),
     module("Simulation/MusterFleet", rules, ["MusterAgent"]),
     module("Simulation/MusterDemoCommand", results, services, ["MusterReading", "MusterFleet"]),
     program(

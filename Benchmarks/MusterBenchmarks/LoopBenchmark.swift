@@ -216,7 +216,7 @@ private struct LoopWorld {
                 inputs.append(.journalEnd(ask: ask, Offset(ends[.journal] ?? 0)))
             case .begin(let ask, let partition, _, _):
                 let places = [Topic.events, .requests, .heartbeats].map { TopicPartition($0, 0) }
-                let beginning = Beginning(
+                let beginning = TakeoverOffsets(
                     ask: ask, partition: partition,
                     kept: places.map { ($0, Offset.zero..<Offset.zero) },
                     heartbeats: SortedMap(), journalEnd: Offset(1))

@@ -13,7 +13,7 @@ struct SharedLogTests {
     func `reading continues after the next heartbeats were deleted`() async throws {
         let base = MemoryLog(
             MemoryStore { Timestamp(milliseconds: SystemClock.wallMilliseconds()) })
-        try await JournalFounder(log: base, partitions: 1).found()
+        try await JournalCreator(log: base, partitions: 1).createIfMissing()
         let log = FaultyLog(base)
         let shared = SharedLog(log, logger: .silent)
         let running = Task { await shared.run() }

@@ -138,7 +138,7 @@ struct AgentWorld {
         case .say(let level, let text):
             remarks.append((level, text))
             return []
-        case .bindAnew(let engine):
+        case .rebindStore(let engine):
             boundAnew.append(engine)
             return []
         case .halt(let error):

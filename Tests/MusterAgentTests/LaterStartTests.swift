@@ -30,7 +30,7 @@ import Testing
         try read(start: 7, .down)
         world.wait(.seconds(2))
         #expect(world.halted?.contains(wasSetBack ? "was set back" : "a newer process") == true)
-        #expect(world.loop.startToPass == (wasSetBack ? Incarnation(7) : nil))
+        #expect(world.loop.startToExceed == (wasSetBack ? Incarnation(7) : nil))
     }
 
     @Test mutating func `earlier records of the node do not count`() throws {

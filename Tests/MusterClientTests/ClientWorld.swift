@@ -23,7 +23,7 @@ struct ClientWorld: Sendable {
         defer { try? FileManager.default.removeItem(at: place) }  // the test may have deleted it
         let world = ClientWorld(folder: place.path())
         let log = try await SQLiteLog.open(path: world.folder + "/muster.db")
-        try await JournalFounder(log: log, partitions: 4).found()
+        try await JournalCreator(log: log, partitions: 4).createIfMissing()
         try await withThrowingTaskGroup(of: Void.self) { tasks in
             if isManaged {
                 var options = ManagerOptions()

@@ -126,7 +126,7 @@ import Testing
         async throws
     {
         var world = try await world()
-        (world.managers, world.getsEnds) = ([nil, nil], true)
+        (world.managers, world.driverReportsPartitionEnds) = ([nil, nil], true)
         try await world.begin(0)
         try world.tell(0, [.assigned([0, 1])])
         let other = TopicPartition(.heartbeats, 1 - world.home(0).partition)

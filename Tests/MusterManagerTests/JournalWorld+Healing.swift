@@ -26,7 +26,7 @@ extension JournalWorld {
             step += 1
             if try !settle(index) { return }
         }
-        let unrest = managers[index]?.loop.unrest.joined(separator: "; ") ?? ""
+        let unrest = managers[index]?.loop.unfinishedWork.joined(separator: "; ") ?? ""
         throw violation("M\(index) still has work: \(unrest)")
     }
 
@@ -57,7 +57,7 @@ extension JournalWorld {
         }
         if isBusy { return true }
         guard let loop = managers[index]?.loop else { return false }
-        if loop.unrest.isEmpty { return false }
+        if loop.unfinishedWork.isEmpty { return false }
         now = now + .milliseconds(20)
         try tell(index, [])
         return true

@@ -51,7 +51,7 @@ extension JournalWorld {
         journalFirst = [0, 300, 700][pick(3)]
         faults = [20, 160, 300][pick(3)]
         isTerse = pick(3) > 0
-        turnMax = [1, 2, 256][pick(3)]
+        clustersPerCallMax = [1, 2, 256][pick(3)]
     }
 
     // MARK: Reading
@@ -193,7 +193,7 @@ extension JournalWorld {
                 from = max(from ?? recent, recent)
             }
             return .began(
-                Beginning(
+                TakeoverOffsets(
                     ask: ask, partition: partition, kept: kept, heartbeats: first,
                     heardFrom: from,
                     journalEnd: end(of: TopicPartition(.journal, partition))))

@@ -43,11 +43,11 @@ struct JournalWorld {
     var leaderless: Set<TopicPartition> = []
     /// Whether managers begin with the latest heartbeats only, as with a real log.
     var readsOnlyRecent = false
-    var getsEnds = false
+    var driverReportsPartitionEnds = false
     var windowMax = 4
     var queueMax = 20_000
     var recordBytesMax = JournalRecord.bytesMax
-    var turnMax = 256
+    var clustersPerCallMax = 256
     var checkpointInterval: Duration = .milliseconds(200)
     /// How often the journal is read before other partitions, per thousand.
     var journalFirst = 500
@@ -110,9 +110,9 @@ struct JournalWorld {
         var settings = ManagerSettings(identity: identity)
         settings.windowMax = windowMax
         settings.queueMax = queueMax
-        settings.getsEnds = getsEnds
+        settings.driverReportsPartitionEnds = driverReportsPartitionEnds
         settings.recordBytesMax = recordBytesMax
-        settings.turnMax = turnMax
+        settings.clustersPerCallMax = clustersPerCallMax
         settings.snapshotEvery = 8
         settings.checkpointInterval = checkpointInterval
         settings.allowsShortRemovalDelay = true

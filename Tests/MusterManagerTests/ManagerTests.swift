@@ -18,7 +18,7 @@ import Testing
     @Test(.timeLimit(.minutes(30)))
     func `a manager whose log is damaged ends with that error`() async throws {
         let base = Self.memoryLog()
-        try await JournalFounder(log: base, partitions: 1).found()
+        try await JournalCreator(log: base, partitions: 1).createIfMissing()
         let log = FaultyLog(base)
         let lost = LogError.damaged(log: "m", reason: "its file was deleted while in use")
         log.failAppends(with: lost)
@@ -70,7 +70,7 @@ import Testing
     @Test(.timeLimit(.minutes(30)))
     func `a manager reads the journal again if its last record has changed`() async throws {
         let base = Self.memoryLog()
-        try await JournalFounder(log: base, partitions: 1).found()
+        try await JournalCreator(log: base, partitions: 1).createIfMissing()
         var fleet = SmallFleet(log: base, cluster: "orders", partitions: 1)
         try await fleet.up()
         let starts = Mutex(0)
@@ -102,7 +102,7 @@ import Testing
         // Every heartbeat advances the time of the log. The speed of the machine has no effect.
         let clock = ManualClock()
         let log = MemoryLog(MemoryStore(clock: { clock.now }))
-        try await JournalFounder(log: log, partitions: 1).found()
+        try await JournalCreator(log: log, partitions: 1).createIfMissing()
         var options = ManagerOptions()
         options.allowsShortRemovalDelay = true
         let manager = Manager(log: log, options: options, logger: Logger(level: .warning))

@@ -15,7 +15,7 @@ import Testing
         }
         let store = MemoryStore(clock: clock)
         let log = MemoryLog(store)
-        try await JournalFounder(log: log, partitions: 1).found()
+        try await JournalCreator(log: log, partitions: 1).createIfMissing()
         var options = ManagerOptions()
         options.allowsShortRemovalDelay = true
         let manager = Manager(

@@ -15,7 +15,7 @@ extension EtcdExecutor {
                     + "node can be added"
             ]
         }
-        seen.isOfDisk = true
+        seen.isBasedOnDiskFiles = true
         return seen
     }
 

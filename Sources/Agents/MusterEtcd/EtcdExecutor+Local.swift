@@ -177,7 +177,7 @@ extension EtcdExecutor {
                 }
             }
             try await BlockingThread.run { [folder] () throws(LocalProblem) in
-                try folder.bindAnew(to: folder.mark.engine, as: own.hex)
+                try folder.rebindStore(to: folder.mark.engine, as: own.hex)
             }
             return nil
         } catch {
@@ -190,7 +190,7 @@ extension EtcdExecutor {
     private func forgetUnstarted() async {
         // If that fails, the store stays bound, as after a crash.
         try? await BlockingThread.run { [folder] () throws(LocalProblem) in
-            if try folder.holdsNoData() { try folder.bindAnew(to: folder.mark.engine) }
+            if try folder.holdsNoData() { try folder.rebindStore(to: folder.mark.engine) }
         }
     }
 

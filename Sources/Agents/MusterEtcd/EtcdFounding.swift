@@ -42,7 +42,7 @@ package struct EtcdFounding: Sendable {
             logger.notice("all founders are empty, and no cluster is known: a new one is formed")
             // The id of the cluster follows from the token, so no other disk can form the same one.
             let token = "\(KeptEtcd.token)=\(mark.identity.store)"
-            _ = await KeeperOrders(in: data).with([token]).startServer()
+            _ = await SupervisorOrders(in: data).with([token]).startServer()
             // If etcd cannot start, it says why, and the disk stays empty.
             try? await Task.sleep(for: .seconds(10))
         }

@@ -41,19 +41,19 @@ package struct KeptEtcdMemory: Sendable {
     }
 
     /// The file names a program, so it counts only if this user has written it.
-    private static func settings(in file: KeeperFile) -> KeptEtcdSettings? {
+    private static func settings(in file: SupervisorFile) -> KeptEtcdSettings? {
         LocalFile.isOwn(file.path) ? KeptEtcdSettings(in: file) : nil
     }
 
-    private func files(_ node: String, _ data: String) -> [KeeperFile] {
+    private func files(_ node: String, _ data: String) -> [SupervisorFile] {
         [file(in: data), file(of: node)].compactMap(\.self)
     }
 
-    private func file(in data: String) -> KeeperFile {
-        KeeperFile(data + "/muster-kept", heading: Self.heading)
+    private func file(in data: String) -> SupervisorFile {
+        SupervisorFile(data + "/muster-kept", heading: Self.heading)
     }
 
-    private func file(of node: String) -> KeeperFile? {
-        stateFolder.map { KeeperFile("\($0)/muster-kept-\(node)", heading: Self.heading) }
+    private func file(of node: String) -> SupervisorFile? {
+        stateFolder.map { SupervisorFile("\($0)/muster-kept-\(node)", heading: Self.heading) }
     }
 }

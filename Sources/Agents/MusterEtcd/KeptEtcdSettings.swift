@@ -29,12 +29,12 @@ package struct KeptEtcdSettings: Hashable, Sendable {
     }
 
     /// The settings in a file; nil if it has none.
-    init?(in file: KeeperFile) {
+    init?(in file: SupervisorFile) {
         guard let variables = file.variables else { return nil }
         self.init { variables.value(of: $0) }
     }
 
-    /// As a `KeeperFile` has them.
+    /// As a `SupervisorFile` has them.
     var variables: [String] {
         let values: KeyValuePairs<String, String?> = [
             "etcd-run": program, "node": node, "data": data, "etcd": endpoint, "etcd-peer": peer,

@@ -5,10 +5,10 @@ internal import MusterAgent
 /// If they differ later, this tells which one has changed. A person who moves a member changes the list
 /// first, and the agent must not undo that.
 struct KnownAddress: Sendable {
-    private let file: KeeperFile
+    private let file: SupervisorFile
 
     init(in folder: String) {
-        file = KeeperFile(
+        file = SupervisorFile(
             folder + "/muster-etcd-peer",
             heading: "The peer URL of this node, and those that etcd's list had for it then.")
     }

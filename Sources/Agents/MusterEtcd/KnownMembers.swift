@@ -5,10 +5,10 @@ internal import MusterAgent
 /// Such a node may wait for months until it replaces a member, perhaps the one in `--etcd-other`. The
 /// log has only peer URLs, at which an agent cannot ask if the peers have an authority of their own.
 struct KnownMembers: Sendable {
-    private let file: KeeperFile
+    private let file: SupervisorFile
 
     init(in folder: String) {
-        file = KeeperFile(
+        file = SupervisorFile(
             folder + "/muster-etcd-members",
             heading: "The client URLs at which Muster's agent has last seen etcd's members.")
     }

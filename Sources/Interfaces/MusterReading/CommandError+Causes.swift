@@ -39,7 +39,7 @@ extension CommandError {
     /// restart would not help. In all other cases, a service manager restarts the agent.
     package init(_ error: AgentError) {
         switch error {
-        case .halted(let reason), .begunAnew(let reason): self.init(.conflict, "\(reason)")
+        case .halted(let reason), .needsNewStart(let reason): self.init(.conflict, "\(reason)")
         case .log(let failure): self.init(failure)
         case .disk(let what, let problem): self.init(problem, what)
         }

@@ -184,7 +184,7 @@ struct ReplayedManager {
     }
 
     /// Only earlier records exist at the start. All others are new.
-    private func beginning(_ ask: UInt64, _ partition: Int32) -> Beginning {
+    private func beginning(_ ask: UInt64, _ partition: Int32) -> TakeoverOffsets {
         let shares = Int32(clamping: loop.reader.header?.partitions ?? 1)
         let kept = starts.filter { $0.key.partition % shares == partition }.map {
             (partition: $0.key, range: $0.value..<(backlog[$0.key] ?? $0.value))
@@ -193,7 +193,7 @@ struct ReplayedManager {
         for (place, range) in kept where place.topic == .heartbeats {
             heartbeats[place] = range.lowerBound
         }
-        return Beginning(
+        return TakeoverOffsets(
             ask: ask, partition: partition, kept: kept, heartbeats: heartbeats,
             journalEnd: partition == home ? journalEnd : Offset(1))
     }

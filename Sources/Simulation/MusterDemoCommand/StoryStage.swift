@@ -32,7 +32,7 @@ package struct StoryStage: Sendable {
         options.allowsShortRemovalDelay = true
         options.version = call.program.version
         let managed = try await LogChoice.open(url, for: .write)
-        try await JournalFounder(log: managed, partitions: options.partitions).found()
+        try await JournalCreator(log: managed, partitions: options.partitions).createIfMissing()
         log = isManaged ? try await LogChoice.open(url, for: .write) : managed
         let own = Manager(log: managed, options: options, logger: call.logger)
         manager = isManaged ? [Service("manager") { try await own.run() }] : []

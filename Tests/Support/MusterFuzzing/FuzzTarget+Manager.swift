@@ -181,7 +181,7 @@ struct ManagerWorld {
             }
             inbox.append(
                 .began(
-                    Beginning(
+                    TakeoverOffsets(
                         ask: ask, partition: partition, kept: kept, heartbeats: SortedMap(),
                         journalEnd: log.end(of: TopicPartition(.journal, partition)))))
         case .read(let partition, let offset): reads[partition] = offset

@@ -121,9 +121,10 @@ extension Agent {
                     case .answer(let question): tasks.addTask { await self.answer(question) }
                     case .renewStore(let id): tasks.addTask { await self.renew(id) }
                     case .say(let level, let text): logger.log(level, text)
-                    case .bindAnew(let engine): tasks.addTask { await self.bindAnew(to: engine) }
+                    case .rebindStore(let engine):
+                        tasks.addTask { await self.rebindStore(to: engine) }
                     case .halt(let error):
-                        if let start = loop.startToPass { folder.skip(to: start) }
+                        if let start = loop.startToExceed { folder.skip(to: start) }
                         throw error
                     case .ended: break
                     }
@@ -204,7 +205,7 @@ extension Agent {
                 seen.store = mark.identity.store
                 // What cannot be read may be data.
                 seen.hasLostData =
-                    seen.isOfDisk && mark.hasData
+                    seen.isBasedOnDiskFiles && mark.hasData
                     && (try? NodeFolder.serverData(folder.path, mark, folder.disk))?.isLost == true
                 folder.tidy(&seen, of: mark)
                 if let problem = DiskSpace(of: folder.path)?.problem(in: folder.path) {
@@ -262,10 +263,10 @@ extension Agent {
 
     /// Binds the store to another cluster of the engine, because Muster's cluster has accepted its
     /// data.
-    private func bindAnew(to engine: String) async {
+    private func rebindStore(to engine: String) async {
         do throws(LocalProblem) {
             try await BlockingThread.run { [folder] () throws(LocalProblem) in
-                try folder.bindAnew(to: engine)
+                try folder.rebindStore(to: engine)
             }
         } catch {
             mailbox.send(.failed(.disk("the disk cannot be bound to the new cluster", error)))
@@ -329,7 +330,7 @@ extension Agent {
                 reader.assign(position.partition, from: max(position.offset, kept.lowerBound))
             } catch LogError.offsetOutOfRange, LogError.replaced {
                 // What the agent knows of its cluster may never have happened in this log.
-                return mailbox.send(.failed(.begunAnew("the log was replaced or restored")))
+                return mailbox.send(.failed(.needsNewStart("the log was replaced or restored")))
             } catch  where error.isTransient {
                 logger.warning("reading failed and will be repeated: \(error)")
                 // A cancellation ends the loop.

@@ -111,7 +111,7 @@ public struct Agent: Sendable {
                 while true {
                     do {
                         return try await self.work(until: request, after: tokens)
-                    } catch AgentError.begunAnew(let reason) where request.cause == nil {
+                    } catch AgentError.needsNewStart(let reason) where request.cause == nil {
                         logger.notice("the agent starts again: \(reason)")
                         try Self.begin(folder)
                         tokens += 1 << 32
@@ -153,7 +153,7 @@ package enum AgentError: Error, Hashable, Sendable {
     /// another node. Starting again would not help.
     case halted(String)
     /// The identity of the node has changed and must be announced by a new start.
-    case begunAnew(String)
+    case needsNewStart(String)
     /// The log failed permanently.
     case log(LogError)
     /// The node's own files cannot be used. The text names the operation. This may be temporary.
@@ -163,7 +163,7 @@ package enum AgentError: Error, Hashable, Sendable {
 extension AgentError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .halted(let reason), .begunAnew(let reason): reason
+        case .halted(let reason), .needsNewStart(let reason): reason
         case .log(let error): error.description
         case .disk(let what, let problem): "\(what): \(problem)"
         }

@@ -170,7 +170,7 @@ package final class NodeFolder: Sendable {
 
     /// Durably binds the store to another cluster of the engine, or to another member there. The name
     /// of the member may be set later.
-    package func bindAnew(to engine: String?, as member: String? = nil) throws(LocalProblem) {
+    package func rebindStore(to engine: String?, as member: String? = nil) throws(LocalProblem) {
         let old = mark
         try write(
             Mark(cluster: old.cluster, identity: old.identity, member: member, engine: engine))

@@ -70,7 +70,7 @@ package enum AgentEffect: Sendable {
     case say(LogLevel, String)
     /// Record on the disk that the store now belongs to the engine cluster with this id. The
     /// manager has accepted the data of that engine cluster.
-    case bindAnew(String)
+    case rebindStore(String)
     /// The agent cannot continue without a person.
     case halt(AgentError)
     /// All messages are published, and the loop has ended.

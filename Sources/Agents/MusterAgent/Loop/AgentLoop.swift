@@ -47,7 +47,7 @@ package struct AgentLoop: Sendable {
     package private(set) var phase: Phase = .awaitingFirstObservation
     /// The number of the next start must be higher than this number, which the manager knows; nil
     /// if the counter on the disk is right.
-    package private(set) var startToPass: Incarnation?
+    package private(set) var startToExceed: Incarnation?
 
     /// The monotonic time of the current call.
     private var now: Duration
@@ -368,7 +368,7 @@ package struct AgentLoop: Sendable {
         else {
             return false
         }
-        return observation.isOfDisk && observation.blank
+        return observation.isBasedOnDiskFiles && observation.blank
             && !commands.hasCommandInProgress
     }
 
@@ -384,11 +384,11 @@ package struct AgentLoop: Sendable {
             // If the data differs from the announcement, a new start must announce the present
             // data.
             if phase != .awaitingFirstObservation, expectsNoData {
-                return halt(.begunAnew("the disk has got data of the cluster \(new.cluster)"))
+                return halt(.needsNewStart("the disk has got data of the cluster \(new.cluster)"))
             }
             if phase != .awaitingFirstObservation, let engine, engine != new {
                 return halt(
-                    .begunAnew(
+                    .needsNewStart(
                         "the servers of the node have data of another cluster, \(new.cluster)"))
             }
             engine = new
@@ -396,7 +396,7 @@ package struct AgentLoop: Sendable {
         lastObservation = observation
         if phase == .awaitingFirstObservation {
             phase = .announcing
-            expectsNoData = observation.isOfDisk && observation.engine == nil
+            expectsNoData = observation.isBasedOnDiskFiles && observation.engine == nil
             announcer.announce(identity, observation, &outbox)
         } else if isAnnouncementOverridden {
             announcer.repeatAnnouncement(identity, observation, &outbox)
@@ -545,7 +545,7 @@ package struct AgentLoop: Sendable {
             lastObservation?.isForeign = false
             // The manager has ignored the node's reports while it refused the node.
             groupReporter.forgetAllReports()
-            effects.append(.bindAnew(engine.cluster))
+            effects.append(.rebindStore(engine.cluster))
         }
     }
 
@@ -579,9 +579,9 @@ package struct AgentLoop: Sendable {
         case .notDownYet, .ranConcurrently:
             if isSupersededByLaterStart { haltForNewerProcess(record) }
         case .endedBeforeThisProcess:
-            startToPass = record.start
+            startToExceed = record.start
             halt(
-                .begunAnew(
+                .needsNewStart(
                     "the disk was set back: the cluster knows start \(record.start), which has ended"
                 ))
         }
@@ -656,7 +656,7 @@ package struct AgentLoop: Sendable {
             let isAllWritten = outbox.entries.isEmpty && !commands.isWritingNotes
             let isIdle = !commands.hasCommandInProgress
             guard isAllWritten && isIdle || now >= until else { return }
-            if let reason = restartReason { return halt(.begunAnew(reason)) }
+            if let reason = restartReason { return halt(.needsNewStart(reason)) }
             phase = .ended
             effects.append(.ended)
         case .awaitingFirstObservation, .announcing, .working, .ended: break

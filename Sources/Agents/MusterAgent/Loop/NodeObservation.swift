@@ -34,7 +34,7 @@ package struct NodeObservation: Hashable, Sendable {
     package var remarks: [String] = []
     /// Whether `blank` was determined from the files on the disk. If those files disappear, the
     /// disk was emptied or replaced while the agent ran.
-    package var isOfDisk = false
+    package var isBasedOnDiskFiles = false
     /// Whether the disk has no data, although the identity stored on the disk says that there was
     /// data.
     package var hasLostData = false

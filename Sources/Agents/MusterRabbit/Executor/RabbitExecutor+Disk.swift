@@ -20,7 +20,7 @@ extension RabbitExecutor {
             do throws(LocalProblem) {
                 let isMoved = (StoreID(hex: known) == nil) != (StoreID(hex: disk) == nil)
                 if isMoved, sight.queues.contains(where: { $0.applied > LogIndex(0) }) {
-                    return try folder.bindAnew(to: mark.engine, as: disk)
+                    return try folder.rebindStore(to: mark.engine, as: disk)
                 }
                 let new = try folder.renew()
                 renewed.withLock { $0 = new }

@@ -50,9 +50,9 @@ enum TopicCommands {
                     advice: "the number cannot be changed; omit --partitions, or use another log"
                 )
             }
-            let founder = JournalFounder(
+            let creator = JournalCreator(
                 log: log, partitions: partitions, replication: replication)
-            for sentence in LogReport.sentences(try await founder.found()) {
+            for sentence in LogReport.sentences(try await creator.createIfMissing()) {
                 call.output.note("warning: \(sentence)")
             }
             try await show(call, log)

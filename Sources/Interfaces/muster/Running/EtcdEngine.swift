@@ -115,7 +115,7 @@ struct EtcdEngine: AgentEngine {
             var options = server
             let roster = RosterReader(log, of: cluster)
             options.neighbours = { await Self.addresses(in: roster, except: node) }
-            let control: (any ServerControl)? = isKept ? KeeperOrders(in: folder.path) : hooks
+            let control: (any ServerControl)? = isKept ? SupervisorOrders(in: folder.path) : hooks
             return EtcdNode(options: options, folder: folder, hooks: control)
         }
     }

@@ -27,7 +27,8 @@ enum EtcdErrands {
         guard let data = call.text("data"), let mark = NodeFolder.mark(in: data),
             !NodeFolder.holdsNoData(data, of: mark, EtcdDisk.engine)
         else { throw CommandError(.conflict, "--data has no data of a member") }
-        let outcome = await KeeperOrders(in: data).with([KeptEtcd.force + "=true"]).restartServer()
+        let outcome = await SupervisorOrders(in: data).with([KeptEtcd.force + "=true"])
+            .restartServer()
         guard case .succeeded = outcome else { throw CommandError(.failed, "\(outcome.detail)") }
         call.output.note("etcd is started as the only member; see `muster status`")
         return .ok

@@ -38,7 +38,7 @@ struct EtcdKeeper {
             }
         }
         let data = first.settings.data
-        let server = KeptServer(first, fallback: fallback, in: data, logger: logger)
+        let server = SupervisedServer(first, fallback: fallback, in: data, logger: logger)
         try await run(server, in: data, leaves: leaves)
     }
 
@@ -68,9 +68,9 @@ struct EtcdKeeper {
         let known = memory.recall(node: salvaged["node"], data: salvaged["data"])
         guard let settings = known ?? KeptEtcdSettings({ salvaged[$0] }) else { return false }
         let engine = etcd(settings)
-        let server = KeptServer(engine, fallback: nil, in: settings.data, logger: logger)
+        let server = SupervisedServer(engine, fallback: nil, in: settings.data, logger: logger)
         // The server of another user would leave files that its owner cannot use.
-        guard known != nil || engine.isOwn, server.needsKeeper else { return false }
+        guard known != nil || engine.isOwn, server.needsSupervisor else { return false }
         logger.warning("the settings have a mistake, but the server has data and runs nevertheless")
         try await run(server, in: settings.data, leaves: salvaged.isGiven("leave"))
         return true
@@ -78,7 +78,7 @@ struct EtcdKeeper {
 
     /// Whether the server in the earlier data directory is the node's, although `--data` names another.
     private func isStillWanted(_ earlier: KeptEtcd, beside given: KeptEtcd) -> Bool {
-        let isRemoved = KeeperOrders(in: earlier.settings.data).isStopped
+        let isRemoved = SupervisorOrders(in: earlier.settings.data).isStopped
         return earlier.isInUse || earlier.hasData && !isRemoved && !given.hasData
     }
 
@@ -86,7 +86,7 @@ struct EtcdKeeper {
         KeptEtcd(settings, environment: environment)
     }
 
-    private func run(_ server: KeptServer, in data: String, leaves: Bool) async throws {
+    private func run(_ server: SupervisedServer, in data: String, leaves: Bool) async throws {
         var variables = environment
         variables[Self.processVariable] = "\(getpid())"
         variables[Self.dataVariable] = data

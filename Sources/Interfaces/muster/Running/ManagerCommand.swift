@@ -98,7 +98,7 @@ enum ManagerCommand {
         options.allowsShortRemovalDelay = call.flag("allow-short-removal-delay")
         options.version = call.program.version
         options.warning = try LogServer.warningOfNewJournal(call)
-        options.passingWarning = { LogServer.warningOfCertificate }
+        options.currentWarning = { LogServer.warningOfCertificate }
         options.problem = { warnings.sentences.joined(separator: "; ") }
         return options
     }

@@ -14,7 +14,7 @@ package enum LoopInput: Sendable {
     /// All partitions that this manager is to work on.
     case assigned(Set<Int32>)
     /// The answer to `begin`: where the inputs of a partition are.
-    case began(Beginning)
+    case began(TakeoverOffsets)
     /// Retention deleted inputs before they were read, or the partition ends before the position.
     case outOfRange(Position, kept: Range<Offset>)
     /// Where the partitions of the heartbeats end now; nil if some heartbeats cannot be read.
@@ -31,7 +31,7 @@ package enum LoopInput: Sendable {
 }
 
 /// Where a manager starts to read the inputs of a partition.
-package struct Beginning: Sendable {
+package struct TakeoverOffsets: Sendable {
     /// The token of the `LoopEffect.begin` that is answered.
     package var ask: UInt64
     package var partition: Int32

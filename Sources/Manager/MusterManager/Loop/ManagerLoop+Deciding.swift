@@ -221,7 +221,7 @@ extension ManagerLoop {
     /// must take effect before Muster removes a node on its own initiative.
     private mutating func waitsForInputBarrier(before events: [Event], _ index: Int) -> Bool {
         let partition = reader.clusters.span[index].partition
-        guard settings.getsEnds, events.contains(where: \.startsRemoval),
+        guard settings.driverReportsPartitionEnds, events.contains(where: \.startsRemoval),
             owned[partition]?.inputBarrier.wasJustReached(now: now) == false
         else { return false }
         if owned[partition]?.inputBarrier.ask() == true {

@@ -35,7 +35,7 @@ extension ManagerLoop {
     }
 
     /// The clusters with decisions in flight, waiting inputs or a reset, as sentences.
-    package var flying: [String] {
+    package var busyClusters: [String] {
         var found: [String] = []
         for index in pipelines.indices {
             let pipeline = pipelines[index]
@@ -55,8 +55,8 @@ extension ManagerLoop {
 
     /// What the loop still has to do, as sentences; empty if nothing is in flight, waiting or being
     /// published.
-    package var unrest: [String] {
-        var found = flying
+    package var unfinishedWork: [String] {
+        var found = busyClusters
         if agenda.turnsLeftInRound > 0 {
             found.append("\(agenda.turnsLeftInRound) clusters were not looked at")
         }
@@ -66,7 +66,7 @@ extension ManagerLoop {
     }
 
     /// The decisions of a cluster that were appended but not read back, oldest first.
-    package func flyingHashes(of cluster: ClusterID) -> [Hash] {
+    package func hashesOfDecisionsInFlight(of cluster: ClusterID) -> [Hash] {
         reader.index(of: cluster).map { pipelines[$0].window.inFlight.map(\.hash) } ?? []
     }
 
@@ -79,7 +79,7 @@ extension ManagerLoop {
     package func publishes(_ partition: Int32) -> Bool { owned[partition]?.publishes ?? false }
 
     /// The commands that are not yet known to be in the log.
-    package var publishing: [NewRecord] {
+    package var unacknowledgedCommands: [NewRecord] {
         publisher.unacknowledged.compactMap { publication in
             if case .command(let record) = publication { record } else { nil }
         }

@@ -76,7 +76,7 @@ extension ManagerLoop {
         assign(own)
     }
 
-    mutating func beginReading(_ beginning: Beginning) {
+    mutating func beginReading(_ beginning: TakeoverOffsets) {
         let partition = beginning.partition
         guard var ownership = owned[partition], ownership.beginToken == beginning.ask, !isStopping
         else { return }
@@ -146,7 +146,7 @@ extension ManagerLoop {
         for position in earlier { effects.append(.read(position.partition, from: position.offset)) }
         guard earlier.isEmpty else { return }
         for index in pipelines.indices { pipelines[index].collector.endSearch() }
-        if settings.getsEnds, let shortest = pipelines.indices.map(lease).min() {
+        if settings.driverReportsPartitionEnds, let shortest = pipelines.indices.map(lease).min() {
             heartbeats.awaitEnds(ifSlowerThan: shortest, now: now)
         }
         beginEvaluatingIfCaughtUp(owned.keys)

@@ -239,7 +239,7 @@ package struct ManagerLoop {
         addDueClustersToAgenda()
         checkBlindnessIfDue()
         if beginsRound { agenda.beginRound() }
-        for index in agenda.takeTurns(atMost: settings.turnMax) {
+        for index in agenda.takeTurns(atMost: settings.clustersPerCallMax) {
             workOn(index)
             if reader.clusters.span[index].stopped == nil, !pipelines[index].isIdle {
                 agenda.add(index)

@@ -7,7 +7,7 @@ package struct ManagerSettings: Sendable {
     /// How many decisions of one cluster may be in flight.
     package var windowMax = 256
     /// How many clusters are evaluated before their decisions are sent to the log.
-    package var turnMax = 256
+    package var clustersPerCallMax = 256
     package var checkpointInterval: Duration = .seconds(5)
     /// After how many journal records a new snapshot is written at the earliest.
     package var snapshotEvery: UInt64 = 1000
@@ -19,7 +19,7 @@ package struct ManagerSettings: Sendable {
     /// paused.
     package var processPauseMin: Duration = .seconds(2)
     /// Whether the driver regularly gives `LoopInput.heartbeatEnds`, and answers `askInputEnds`.
-    package var getsEnds = false
+    package var driverReportsPartitionEnds = false
     /// Whether removal delays of less than a minute are accepted, for tests and demonstrations.
     package var allowsShortRemovalDelay = false
 

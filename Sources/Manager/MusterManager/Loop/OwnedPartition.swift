@@ -54,7 +54,7 @@ struct OwnedPartition: Sendable {
     var isCaughtUp: Bool { publishes && backlog.isEmpty }
 
     /// The inputs that the log has deleted before any manager considered them.
-    func lostInputs(given beginning: Beginning) -> [LostInputs] {
+    func lostInputs(given beginning: TakeoverOffsets) -> [LostInputs] {
         beginning.kept.compactMap { input, kept in
             if input.topic == .heartbeats { return nil }
             return LostInputs(
@@ -63,7 +63,7 @@ struct OwnedPartition: Sendable {
     }
 
     /// - Returns: where to start in each partition of facts and requests.
-    mutating func beginReading(_ beginning: Beginning) -> [Position] {
+    mutating func beginReading(_ beginning: TakeoverOffsets) -> [Position] {
         journalEnd = beginning.journalEnd
         var starts: [Position] = []
         for (input, kept) in beginning.kept where input.topic != .heartbeats {

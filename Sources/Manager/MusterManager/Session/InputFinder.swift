@@ -20,7 +20,7 @@ struct InputFinder: Sendable {
     ///
     /// - Parameter counts: the number of partitions of each topic.
     func beginnings(_ requests: [BeginRequest], _ counts: [Topic: Int32]) async throws
-        -> [Beginning]
+        -> [TakeoverOffsets]
     {
         let since = requests.compactMap(\.since).min()
         let lookBack = requests.map(\.lookBack).max() ?? .zero
@@ -35,13 +35,13 @@ struct InputFinder: Sendable {
             starts[place] = first?.offset
             if let first { heardFrom = max(heardFrom ?? first.from, first.from) }
         }
-        var found: [Beginning] = []
+        var found: [TakeoverOffsets] = []
         for request in requests {
             let partition = request.partition
             let kept = try await inputs(of: partition, counts) + heartbeatRanges
             let end = try await log.range(of: TopicPartition(.journal, partition)).upperBound
             found.append(
-                Beginning(
+                TakeoverOffsets(
                     ask: request.ask, partition: partition, kept: kept, heartbeats: starts,
                     heardFrom: heardFrom, journalEnd: end))
         }

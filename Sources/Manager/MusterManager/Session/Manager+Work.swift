@@ -11,10 +11,10 @@ extension Manager {
     /// Works until it is asked to stop, and closes the log.
     func work(until request: StopRequest) async throws {
         do {
-            let founder = JournalFounder(
+            let creator = JournalCreator(
                 log: log, partitions: options.partitions, replication: options.replication)
             let findings = try await retryingTransientErrors("creating the journal", request) {
-                try await founder.found()
+                try await creator.createIfMissing()
             }
             for sentence in LogReport.sentences(findings ?? []) { logger.warning(sentence) }
             let identity = ManagerIdentity(
@@ -78,7 +78,7 @@ extension Manager {
         guard let projection = loaded, try await canWrite(identity, request) else { return .ended }
         var settings = ManagerSettings(identity: identity)
         settings.allowsShortRemovalDelay = options.allowsShortRemovalDelay
-        settings.getsEnds = true
+        settings.driverReportsPartitionEnds = true
         settings.checkpointInterval = options.checkpointInterval
         let loop = ManagerLoop(
             settings: settings, reader: projection.reader, checkpoints: projection.checkpoints,
@@ -107,7 +107,7 @@ extension Manager {
         let session = ManagerSession(
             of: self, reader,
             ManagerPresence(log, identity, group: options.group, problem: options.problem) {
-                [passing = options.passingWarning] in
+                [passing = options.currentWarning] in
                 [warning, passing()].compactMap { $0 }.joined(separator: "; ")
             },
             journalPartitionCount: Int32(clamping: projection.reader.header?.partitions ?? 1))

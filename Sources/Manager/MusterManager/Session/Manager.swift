@@ -75,7 +75,7 @@ package struct ManagerOptions: Sendable {
     /// manager's `ManagerRecord`, or nil.
     package var warning: @Sendable (Identifier) -> String? = { _ in nil }
     /// Returns a further warning, which may come and go. Called twice a second.
-    package var passingWarning: @Sendable () -> String? = { nil }
+    package var currentWarning: @Sendable () -> String? = { nil }
     /// Returns the text for `ManagerRecord.problem`; empty if there is no problem. Called twice a
     /// second.
     package var problem: @Sendable () -> String = { "" }

@@ -379,7 +379,7 @@ final class ManagerSession: Sendable {
 
     private func begin(_ requests: [InputFinder.BeginRequest]) async {
         let beginnings = await retryingUntilAnswered("finding the start of the inputs") {
-            () -> [Beginning] in
+            () -> [TakeoverOffsets] in
             let counts = try await log.partitionCounts().filter { $0.key.isInput }
             let found = try await finder.beginnings(requests, counts)
             inputPartitionCounts.withLock { $0.merge(counts, uniquingKeysWith: min) }

@@ -181,13 +181,13 @@ extension World {
             nodes[index].identity = identity
             give(index, .storeRenewed(id, identity), in: dice.time(1, 8))
         // Engines of this world are never restored from a backup.
-        case .bindAnew: break
+        case .rebindStore: break
         case .say(_, let text): tell("\(nodes[index].identity.node) says: \(text)")
         case .ended where !isCalm:
             // A node that has left stays away until the faults have stopped or somebody starts it.
             crashAgent(index)
         case .halt, .ended:
-            if let start = nodes[index].process?.loop.startToPass {
+            if let start = nodes[index].process?.loop.startToExceed {
                 nodes[index].identity.start = start
             }
             crashAgent(index)

@@ -211,7 +211,7 @@ extension World {
 
     private func beginning(
         _ ask: UInt64, _ partition: Int32, since: Timestamp?, _ lookBack: Duration
-    ) -> Beginning {
+    ) -> TakeoverOffsets {
         let numbers = (0..<log.width).filter { $0 % Self.partitions == partition }
         let kept = [Topic.events, .requests, .heartbeats].flatMap { topic in
             numbers.map { number in
@@ -227,7 +227,7 @@ extension World {
             heartbeats[place] = all.first { $0.appended >= moment }?.position.offset
             heardFrom = max(heardFrom ?? moment, moment)
         }
-        return Beginning(
+        return TakeoverOffsets(
             ask: ask, partition: partition, kept: kept, heartbeats: heartbeats,
             heardFrom: heardFrom, journalEnd: log.end(of: TopicPartition(.journal, partition)))
     }

@@ -20,7 +20,7 @@ extension World {
         else { return nil }
         let open = state.outstandingCommands.map(\.id).filter { reference.published[$0] == nil }
         if open.isEmpty { return nil }
-        let saying = loop.publishing.compactMap { record in
+        let saying = loop.unacknowledgedCommands.compactMap { record in
             // The manager has just written it, so it can be read.
             try? CommandRecord(headers: record.headers, value: record.value, reader: decoder).id
         }
@@ -42,7 +42,7 @@ extension World {
 
     /// After the faults have stopped, no decision stays in flight.
     mutating func stuck(_ index: Int, _ loop: ManagerLoop) -> Breach? {
-        guard isCalm, let text = loop.flying.first else {
+        guard isCalm, let text = loop.busyClusters.first else {
             managers[index].stuck = nil
             return nil
         }
@@ -77,7 +77,9 @@ extension World {
     /// Whether reading the batch may force the manager to discard its decisions, because something
     /// else was accepted or its own record is void.
     func mayReset(_ index: Int, _ batch: RecordBatch) -> Bool {
-        guard let flying = managers[index].loop?.flyingHashes(of: Self.cluster) else { return true }
+        guard let flying = managers[index].loop?.hashesOfDecisionsInFlight(of: Self.cluster) else {
+            return true
+        }
         return batch.indices.contains { place in
             let offset = batch[place].offset
             guard reference.voidOffsets.contains(offset) else { return true }

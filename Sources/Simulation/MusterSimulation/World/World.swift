@@ -238,7 +238,8 @@ package struct World {
         try compareStates()
         try await compareLoads()
         // A schedule that people have to finish ends while inputs may still arrive.
-        let isQuiet = settledSince != nil && managers.allSatisfy { $0.loop?.flying.isEmpty ?? true }
+        let isQuiet =
+            settledSince != nil && managers.allSatisfy { $0.loop?.busyClusters.isEmpty ?? true }
         try demand(
             reference.skipped(isQuiet: isQuiet) ?? neighbour?.skipped(isQuiet: isQuiet)
                 ?? unanswered)

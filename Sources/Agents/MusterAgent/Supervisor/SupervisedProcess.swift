@@ -2,7 +2,7 @@ internal import Glibc
 internal import MusterRuntime
 
 /// A process of a `ServerSupervisor`. If it ends again and again, the pauses before its starts grow.
-struct KeptProcess {
+struct SupervisedProcess {
     private let name: String
     private let logger: Logger
     private var id: pid_t?
@@ -43,7 +43,7 @@ struct KeptProcess {
         }
     }
 
-    /// Takes over a process that an earlier keeper has started.
+    /// Takes over a process that an earlier supervisor has started.
     mutating func adopt(_ process: pid_t) {
         guard let entry = ProcessTable.Entry(of: process) else { return }
         (id, adopted, started, told) = (process, entry, .now, nil)

@@ -7,37 +7,37 @@ internal import MusterRuntime
 /// An order to start counts once, so a disk that is emptied later never starts as the old member. An
 /// order to stop lasts for as long as the data, also after a restart.
 ///
-/// Each order is a `KeeperFile`, so no other file is obeyed, replaced or removed.
-package struct KeeperOrders: ServerControl {
-    private let start: KeeperFile
-    private let stop: KeeperFile
-    /// The keeper gives `stop` this name when the server has ended.
-    private let stopped: KeeperFile
+/// Each order is a `SupervisorFile`, so no other file is obeyed, replaced or removed.
+package struct SupervisorOrders: ServerControl {
+    private let start: SupervisorFile
+    private let stop: SupervisorFile
+    /// The supervisor gives `stop` this name when the server has ended.
+    private let stopped: SupervisorFile
     private var variables: [String] = []
 
     package init(in folder: String) {
         let heading = "An order of Muster's agent for its server."
-        start = KeeperFile(folder + "/muster-start", heading: heading)
-        stop = KeeperFile(folder + "/muster-stop", heading: heading)
-        stopped = KeeperFile(folder + "/muster-stopped", heading: heading)
+        start = SupervisorFile(folder + "/muster-start", heading: heading)
+        stop = SupervisorFile(folder + "/muster-stop", heading: heading)
+        stopped = SupervisorFile(folder + "/muster-stopped", heading: heading)
     }
 
     // MARK: The agent
 
-    /// The keeper starts a server with data again.
+    /// The supervisor starts a server with data again.
     package var restartsServer: Bool { true }
 
     /// As `ServerControl` has it.
-    package func with(_ variables: [String]) -> KeeperOrders {
+    package func with(_ variables: [String]) -> SupervisorOrders {
         var other = self
         other.variables += variables
         return other
     }
 
-    /// A keeper needs no hooks.
+    /// A supervisor needs no hooks.
     package func missing(_ names: [String]) -> [NodeProblem] { [] }
 
-    /// The keeper has checked the program at its own start.
+    /// The supervisor has checked the program at its own start.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
 
     /// As `ServerControl` has it.
@@ -52,7 +52,7 @@ package struct KeeperOrders: ServerControl {
         }
     }
 
-    /// Lets the keeper start the server with the variables.
+    /// Lets the supervisor start the server with the variables.
     package func startServer() async -> CommandOutcome { await give(start) }
 
     /// The same for a server that runs.
@@ -62,7 +62,7 @@ package struct KeeperOrders: ServerControl {
         return await give(start)
     }
 
-    private func give(_ order: KeeperFile) async -> CommandOutcome {
+    private func give(_ order: SupervisorFile) async -> CommandOutcome {
         do throws(LocalProblem) {
             try await BlockingThread.run { () throws(LocalProblem) in
                 try stopped.checkName()
@@ -71,7 +71,7 @@ package struct KeeperOrders: ServerControl {
         } catch {
             return .failed(.failed, error.description)
         }
-        let end = ContinuousClock.now + KeptServer.stopLimit * 2
+        let end = ContinuousClock.now + SupervisedServer.stopLimit * 2
         while .now < end, !Task.isCancelled {
             if !LocalFile.exists(order.path) { return .succeeded(detail: "") }
             // The loop ends if the task was cancelled.
@@ -81,7 +81,7 @@ package struct KeeperOrders: ServerControl {
         return .unknown(detail: "the process that runs the server has not taken \(order.path)")
     }
 
-    // MARK: The keeper
+    // MARK: The supervisor
 
     /// Takes the order to start; nil if there is none.
     func takeStart() -> [String]? {

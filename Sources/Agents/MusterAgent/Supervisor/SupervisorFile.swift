@@ -3,7 +3,7 @@ internal import Glibc
 /// A file with variables, `NAME=VALUE`, that an agent or its `ServerSupervisor` has written.
 ///
 /// Its heading proves that. A file without the heading is never obeyed, replaced or removed.
-package struct KeeperFile: Sendable {
+package struct SupervisorFile: Sendable {
     package let path: String
     private let heading: [UInt8]
 

@@ -7,11 +7,11 @@ internal import Synchronization
 /// It opens no log and no connection, so no failure of the agent reaches the server. It can be the first
 /// process of a container: it reaps orphans, and signals reach its children only through it.
 ///
-/// | signal | the agent | the server | the keeper |
+/// | signal | the agent | the server | the supervisor |
 /// |---|---|---|---|
 /// | SIGTERM, SIGINT | announces the stop | stops | ends after both |
 /// | SIGHUP | starts again | runs on | runs on |
-/// | SIGALRM | ends | runs on, for the next keeper | ends |
+/// | SIGALRM | ends | runs on, for the next supervisor | ends |
 /// | SIGQUIT, SIGUSR1, SIGUSR2 | runs on | gets the signal | runs on |
 package struct ServerSupervisor: Sendable {
     /// A program with its arguments and all of its variables.
@@ -25,7 +25,7 @@ package struct ServerSupervisor: Sendable {
         }
     }
 
-    /// What a keeper knows of an engine with certain settings.
+    /// What a supervisor knows of an engine with certain settings.
     package protocol Server: Sendable {
         /// Whether the disk has data with which the server can continue.
         var hasData: Bool { get }
@@ -33,7 +33,7 @@ package struct ServerSupervisor: Sendable {
         /// Whether any server uses the data.
         var isInUse: Bool { get }
 
-        /// The process of the server with this data, if a keeper has started it.
+        /// The process of the server with this data, if a supervisor has started it.
         var keptProcess: Int32? { get }
 
         /// - Parameter order: the variables of the agent's order; empty for a restart.
@@ -48,26 +48,26 @@ package struct ServerSupervisor: Sendable {
     private let agentLaunch: Launch
     private let leaves: Bool
     private let logger: Logger
-    private var server: KeptServer
-    private var agent: KeptProcess
+    private var server: SupervisedServer
+    private var agent: SupervisedProcess
 
     /// How long the agent may try to announce a stop.
     private static let agentLimit = Duration.seconds(10)
-    /// The packages recognize a keeper by its handler for SIGUSR2.
+    /// The packages recognize a supervisor by its handler for SIGUSR2.
     private static let passedOn = [SIGQUIT, SIGUSR1, SIGUSR2]
     /// One bit for each signal that has come.
     private static let signals = Atomic<UInt64>(0)
 
     /// - Parameter leaves: whether the agent takes its node out when it stops. The server runs until then.
-    package init(_ server: KeptServer, agent: Launch, leaves: Bool, logger: Logger) {
+    package init(_ server: SupervisedServer, agent: Launch, leaves: Bool, logger: Logger) {
         self.server = server
         self.leaves = leaves
         self.logger = logger
         agentLaunch = agent
-        self.agent = KeptProcess("the agent", logger: logger)
+        self.agent = SupervisedProcess("the agent", logger: logger)
     }
 
-    /// Blocks until a signal has ended the keeper's work.
+    /// Blocks until a signal has ended the supervisor's work.
     ///
     /// - Parameter onReady: is called when each signal has its meaning.
     package mutating func run(onReady: () -> Void) {

@@ -3,15 +3,15 @@ package import MusterRuntime
 
 /// The server of a `ServerSupervisor`. It follows the agent's orders, and otherwise runs whenever it has data.
 ///
-/// A server outlives its keeper, and the next keeper adopts it. Only the keeper that has the lock of
+/// A server outlives its supervisor, and the next supervisor adopts it. Only the supervisor that has the lock of
 /// the data directory does anything, so a second one neither takes orders nor stops the server.
-package struct KeptServer: Sendable {
+package struct SupervisedServer: Sendable {
     private let given: any ServerSupervisor.Server
     private let fallback: (any ServerSupervisor.Server)?
-    private let orders: KeeperOrders
+    private let orders: SupervisorOrders
     private let logger: Logger
-    private var lock: KeeperLock
-    private var process: KeptProcess
+    private var lock: SupervisorLock
+    private var process: SupervisedProcess
     private var usesFallback = false
     /// The server that runs and has not opened its data yet; nil if there is none.
     private var trial: Trial?
@@ -34,13 +34,13 @@ package struct KeptServer: Sendable {
         self.given = given
         self.fallback = fallback
         self.logger = logger
-        orders = KeeperOrders(in: folder)
-        lock = KeeperLock(of: folder)
-        process = KeptProcess("the server", logger: logger)
+        orders = SupervisorOrders(in: folder)
+        lock = SupervisorLock(of: folder)
+        process = SupervisedProcess("the server", logger: logger)
     }
 
-    /// Whether the server has data, and neither another keeper nor another program runs it.
-    package var needsKeeper: Bool {
+    /// Whether the server has data, and neither another supervisor nor another program runs it.
+    package var needsSupervisor: Bool {
         var lock = lock
         defer { lock.release() }
         return given.hasData && lock.take() && (!given.isInUse || given.keptProcess != nil)

@@ -7,7 +7,7 @@ internal import MusterWire
 ///
 /// Several managers may do this at the same time. The first header in partition 0 wins, and the
 /// headers of all other partitions repeat its id.
-package struct JournalFounder {
+package struct JournalCreator {
     private let log: any EventLog
     private let partitions: Int32
     private let replication: Int32?
@@ -24,7 +24,7 @@ package struct JournalFounder {
     /// - Returns: recommendations about the topics.
     /// - Throws: `topicUnsafe` if an existing topic could lose data, and errors of the log.
     @discardableResult
-    package func found() async throws -> [LogReport.Finding] {
+    package func createIfMissing() async throws -> [LogReport.Finding] {
         let journal = try await JournalHeaders(of: log)
         // The counts are available even to a user who may not read the settings of topics.
         let known = try await log.partitionCounts()

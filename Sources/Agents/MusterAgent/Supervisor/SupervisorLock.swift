@@ -1,7 +1,7 @@
 internal import Glibc
 
 /// The right to start and stop the server of a data directory: a lock on the directory itself.
-struct KeeperLock {
+struct SupervisorLock {
     private let folder: String
     /// The open directory; nil without the lock.
     private var held: (descriptor: Int32, status: LocalFile.Status)?
