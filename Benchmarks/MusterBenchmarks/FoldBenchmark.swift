@@ -51,7 +51,8 @@ package struct FoldBenchmark {
                 cluster: state.id, source: .record(position, appended: moment),
                 content: .fact(
                     .groupObserved(GroupsReport(observer: known.identity, groups: [report]))))
-            let (events, evidence) = state.answer(to: input, evidence: Evidence(), at: moment)
+            let (events, evidence) = state.decideRecordingReads(
+                on: input, evidence: Evidence(), at: moment)
             let decision = Decision(
                 at: moment, cause: .input(position, appended: moment, event: []), considered: [],
                 evidence: evidence, principal: nil, correlation: "",

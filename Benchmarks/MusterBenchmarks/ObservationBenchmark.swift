@@ -70,11 +70,12 @@ package struct ObservationBenchmark {
         let position = Position(TopicPartition(.events, 0), Offset(UInt64(index) + 1000))
         let moment = state.at + .milliseconds(1)
         let heard = Evidence.Heard(position: position, appended: moment)
-        known.evidence.hear(report, heard, lease: .seconds(10))
+        known.evidence.ingest(report, heard, lease: .seconds(10))
         let input = Input(
             cluster: state.id, source: .record(position, appended: moment),
             content: .fact(.groupObserved(report)))
-        let (events, part) = state.answer(to: input, evidence: known.evidence, at: moment)
+        let (events, part) = state.decideRecordingReads(
+            on: input, evidence: known.evidence, at: moment)
         let decision = Decision(
             at: moment, cause: .input(position, appended: moment, event: []), considered: [],
             evidence: part, principal: nil, correlation: "",
@@ -94,9 +95,9 @@ package struct ObservationBenchmark {
             let report = report(index, leader: 0, of: state, term: 3)
             let position = Position(TopicPartition(.heartbeats, 0), Offset(UInt64(index) + 1000))
             let moment = state.at + .milliseconds(Int64(index / 100))
-            evidence.hear(
+            evidence.ingest(
                 report, Evidence.Heard(position: position, appended: moment), lease: .seconds(10))
-            for subject in state.subjects(heardOf: [report.groups[0].group]) {
+            for subject in state.subjectsToEvaluate(afterReportOf: [report.groups[0].group]) {
                 let input = Input(
                     cluster: state.id, source: .manager, content: .wake(subject))
                 let events = state.decide(input, evidence: evidence, at: moment)
@@ -111,7 +112,7 @@ package struct ObservationBenchmark {
         var evidence = Evidence()
         for (index, node) in state.nodes.values.enumerated() {
             let position = Position(TopicPartition(.heartbeats, 0), Offset(UInt64(index)))
-            evidence.hear(
+            evidence.ingest(
                 Heartbeat(identity: node.identity, boot: node.boot, copies: []),
                 Evidence.Heard(position: position, appended: state.at), lease: .seconds(10))
         }

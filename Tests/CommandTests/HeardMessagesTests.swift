@@ -90,8 +90,10 @@ import Testing
         #expect(whole != present)
         for group in Self.groups {
             #expect(
-                state.health(of: group, evidence: whole, at: now)
-                    == state.health(of: group, evidence: present, at: now))
+                state.inspection(evidence: whole, at: now)
+                    .health(of: group)
+                    == state.inspection(evidence: present, at: now)
+                    .health(of: group))
         }
         func problems(_ evidence: Evidence) -> [String] {
             ClusterProblems(of: state, evidence, now: now, isAlone: true).problems.map(\.sentence)

@@ -17,7 +17,7 @@ import Testing
                 change.own, in: GroupID(unchecked: group), .out, owner: .change(change.node),
                 step: Step(name: name, since: .zero))
         }
-        let lines: [String] = change.showing(seats).lines(now: .zero).map { $0.text.text }
+        let lines: [String] = change.withProgress(seats).lines(now: .zero).map { $0.text.text }
         #expect(
             lines == [
                 "remove n3, 1 of 2 groups done, 0 ms", "  g1   done",

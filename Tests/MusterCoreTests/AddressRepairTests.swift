@@ -9,7 +9,7 @@ struct AddressRepairTests {
 
     init() { scene.state.policy?.setModes(.act) }
 
-    private var pending: Outstanding? { scene.state.nodes[node]?.addressCorrection?.outstanding }
+    private var pending: IssuedCommand? { scene.state.nodes[node]?.addressCorrection?.outstanding }
 
     private mutating func report(_ change: NodeProblem.AddressChange) {
         var problem = NodeProblem(.addressWrong, group: ReportScene.group, "it listens elsewhere")
@@ -31,7 +31,7 @@ struct AddressRepairTests {
     {
         report(.server)
         #expect(pending?.command.action == .updateAddress(overwrites: false))
-        #expect(scene.state.commandsToRepeat.map(\.id) == [pending?.id])
+        #expect(scene.state.commandsToRepublish.map(\.id) == [pending?.id])
         scene.pass(seconds: 5)
         try answer(isDone: true)
         scene.pass(seconds: 15)

@@ -57,7 +57,9 @@ struct CopyScene: Deciding {
     /// Decides everything that is possible now.
     mutating func work() {
         for _ in 0..<20 {
-            for subject in state.subjects(heardOf: nil) { events += decide(.wake(subject)) }
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
+                events += decide(.wake(subject))
+            }
         }
     }
 

@@ -126,7 +126,7 @@ extension CoreWalk {
 
     mutating func tell(_ fact: Fact) throws {
         sentFacts.append(fact)
-        if case .nodeUp(let up) = fact { evidence.hear(up, heard(), lease: .seconds(10)) }
+        if case .nodeUp(let up) = fact { evidence.ingest(up, heard(), lease: .seconds(10)) }
         try ask(.fact(fact))
     }
 
@@ -196,7 +196,7 @@ extension CoreWalk {
         now = now + .milliseconds(1000 + Int(random.next() % 2000))
         for node in nodes where node.isUp {
             let heartbeat = Heartbeat(identity: node.identity, boot: node.boot, copies: [])
-            evidence.hear(heartbeat, heard(), lease: .seconds(10))
+            evidence.ingest(heartbeat, heard(), lease: .seconds(10))
         }
         for index in groups.indices { try look(index) }
         try wake()
@@ -212,7 +212,7 @@ extension CoreWalk {
             isUp(node, in: group) ? (group.commit, .zero) : (1, .seconds(600))
         }
         let report = GroupsReport(observer: leader.identity, groups: [entry])
-        evidence.hear(report, heard(), lease: .seconds(10))
+        evidence.ingest(report, heard(), lease: .seconds(10))
         try tell(.groupObserved(report))
     }
 

@@ -69,7 +69,7 @@ struct CoreWalk {
     mutating func wake() throws {
         for _ in 0..<200 {
             var isQuiet = true
-            for subject in state.subjects(heardOf: nil) {
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 let input = Input(
                     cluster: state.id, source: .manager, content: .wake(subject))
                 if try decide(input, .timer(subject)) { isQuiet = false }

@@ -115,9 +115,9 @@ struct EngineLimitsTests: Deciding {
         _ value: MissingEvidence.Value
     ) {
         evidence.groups.update(VotingGroup.group) { $0.view?.view.missing[value] = true }
-        let proof = state.prove(
-            .removeVoter, of: one, in: VotingGroup.group, askedBy: one, evidence: evidence,
-            at: VotingGroup.now)
+        let proof = state.inspection(evidence: evidence, at: VotingGroup.now)
+            .prove(
+                .removeVoter, of: one, in: VotingGroup.group, askedBy: one)
         #expect(proof.missing.values == [value])
         #expect(proof.refusal?.code == (value == .progress ? .evidenceMissing : nil))
     }

@@ -10,7 +10,7 @@ import Testing
     private let stranger = NodeID(unchecked: "x")
 
     /// Hears a report. With members, it is the confirmed view of a leader.
-    private func hear(
+    private func ingest(
         _ node: NodeID, term: UInt64, members: [NodeID] = [], _ evidence: inout Evidence
     ) {
         let views = members.map {
@@ -29,15 +29,15 @@ import Testing
             position: Position(TopicPartition(.heartbeats, 0), Offset(term)),
             appended: VotingGroup.now)
         let report = GroupsReport(observer: VotingGroup.identity(node), groups: [entry])
-        let outranked = evidence.hear(report, heard, lease: .seconds(10))
-        voting.state.dropHearsay(about: outranked, from: &evidence)
+        let outranked = evidence.ingest(report, heard, lease: .seconds(10))
+        voting.state.dropTermsFromOutsiders(about: outranked, from: &evidence)
     }
 
     /// The evidence after a report in a later term, and two of the known leader.
     private func seen(after node: NodeID, leading members: [NodeID]) -> GroupEvidence? {
         var evidence = Evidence()
-        hear(node, term: 5, members: members, &evidence)
-        for _ in 0..<2 { hear(voters[0], term: 1, members: voters, &evidence) }
+        ingest(node, term: 5, members: members, &evidence)
+        for _ in 0..<2 { ingest(voters[0], term: 1, members: voters, &evidence) }
         return evidence.groups[group]
     }
 
@@ -58,7 +58,7 @@ import Testing
 
     @Test func `only what was heard before the acceptance of other data goes`() {
         var evidence = Evidence()
-        hear(voters[0], term: 1, members: voters, &evidence)
+        ingest(voters[0], term: 1, members: voters, &evidence)
         evidence.apply([], engineSince: VotingGroup.now - .seconds(1))
         #expect(evidence.groups[group] != nil)
         evidence.apply([], engineSince: VotingGroup.now)

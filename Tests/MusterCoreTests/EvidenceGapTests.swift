@@ -18,7 +18,7 @@ import Testing
     private func beat(_ evidence: inout Evidence, after delay: Duration) {
         let heartbeat = Heartbeat(
             identity: Self.identity, boot: Identifier(high: 2, low: 2), copies: [])
-        evidence.hear(heartbeat, heard(.heartbeats, after: delay), lease: Self.lease)
+        evidence.ingest(heartbeat, heard(.heartbeats, after: delay), lease: Self.lease)
     }
 
     @Test func `two heartbeats that are more than a lease apart make a gap`() {
@@ -35,7 +35,7 @@ import Testing
         let up = NodeUp(
             identity: Self.identity, boot: Identifier(high: 2, low: 2), role: .voter, blank: true,
             engine: nil, address: "", zone: "", groupsVersion: 1, groups: [])
-        evidence.hear(up, heard(.events, after: .zero), lease: Self.lease)
+        evidence.ingest(up, heard(.events, after: .zero), lease: Self.lease)
         beat(&evidence, after: .seconds(30))
         #expect(evidence.gap == nil)
         beat(&evidence, after: .seconds(45))

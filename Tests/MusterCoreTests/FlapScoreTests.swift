@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func `the score never increases over time`() {
-        let flaps = FlapScore(points: 7999, since: Self.start, isDamped: true)
+        let flaps = FlapScore(points: 7999, since: Self.start, isFlapping: true)
         var last = flaps.points
         for second in 0..<12_000 {
             let points = flaps.points(at: Self.start + .seconds(second))
@@ -56,37 +56,37 @@ import Testing
 
     @Test func `a node is damped after three failures until its score is below 1000`() {
         let name = NodeID(unchecked: "n")
-        #expect(!node(downs: 2).isDamped(name, at: Self.start))
+        #expect(!node(downs: 2).isFlapping(name, at: Self.start))
         let three = node(downs: 3)
-        #expect(three.isDamped(name, at: Self.start))
-        #expect(three.isDamped(name, at: minutes(15)), "damping ends at a lower score")
-        #expect(!three.isDamped(name, at: minutes(17)))
+        #expect(three.isFlapping(name, at: Self.start))
+        #expect(three.isFlapping(name, at: minutes(15)), "damping ends at a lower score")
+        #expect(!three.isFlapping(name, at: minutes(17)))
         let many = node(downs: 50)
         #expect(score(many, Self.start) == 8000)
-        #expect(many.isDamped(name, at: minutes(30)))
-        #expect(!many.isDamped(name, at: minutes(30) + .seconds(2)))
+        #expect(many.isFlapping(name, at: minutes(30)))
+        #expect(!many.isFlapping(name, at: minutes(30) + .seconds(2)))
     }
 
     @Test func `damping begins at a score of 2500 and ends below 1000`() {
         var flaps = FlapScore()
         flaps.add(2499, at: Self.start)
-        #expect(!flaps.isDamped(at: Self.start))
+        #expect(!flaps.isFlapping(at: Self.start))
         flaps.add(1, at: Self.start)
-        #expect(flaps.isDamped(at: Self.start))
+        #expect(flaps.isFlapping(at: Self.start))
         flaps.points = 1000
-        #expect(flaps.isDamped(at: Self.start))
+        #expect(flaps.isFlapping(at: Self.start))
         flaps.points = 999
-        #expect(!flaps.isDamped(at: Self.start))
+        #expect(!flaps.isFlapping(at: Self.start))
     }
 
     @Test func `the end of damping is predicted to the millisecond`() {
         for points in stride(from: Int64(2500), through: 8000, by: 137) {
-            let flaps = FlapScore(points: points, since: Self.start, isDamped: true)
-            guard let calm = flaps.calm(after: Self.start) else {
+            let flaps = FlapScore(points: points, since: Self.start, isFlapping: true)
+            guard let calm = flaps.endOfFlapping(after: Self.start) else {
                 Issue.record("a score of \(points) is not damped")
                 continue
             }
-            #expect(flaps.isDamped(at: calm - .milliseconds(1)) && !flaps.isDamped(at: calm))
+            #expect(flaps.isFlapping(at: calm - .milliseconds(1)) && !flaps.isFlapping(at: calm))
         }
     }
 }

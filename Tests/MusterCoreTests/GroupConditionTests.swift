@@ -29,9 +29,11 @@ struct GroupConditionTests {
     private static func health(
         _ states: [Int: ServerState], after time: Duration
     ) -> GroupHealth {
-        VotingGroup(count: 3, healthy: 7, desired: 3).state.health(
-            of: VotingGroup.group, evidence: heard(states, after: time),
-            at: VotingGroup.now + time)
+        VotingGroup(count: 3, healthy: 7, desired: 3).state.inspection(
+            evidence: heard(states, after: time), at: VotingGroup.now + time
+        )
+        .health(
+            of: VotingGroup.group)
     }
 
     @Test func `the view of a leader counts while it is fresh, also without other agents`() {
@@ -40,13 +42,15 @@ struct GroupConditionTests {
         var evidence = group.evidence
         evidence.nodes[VotingGroup.name(1)] = nil
         evidence.nodes[VotingGroup.name(2)] = nil
-        var health = group.state.health(
-            of: VotingGroup.group, evidence: evidence, at: VotingGroup.now)
+        var health = group.state.inspection(evidence: evidence, at: VotingGroup.now)
+            .health(
+                of: VotingGroup.group)
         #expect(health.condition == .works)
-        #expect(health.working.count == 3 && health.healthy.count == 1)
+        #expect(health.participatingVoters.count == 3 && health.healthy.count == 1)
         group = VotingGroup(count: 3, healthy: 1, desired: 3)
-        health = group.state.health(
-            of: VotingGroup.group, evidence: group.evidence, at: VotingGroup.now)
+        health = group.state.inspection(evidence: group.evidence, at: VotingGroup.now)
+            .health(
+                of: VotingGroup.group)
         #expect(health.condition == .lost)
     }
 
@@ -62,7 +66,7 @@ struct GroupConditionTests {
     ) {
         let health = Self.health(states, after: Self.lease * 3)
         #expect(health.condition == condition)
-        #expect(health.running.count == states.values.count { $0 != .stopped })
+        #expect(health.runningVoters.count == states.values.count { $0 != .stopped })
     }
 
     @Test func `a short election is no loss`() {
@@ -79,12 +83,12 @@ struct GroupConditionTests {
             $0.refused = refusal
             $0.identity.store = Identifier(high: 5, low: 5)
         }
-        #expect(state.standingRefusal(of: node) == refusal)
+        #expect(state.refusalStillInEffect(of: node) == refusal)
         // The new disk is a member now.
         state.groups.update(VotingGroup.group) { group in
             group.configuration?.members[1].store = Identifier(high: 5, low: 5)
         }
-        #expect(state.standingRefusal(of: node) == nil)
+        #expect(state.refusalStillInEffect(of: node) == nil)
     }
 
     @Test func `a node with the data of another cluster is refused until that is accepted`() {
@@ -96,9 +100,9 @@ struct GroupConditionTests {
             $0.refused = refusal
             $0.engine = EngineIdentity(cluster: "a", recoveryEpoch: 1)
         }
-        #expect(state.standingRefusal(of: node) == refusal)
+        #expect(state.refusalStillInEffect(of: node) == refusal)
         state.engine = EngineIdentity(cluster: "a", recoveryEpoch: 1)
-        #expect(state.standingRefusal(of: node) == nil)
+        #expect(state.refusalStillInEffect(of: node) == nil)
     }
 
     @Test(arguments: [(false, false), (true, false), (false, true)])
@@ -139,7 +143,8 @@ struct GroupConditionTests {
             var state = group.state
             state.nodes.update(VotingGroup.name(1)) { $0.address = "10.0.0.1:1" }
             state.nodes.update(outsider) { $0.address = address }
-            let ways = state.ways(to: add, evidence: group.evidence, at: VotingGroup.now)
+            let ways = state.requestOrRemedies(
+                for: add, evidence: group.evidence, at: VotingGroup.now)
             #expect(ways == (isPossible ? [add] : []), "\(address)")
         }
     }

@@ -139,7 +139,7 @@ struct InvariantTests {
             notAfter: state.at, attempt: 1)
         var step = Step(name: .remove, since: state.at)
         let id = CommandID(sequence: SequenceNumber(0), index: 0, prefix: node.prefix)
-        step.phase = .issued(Outstanding(id: id, command: command, issued: state.at))
+        step.phase = .issued(IssuedCommand(id: id, command: command, issued: state.at))
         state.seats[node, group] = Seat(
             change.own, in: group, .out, owner: .change(node), step: step)
         state.changes[node] = change

@@ -82,7 +82,7 @@ struct LastCopyTests {
 
     @Test mutating func `the advised request gives the copy up, and the journal names it`() throws {
         startEmptyWithLastCopy()
-        let open = scene.state.openAdvice(evidence: scene.evidence, at: scene.state.at)
+        let open = scene.state.problemAdvice(evidence: scene.evidence, at: scene.state.at)
         let advice = try #require(open.first { $0.subject == .lastCopies(one) }).advice
         #expect(advice.riskedGroups == ["audit"])
         #expect(scene.ask(advice.action, risking: "audit") == nil)
@@ -95,11 +95,11 @@ struct LastCopyTests {
     @Test mutating func `a placed cluster gives such a node nothing until a person agrees`() {
         scene.state.policy?.replicas = 5
         startEmptyWithLastCopy()
-        #expect(scene.state.placement(at: scene.state.at).hosts[one]?.takes == false)
+        #expect(scene.state.placement(at: scene.state.at).hosts[one]?.canReceiveReplicas == false)
         #expect(scene.ask(.replace(node: one, with: one))?.code == .protectedCopy)
         #expect(scene.ask(.replace(node: one, with: one), risking: "stream") == nil)
         #expect(scene.givenUp == ["audit"])
-        #expect(scene.state.placement(at: scene.state.at).hosts[one]?.takes == true)
+        #expect(scene.state.placement(at: scene.state.at).hosts[one]?.canReceiveReplicas == true)
     }
 
     @Test mutating func `of two holders that both start empty, the second keeps the last copy`() {
@@ -149,7 +149,7 @@ struct LastCopyTests {
         var step = Step(name: .takeBack, since: scene.state.at)
         step.added = true
         scene.state.seats[new, VotingGroup.group] = Seat(
-            Change.Newcomer(node: new, store: VotingGroup.identity(new).store),
+            Change.NodeOnDisk(node: new, store: VotingGroup.identity(new).store),
             in: VotingGroup.group, .givenUp, owner: nil, step: step)
         let (holder, behind) = isComplete ? (new, one) : (one, new)
         scene.report(CopyScene.stream("audit", on: [holder], behind: [behind]), by: one, new)

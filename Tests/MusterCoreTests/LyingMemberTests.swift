@@ -128,7 +128,7 @@ struct LyingMemberTests {
         let report = GroupsReport(observer: VotingGroup.identity(liar), groups: [lie])
         let place = Position(TopicPartition(.heartbeats, 0), Offset(1))
         let heard = Evidence.Heard(position: place, appended: said)
-        scene.state.hear(report, heard, said: said, isFact: false, into: &evidence)
+        scene.state.ingest(report, heard, said: said, isFact: false, into: &evidence)
         #expect(evidence.groups[Scene.group]?.termMax == Term(0))
     }
 

@@ -25,7 +25,7 @@ struct OutsiderTests {
         #expect(
             scene.known?.leader == voters[0] && scene.known?.configuration == before?.configuration)
         #expect(scene.obstacle == nil && scene.commands == [])
-        #expect(scene.state.stray(outsider, in: Scene.group) != nil)
+        #expect(scene.state.strayView(outsider, in: Scene.group) != nil)
     }
 
     @Test mutating func `a later term in a follower's report with a view blocks nothing`() {

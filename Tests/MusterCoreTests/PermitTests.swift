@@ -29,7 +29,7 @@ struct PermitTests {
         world[1].isRunning = false
         world.pass()
         #expect(world.askToStop(1) == nil)
-        let question = world.state.question(for: one)?.asked
+        let question = world.state.stopQuestion(for: one)?.asked
         world[1].isRunning = true
         world.pass()
         (world[1].isRunning, world[1].earlierQuestion) = (false, question)

@@ -72,7 +72,7 @@ struct PermitWorld {
         change: (inout Request) -> Void = { _ in }
     ) -> Refusal? {
         let id = send(action, by: owner, change: change)
-        while state.waiting(id) != nil { pass() }
+        while state.waitingRequest(id) != nil { pass() }
         if case .rejected(let refusal) = outcome(of: id) { return refusal }
         return nil
     }
@@ -93,7 +93,9 @@ struct PermitWorld {
     mutating func pass(seconds: Int = 1) {
         for _ in 0..<seconds {
             hearAll()
-            while state.subjects(heardOf: nil).contains(where: { !decide(.wake($0)).isEmpty }) {}
+            while state.subjectsToEvaluate(afterReportOf: nil).contains(where: {
+                !decide(.wake($0)).isEmpty
+            }) {}
         }
     }
 
@@ -114,12 +116,12 @@ struct PermitWorld {
             group: VotingGroup.group,
             state: leads ? .leader : node.isRunning ? .follower : .stopped,
             term: Term(1), leader: VotingGroup.name(0), applied: nil, view: leads ? view : nil)
-        evidence.hear(GroupsReport(observer: identity, groups: [own]), heard, lease: state.lease)
+        evidence.ingest(GroupsReport(observer: identity, groups: [own]), heard, lease: state.lease)
 
         var heartbeat = Heartbeat(identity: identity, boot: Identifier(high: 2, low: 2), copies: [])
         heartbeat.serverStart = node.isRunning ? node.serverStart : nil
         heartbeat.answersQuestions = node.answersQuestions
-        if node.answersQuestions, let question = state.question(for: name) {
+        if node.answersQuestions, let question = state.stopQuestion(for: name) {
             var answer = StopAnswer(
                 to: node.earlierQuestion ?? question.asked,
                 server: node.isRunning ? .running : .stopped)
@@ -127,7 +129,7 @@ struct PermitWorld {
             answer.check = question.needsCheck ? node.check : nil
             heartbeat.answer = answer
         }
-        evidence.hear(heartbeat, heard, lease: state.lease, isCurrent: true)
+        evidence.ingest(heartbeat, heard, lease: state.lease, isCurrent: true)
     }
 
     private var view: LeaderView? {

@@ -38,10 +38,11 @@ import Testing
             var hosts = SortedMap<NodeID, Placement.Host>()
             for node in nodes {
                 hosts[node] = Placement.Host(
-                    store: Identifier(high: 0, low: 1), zone: "", keeps: true,
-                    takes: node != suspect, isUp: true)
+                    store: Identifier(high: 0, low: 1), zone: "", mayKeepReplicas: true,
+                    canReceiveReplicas: node != suspect, isUp: true)
             }
-            #expect(Placement(hosts: hosts).repair(nodes, to: 3)?.old == suspect)
+            #expect(
+                RepairChooser(Placement(hosts: hosts)).repairMove(nodes, to: 3)?.source == suspect)
         }
     }
 
@@ -122,11 +123,14 @@ private struct PlacedCluster {
 
     mutating func add(_ node: NodeID, zone: String) {
         hosts[node] = Placement.Host(
-            store: Identifier(high: 0, low: 1), zone: zone, keeps: true, takes: true, isUp: true)
+            store: Identifier(high: 0, low: 1), zone: zone, mayKeepReplicas: true,
+            canReceiveReplicas: true, isUp: true)
     }
 
     mutating func lose(_ node: NodeID, isUp: Bool) {
-        hosts.update(node) { ($0.keeps, $0.takes, $0.isUp) = (false, false, isUp) }
+        hosts.update(node) {
+            ($0.mayKeepReplicas, $0.canReceiveReplicas, $0.isUp) = (false, false, isUp)
+        }
     }
 
     func count(_ node: NodeID) -> Int { groups.count { $0.contains(node) } }
@@ -137,20 +141,21 @@ private struct PlacedCluster {
     @discardableResult
     mutating func settle(_ random: inout SeededGenerator) -> Int {
         placement = Placement(hosts: hosts)
-        for node in groups.joined() { placement.count(node, 1) }
-        placement.recomputeShares()
+        for node in groups.joined() { placement.adjustReplicaCount(node, 1) }
+        placement.recomputeFairShares()
         var changes = 0
         while true {
             let before = changes
             for index in groups.indices.shuffled(using: &random) {
-                if let change = placement.repair(groups[index], to: replicas) {
+                if let change = RepairChooser(placement).repairMove(groups[index], to: replicas) {
                     make(change, index, &changes)
                 }
             }
             if isEndless { return changes }
             if changes > before { continue }
             for index in groups.indices.shuffled(using: &random) {
-                if let change = placement.balance(groups[index], of: replicas) {
+                if let change = BalanceChooser(placement).balancingMove(groups[index], of: replicas)
+                {
                     make(change, index, &changes)
                 }
             }
@@ -159,13 +164,13 @@ private struct PlacedCluster {
     }
 
     private mutating func make(
-        _ change: Placement.Choice, _ index: Int, _ changes: inout Int
+        _ change: Placement.ChosenMove, _ index: Int, _ changes: inout Int
     ) {
         let before = cost(of: index)
-        groups[index].removeAll { $0 == change.old }
-        if let new = change.new { groups[index].append(new) }
+        groups[index].removeAll { $0 == change.source }
+        if let new = change.target { groups[index].append(new) }
         groups[index].sort()
-        placement.count(change)
+        placement.applyMove(change)
         changes += 1
         if !cost(of: index).lexicographicallyPrecedes(before) { isEndless = true }
     }
@@ -174,7 +179,7 @@ private struct PlacedCluster {
     /// difference between nodes. So placement always ends.
     private func cost(of index: Int) -> [Int] {
         let group = groups[index]
-        let missing = max(0, replicas - group.count { hosts[$0]?.keeps ?? false })
+        let missing = max(0, replicas - group.count { hosts[$0]?.mayKeepReplicas ?? false })
         var loads: [NodeID: Int] = [:]
         for node in groups.joined() { loads[node, default: 0] += 1 }
         return [missing, group.count, squares(group), loads.values.reduce(0) { $0 + $1 * $1 }]
@@ -183,9 +188,9 @@ private struct PlacedCluster {
     /// What is wrong with the final placement; nil if nothing is.
     var mistake: String? {
         if isEndless { return "a change was no improvement" }
-        let able = hosts.filter { $0.value.keeps }
+        let able = hosts.filter { $0.value.mayKeepReplicas }
         for group in groups {
-            let here = group.filter { hosts[$0]?.keeps ?? false }
+            let here = group.filter { hosts[$0]?.mayKeepReplicas ?? false }
             if here.count != min(replicas, able.count) { return "\(group) has too few" }
             if here.count == replicas && group.count > here.count {
                 return "\(group) has too many"

@@ -68,10 +68,10 @@ struct PlannedGroup: Hashable {
         }
         let (state, evidence) = (state(leader), evidence(leader))
         func isSafe(_ change: Proof.Change, _ node: NodeID) -> Bool {
-            state.prove(
-                change, of: node, in: VotingGroup.group, askedBy: node, evidence: evidence,
-                at: VotingGroup.now
-            ).refusal == nil
+            state.inspection(evidence: evidence, at: VotingGroup.now)
+                .prove(
+                    change, of: node, in: VotingGroup.group, askedBy: node
+                ).refusal == nil
         }
         func without(_ kind: Voter, _ change: Proof.Change) -> [PlannedGroup] {
             guard let place = voters.firstIndex(of: kind),
@@ -172,7 +172,7 @@ struct PlannedGroup: Hashable {
             state.nodes.update(node) { $0.identity.store = Self.newStore }
             begin(.replace, node, .remove, in: &state)
             state.changes.update(node) {
-                $0.newcomer = Change.Newcomer(node: node, store: Self.newStore)
+                $0.newcomer = Change.NodeOnDisk(node: node, store: Self.newStore)
             }
             state.seats[node, VotingGroup.group]?.store = Self.newStore
             state.seats[node, VotingGroup.group]?.instead = node
@@ -201,7 +201,7 @@ struct PlannedGroup: Hashable {
         let heard = Evidence.Heard(
             position: Position(TopicPartition(.heartbeats, 0), Offset(9)),
             appended: VotingGroup.now)
-        func hear(_ identity: NodeIdentity) {
+        func ingest(_ identity: NodeIdentity) {
             evidence.nodes[identity.node] = NodeEvidence(
                 identity: identity, boot: Identifier(high: 2, low: 2), heard: heard, copies: [])
         }
@@ -212,7 +212,7 @@ struct PlannedGroup: Hashable {
             var identity = VotingGroup.identity(member.node)
             if voter == .blank { identity.store = Self.newStore }
             let isHeard = voter != .absent && voter != .dead
-            if isHeard { hear(identity) }
+            if isHeard { ingest(identity) }
             if index >= voters.count {
                 var newcomer = MemberEvidence()
                 newcomer.caughtUpSince = .zero
@@ -223,7 +223,7 @@ struct PlannedGroup: Hashable {
                 member: member, match: isThere ? LogIndex(50) : nil,
                 contactAge: isThere ? .zero : nil)
         }
-        for index in 0..<outside { hear(VotingGroup.identity(Self.outsider(index))) }
+        for index in 0..<outside { ingest(VotingGroup.identity(Self.outsider(index))) }
         seen.view = GroupEvidence.Observation(
             heard: heard, leader: VotingGroup.identity(VotingGroup.name(leader)), term: Term(1),
             view: LeaderView(

@@ -85,7 +85,9 @@ struct PlannedRun {
             now = now + Self.round
             observe()
             let isQuiet = !wake()
-            let isWaiting = state.seats.all.contains { state.isOpen($0) && $0.step.notBefore > now }
+            let isWaiting = state.seats.all.contains {
+                state.isInProgress($0) && $0.step.notBefore > now
+            }
             if isQuiet && awaited.isEmpty && delayed.isEmpty && !isWaiting
                 && state.outstandingCommands.isEmpty
             {
@@ -108,7 +110,7 @@ struct PlannedRun {
         var isAwake = false
         for _ in 0..<100 {
             var isQuiet = true
-            for subject in state.subjects(heardOf: nil) {
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 switch subject {
                 case .liveness, .removal, .blindness: continue
                 case .change, .seats, .placement, .request, .old:
@@ -134,7 +136,7 @@ struct PlannedRun {
             source = .record(place, appended: appended)
         }
         let input = Input(cluster: state.id, source: source, content: content)
-        let (events, read) = state.answer(to: input, evidence: evidence, at: now)
+        let (events, read) = state.decideRecordingReads(on: input, evidence: evidence, at: now)
         if events.isEmpty { return false }
         let decision = Decision(
             at: now, cause: cause, considered: [], evidence: read, principal: nil,

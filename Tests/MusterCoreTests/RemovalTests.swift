@@ -33,7 +33,7 @@ struct RemovalTests {
         _ state: inout ClusterState, _ evidence: Evidence
     ) -> Command? {
         _ = decide(request("r1"), &state, evidence)
-        for subject in state.subjects(heardOf: nil) {
+        for subject in state.subjectsToEvaluate(afterReportOf: nil) {
             for event in decide(.wake(subject), &state, evidence) {
                 if case .command(.issued(let command, proofs: _)) = event { return command }
             }

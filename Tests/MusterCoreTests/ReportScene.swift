@@ -39,11 +39,11 @@ struct ReportScene {
 
     /// Why nothing can be proved about the group; nil if its view is usable.
     var obstacle: Refusal.Code? {
-        state.prove(
-            .removeVoter, of: Self.voters[2], in: Self.group, askedBy: Self.voters[2],
-            evidence: evidence,
-            at: state.at, overrides: []
-        ).refusal?.code
+        state.inspection(evidence: evidence, at: state.at)
+            .prove(
+                .removeVoter, of: Self.voters[2], in: Self.group, askedBy: Self.voters[2],
+                overrides: []
+            ).refusal?.code
     }
 
     // MARK: Reports
@@ -84,7 +84,7 @@ struct ReportScene {
         guard let identity = state.nodes[node]?.identity else { return }
         let report = GroupsReport(observer: identity, groups: [entry])
         let heard = nextRecord()
-        state.hear(report, heard, said: nil, isFact: isFact, into: &evidence)
+        state.ingest(report, heard, said: nil, isFact: isFact, into: &evidence)
         if isFact { decide(.fact(.groupObserved(report))) }
         wake()
     }
@@ -97,7 +97,7 @@ struct ReportScene {
                 guard let known = state.nodes[node] else { continue }
                 let heartbeat = Heartbeat(identity: known.identity, boot: known.boot, copies: [])
                 let heard = nextRecord()
-                evidence.hear(heartbeat, heard, lease: state.lease, isCurrent: true)
+                evidence.ingest(heartbeat, heard, lease: state.lease, isCurrent: true)
                 report(entry, by: node, isFact: false)
             }
         }
@@ -105,7 +105,7 @@ struct ReportScene {
 
     mutating func reportDeletion(by node: NodeID) {
         let (identity, heard) = (VotingGroup.identity(node), nextRecord())
-        state.hearDeletion(of: Self.group, nil, by: identity, heard, into: &evidence)
+        state.ingestGroupDeletion(of: Self.group, nil, by: identity, heard, into: &evidence)
         decide(.fact(.groupDeleted(identity, group: Self.group, incarnation: nil)))
         wake()
     }
@@ -128,7 +128,7 @@ struct ReportScene {
     @discardableResult
     mutating func decide(_ content: Input.Content) -> [Event] {
         let input = Input(cluster: state.id, source: .dryRun, content: content)
-        let answer = state.answer(to: input, evidence: evidence, at: state.at)
+        let answer = state.decideRecordingReads(on: input, evidence: evidence, at: state.at)
         if answer.events.isEmpty { return [] }
         #expect(
             state.decide(input, evidence: answer.read ?? Evidence(), at: state.at) == answer.events)
@@ -157,13 +157,13 @@ struct ReportScene {
 
     /// The requests that `muster status` names.
     var advice: [Request.Action] {
-        state.openAdvice(evidence: evidence, at: state.at).map(\.advice.action)
+        state.problemAdvice(evidence: evidence, at: state.at).map(\.advice.action)
     }
 
     mutating func wake() {
         for _ in 0..<10 {
             let count = events.count
-            for subject in state.subjects(heardOf: nil) { decide(.wake(subject)) }
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) { decide(.wake(subject)) }
             if events.count == count { return }
         }
         Issue.record("the decisions do not come to rest: \(events.suffix(3))")

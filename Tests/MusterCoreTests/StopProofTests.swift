@@ -25,7 +25,9 @@ struct StopProofTests {
         world[0].isRunning = false
         world.state.groups[VotingGroup.group] = nil
         world.state.nodes.updateAll { $0.groups = [] }
-        world.state.breaks = [GroupBreak(group: VotingGroup.group, at: world.state.at, ended: nil)]
+        world.state.breaks = [
+            HistoryReset(group: VotingGroup.group, at: world.state.at, ended: nil)
+        ]
         #expect(world.askToStop(1)?.code == .noLeader)
         #expect(world.askToStop(0) == nil)
     }

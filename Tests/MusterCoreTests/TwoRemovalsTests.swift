@@ -23,7 +23,7 @@ import Testing
                 executor: VotingGroup.identity(VotingGroup.name(0)), require: nil,
                 notAfter: VotingGroup.now + .seconds(20), attempt: 1)
             let id = CommandID(sequence: SequenceNumber(1), index: 0, prefix: 1)
-            step.phase = .issued(Outstanding(id: id, command: command, issued: VotingGroup.now))
+            step.phase = .issued(IssuedCommand(id: id, command: command, issued: VotingGroup.now))
         }
         var later = Step(name: .remove, since: VotingGroup.now)
         later.notBefore = VotingGroup.now + .seconds(5)

@@ -147,8 +147,9 @@ struct VotingGroup {
     func prove(
         _ change: Proof.Change, of node: NodeID, _ overrides: [Request.Override] = []
     ) -> Proof {
-        state.prove(
-            change, of: node, in: Self.group, askedBy: node, evidence: evidence, at: Self.now,
-            overrides: overrides)
+        state.inspection(evidence: evidence, at: Self.now)
+            .prove(
+                change, of: node, in: Self.group, askedBy: node,
+                overrides: overrides)
     }
 }

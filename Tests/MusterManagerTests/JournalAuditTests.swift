@@ -48,7 +48,7 @@ import Testing
                 if record.position.partition.topic == .journal {
                     audit.read(batch[0], of: record.position.partition.partition)
                 } else {
-                    audit.hear(batch, 0)
+                    audit.ingest(batch, 0)
                 }
             }
         }

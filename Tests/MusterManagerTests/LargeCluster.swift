@@ -105,11 +105,11 @@ struct LargeCluster {
         let place = Position(TopicPartition(.heartbeats, 0), Offset(offset))
         let heard = Evidence.Heard(position: place, appended: now)
         for node in nodes where !silent.contains(node) {
-            evidence.hear(
+            evidence.ingest(
                 Heartbeat(identity: identity(node), boot: Self.boot, copies: []), heard,
                 lease: .seconds(2))
             let led = groups.filter { $0.value.leader == node }
-            evidence.hear(report(node, led), heard, lease: .seconds(2))
+            evidence.ingest(report(node, led), heard, lease: .seconds(2))
             let news = led.filter(\.value.isNews)
             if news.isEmpty { continue }
             try say(.fact(.groupObserved(report(node, news))))
@@ -151,7 +151,7 @@ struct LargeCluster {
     private mutating func wake() throws {
         for _ in 0..<50 {
             var isQuiet = true
-            for subject in state.subjects(heardOf: nil) {
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 let input = Input(cluster: state.id, source: .manager, content: .wake(subject))
                 if try decide(input, .timer(subject)) { isQuiet = false }
             }

@@ -200,6 +200,6 @@ import Testing
         #expect(scene.commands("transferLeadership", for: "n3").count == first + 2)
         #expect(scene.survey.avoided.map(\.kind) == [.leaderships])
         try scene.run("defect n3 none", "wait 300s")
-        #expect(scene.survey.placement.hosts.values.map(\.leads) == [4, 4, 4])
+        #expect(scene.survey.placement.hosts.values.map(\.leaderCount) == [4, 4, 4])
     }
 }

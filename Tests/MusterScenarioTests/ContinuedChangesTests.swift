@@ -47,11 +47,12 @@ import Testing
                 state.changes[change.node] = Self.withOldSteps(change)
             }
             for (group, move) in seated.movesByGroup {
-                let change = Self.withOldSteps(move.change.showing(seated.seats.of(.move(group))))
+                let change = Self.withOldSteps(
+                    move.change.withProgress(seated.seats.of(.move(group))))
                 state.groups.update(group) { $0.move?.change = change }
             }
             state.seats = Seats()
-            #expect(state.hasOldSteps)
+            #expect(state.hasLegacySteps)
             var world = ScriptWorld(continuing: state)
             world.wait(.seconds(120))
             #expect(world.output.count { $0.contains("seatsDerived") } == 1)
@@ -66,7 +67,7 @@ import Testing
 
     private static func withOldSteps(_ progress: ChangeView) -> Change {
         var change = progress.record
-        change.oldSteps.whole = progress.whole
+        change.oldSteps.whole = progress.nodeLevelStep
         change.oldSteps.byGroup = progress.steps
         return change
     }

@@ -11,7 +11,7 @@ import Testing
         try scene.run("silence n3", "wait 45s", "wipe n3", "wait 2m")
 
         let state = scene.world.state
-        #expect(state.isDamped(NodeID(unchecked: "n2"), at: scene.world.now))
+        #expect(state.isFlapping(NodeID(unchecked: "n2"), at: scene.world.now))
         #expect(scene.commands("promoteMember", for: "n3").count == 1)
         #expect(scene.status(.trouble) == "")
     }

@@ -80,7 +80,7 @@ import Testing
         }
         let ofCluster = [
             state.policy == nil ? "standalone" : nil, state.pause.map { _ in "paused" },
-            state.frozen.map { "\($0.code)" },
+            state.refusalIfTooManyAreSilent.map { "\($0.code)" },
             state.refusalIfRemovalsAreSuspended.map { "\($0.code)" },
             state.isPlaced ? "placed" : nil, state.proposals.isEmpty ? nil : "proposals",
         ]

@@ -50,7 +50,7 @@ struct PrintedText {
         let state = world.state
         let found = ClusterProblems(of: state, world.evidence, now: world.now, isAlone: false)
 
-        let advice = state.openAdvice(evidence: world.evidence, at: world.now)
+        let advice = state.problemAdvice(evidence: world.evidence, at: world.now)
         let headlines = state.allNodes.map {
             Messages.headline(of: $0, state, advice, in: state.id)
         }

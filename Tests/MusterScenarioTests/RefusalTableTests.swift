@@ -53,7 +53,7 @@ import Testing
         case .accepted: return "accepted"
         case .completed: return "completed"
         case nil:
-            let lack = runner.world.state.waiting(RequestID(unchecked: "asked"))?.refusal
+            let lack = runner.world.state.waitingRequest(RequestID(unchecked: "asked"))?.refusal
             return lack.map { "waits, \($0.code.rawValue): \($0.sentence)" } ?? "no answer"
         }
     }

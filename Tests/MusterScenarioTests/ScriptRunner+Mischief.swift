@@ -455,12 +455,13 @@ extension ScriptRunner {
 
     private mutating func health() {
         for group in world.state.groups.keys {
-            let health = world.state.health(of: group, evidence: world.evidence, at: world.now)
+            let health = world.state.inspection(evidence: world.evidence, at: world.now)
+                .health(of: group)
             let names = health.healthy.map(\.text).joined(separator: " ")
             world.output.append(
                 "\(group): \(health.healthy.count) of \(health.voters.count) healthy (\(names)), "
-                    + "\(health.needed) needed"
-                    + (health.unusable.map { ": \($0.sentence)" } ?? ""))
+                    + "\(health.majoritySize) needed"
+                    + (health.refusalIfReportIsUnusable.map { ": \($0.sentence)" } ?? ""))
         }
     }
 }

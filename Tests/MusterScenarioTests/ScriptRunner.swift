@@ -443,7 +443,7 @@ struct ScriptRunner {
             if world.state.isHeld(node, at: world.now) { line += ", held" }
             let points = known.flaps.points(at: world.now)
             if points > 0 { line += ", flap score \(points)" }
-            if world.state.isDamped(node, at: world.now) { line += " (damped)" }
+            if world.state.isFlapping(node, at: world.now) { line += " (damped)" }
             world.output.append(line)
         }
         for entry in world.state.proposals {

@@ -29,7 +29,7 @@ extension ScriptWorld {
             found(name, known, configuration, commit: newest.max() ?? 0)
         }
         for change in state.allChanges {
-            let steps = change.steps.map { $0.value } + (change.whole.map { [$0] } ?? [])
+            let steps = change.steps.map { $0.value } + (change.nodeLevelStep.map { [$0] } ?? [])
             for step in steps {
                 guard let outstanding = step.outstanding else { continue }
                 if outstanding.succeeded != nil {
@@ -66,8 +66,9 @@ extension ScriptWorld {
         groups[name] = group
         let changes = state.allChanges
         for node in nodes.keys {
-            let step = changes.first { $0.joiner.node == node && $0.steps[name] != nil }?.steps[
-                name]?.name
+            let step = changes.first { $0.joiningNode.node == node && $0.steps[name] != nil }?
+                .steps[
+                    name]?.name
             let isStarted = [.learner, .catchUp, .promote].contains(step)
             if step != .start && seats[node] != nil || isStarted {
                 running.update(node, default: []) { $0.append(name) }

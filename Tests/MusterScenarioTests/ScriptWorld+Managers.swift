@@ -16,22 +16,22 @@ extension ScriptWorld {
     mutating func say(_ message: Message, at appended: Timestamp? = nil) {
         let moment = heard(at: appended)
         messages.append((moment, message))
-        hear(message, moment)
+        ingest(message, moment)
     }
 
-    private mutating func hear(_ message: Message, _ moment: Evidence.Heard) {
+    private mutating func ingest(_ message: Message, _ moment: Evidence.Heard) {
         switch message {
         case .heartbeat(let heartbeat):
             let isCurrent = state.nodes.isCurrent(heartbeat.identity)
-            evidence.hear(heartbeat, moment, lease: policy.lease, isCurrent: isCurrent)
+            evidence.ingest(heartbeat, moment, lease: policy.lease, isCurrent: isCurrent)
         case .report(let report), .fact(let report):
             // What is said just now follows the last decision, even within the same second.
             let said = moment.appended < now ? moment.appended : nil
             let isFact = if case .fact = message { true } else { false }
-            state.hear(report, moment, said: said, isFact: isFact, into: &evidence)
+            state.ingest(report, moment, said: said, isFact: isFact, into: &evidence)
         case .up(let up):
             let isCurrent = state.nodes.isCurrent(up.identity)
-            evidence.hear(up, moment, lease: policy.lease, isCurrent: isCurrent)
+            evidence.ingest(up, moment, lease: policy.lease, isCurrent: isCurrent)
         }
     }
 
@@ -39,7 +39,7 @@ extension ScriptWorld {
     mutating func fallBehind(by duration: Duration) {
         evidence = Evidence()
         for (moment, message) in messages where moment.appended <= now - duration {
-            hear(message, moment)
+            ingest(message, moment)
         }
         wake()
     }
@@ -53,7 +53,7 @@ extension ScriptWorld {
             from = min(from, removal.since - policy.lease * (Policy.downLeases + 1))
         }
         evidence = Evidence()
-        for (moment, message) in messages where moment.appended >= from { hear(message, moment) }
+        for (moment, message) in messages where moment.appended >= from { ingest(message, moment) }
         if !mischief.isAway { return }
         // The waiting inputs are considered before any timer.
         mischief.isAway = false

@@ -77,7 +77,7 @@ struct ScriptWorld {
             ?? Position(TopicPartition(.events, 0), Offset(offset))
         if case .fact(.groupObserved(let report)) = content { say(.fact(report), at: appended) }
         if case .fact(.groupDeleted(let member, let group, let incarnation)) = content {
-            state.hearDeletion(
+            state.ingestGroupDeletion(
                 of: group, incarnation, by: member, heard(at: appended), into: &evidence)
         }
         let input = Input(
@@ -98,7 +98,7 @@ struct ScriptWorld {
         var again = true
         while again && rounds < 200 {
             again = false
-            for subject in state.subjects(heardOf: nil) {
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 let input = Input(cluster: state.id, source: .manager, content: .wake(subject))
                 if decide(input, .timer(subject)) { again = true }
                 interrupt()
@@ -215,7 +215,7 @@ struct ScriptWorld {
             let copies = copies(on: node)
             say(.heartbeat(Heartbeat(identity: up.identity, boot: up.boot, copies: copies)))
         }
-        for rival in mischief.rivals { evidence.hear(rival, heard(), lease: policy.lease) }
+        for rival in mischief.rivals { evidence.ingest(rival, heard(), lease: policy.lease) }
     }
 
     mutating func observe() {

@@ -44,7 +44,7 @@ struct ChangeStory: Sendable, CustomTestStringConvertible {
         },
         ChangeStory(name: "leave", kind: .leave, engine: engines[1], voters: 4) { run in
             guard let known = run.fleet.nodes[FleetRun.names[3]] else { return }
-            run.hear(.fact(.nodeLeaving(known.identity, reason: "retired")))
+            run.ingest(.fact(.nodeLeaving(known.identity, reason: "retired")))
         },
         ChangeStory(
             name: "promote", kind: .promote, engine: engines[1], voters: 3, hasReplica: true

@@ -124,9 +124,9 @@ extension FleetRun {
         switch content {
         case .heartbeat(let heartbeat):
             let isCurrent = state.nodes.isCurrent(heartbeat.identity)
-            evidence.hear(heartbeat, heard, lease: lease, isCurrent: isCurrent)
+            evidence.ingest(heartbeat, heard, lease: lease, isCurrent: isCurrent)
         case .report(let report):
-            state.hear(report, heard, said: nil, isFact: false, into: &evidence)
+            state.ingest(report, heard, said: nil, isFact: false, into: &evidence)
         case .fact, .request: break
         }
     }
@@ -193,7 +193,7 @@ extension FleetRun {
         commands = []
         let facts = tracker.laterFacts.filter { $0.due <= fleet.now }
         tracker.laterFacts.removeAll { $0.due <= fleet.now }
-        for fact in facts { hear(fact.content) }
+        for fact in facts { ingest(fact.content) }
     }
 
     /// Whether a decision says that the command had no effect and will have none.

@@ -84,7 +84,7 @@ final class FleetRun {
 
     func ask(_ action: Request.Action, _ overrides: [Request.Override] = []) {
         asked += 1
-        hear(.request(.ofOperator("r\(asked)", action, overrides: overrides)))
+        ingest(.request(.ofOperator("r\(asked)", action, overrides: overrides)))
     }
 
     /// Whether both groups have the given number of voters, in the model and in the state.
@@ -131,7 +131,7 @@ final class FleetRun {
         }
         deliver()
         for message in fleet.advance(to: fleet.now + .milliseconds(20)) {
-            for content in disturbed(message.content) { hear(content) }
+            for content in disturbed(message.content) { ingest(content) }
         }
         wake()
         check(before)
@@ -139,7 +139,7 @@ final class FleetRun {
 
     // MARK: The manager
 
-    func hear(_ content: InputMessage.Content) {
+    func ingest(_ content: InputMessage.Content) {
         let topic = InputMessage(fleet.cluster, content).topic
         let offset = offsets[topic, default: 0]
         offsets[topic] = offset + 1
@@ -153,10 +153,10 @@ final class FleetRun {
         case .fact(let fact):
             answer(.fact(fact), position)
             if case .groupObserved(let report) = fact {
-                state.hear(report, heard, said: nil, isFact: true, into: &evidence)
+                state.ingest(report, heard, said: nil, isFact: true, into: &evidence)
             } else if case .nodeUp(let up) = fact {
                 let isCurrent = state.nodes[up.identity.node]?.identity == up.identity
-                evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
+                evidence.ingest(up, heard, lease: lease, isCurrent: isCurrent)
             }
         case .request(let request): answer(.request(request), position)
         }
@@ -171,7 +171,7 @@ final class FleetRun {
     private func wake() {
         for _ in 0..<50 {
             var isNews = false
-            for subject in state.subjects(heardOf: nil) {
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 let input = Input(cluster: state.id, source: .manager, content: .wake(subject))
                 if decide(input, .timer(subject)) { isNews = true }
             }

@@ -72,7 +72,7 @@ import Testing
         var (inputCount, issued) = (0, 0)
         for (place, value) in run.journal.enumerated() {
             try fold(value, into: &state)
-            for subject in state.subjects(heardOf: nil) {
+            for subject in state.subjectsToEvaluate(afterReportOf: nil) {
                 let wake = Input(cluster: state.id, source: .manager, content: .wake(subject))
                 let events = state.decide(wake, evidence: Evidence(), at: state.at)
                 issued += events.count { $0.isCommand }

@@ -34,10 +34,10 @@ extension Sample {
     private static let dissent: Evidence = {
         let report = GroupReport(
             group: group, state: .leader, term: Term(5), leader: n1, applied: nil, view: nil)
-        var view = UnheededView(observer: identity, report: report, since: moment)
+        var view = UnrecordedView(observer: identity, report: report, since: moment)
         (view.isDeferred, view.outrankedBy) = (true, n3)
         var (evidence, seen, member) = (Evidence(), GroupEvidence(), MemberEvidence())
-        member.allegiance = Allegiance(leader: n1, term: Term(5))
+        member.allegiance = AcceptedLeader(leader: n1, term: Term(5))
         seen.members[n1] = member
         (evidence.groups[group], evidence.unheeded) = (seen, [view])
         return evidence
@@ -46,7 +46,7 @@ extension Sample {
     static let authorityState: ClusterState = {
         var (state, correction) = (inventoryState, AddressCorrection(since: moment))
         let id = CommandID(sequence: SequenceNumber(7), index: 0, prefix: 7)
-        correction.outstanding = Outstanding(id: id, command: updateAddress, issued: moment)
+        correction.outstanding = IssuedCommand(id: id, command: updateAddress, issued: moment)
         (correction.requests, correction.failures) = ([asking], 2)
         state.nodes.update(n1) { ($0.addressCorrection, $0.overruledIn) = (correction, [group]) }
         state.nodes.update(n1) { $0.overruledUntil = correction.since }

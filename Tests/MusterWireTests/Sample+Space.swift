@@ -49,13 +49,13 @@ extension Sample {
             NodeGroup(
                 group: GroupID(unchecked: "g\($0)"), capabilities: Capabilities(), applied: nil)
         }
-        node.failedCopies = Distrust(rejection, at: time(2), after: nil, Policy())
+        node.failedCopies = PlacementFailures(rejection, at: time(2), after: nil, Policy())
         node.failedLeads = node.failedCopies
         node.failedLeads?.trial = time(70_000)
         var group = GroupState()
         group.bytes = 1 << 33
         group.givenLeadership = GivenLeadership(node: n1, since: time(70_100))
-        group.repetition = Repetition(.balance, at: time(1), after: nil, Policy())
+        group.repetition = AttemptSeries(.balance, at: time(1), after: nil, Policy())
         group.repetition?.tried = [n3, n1]
         (state.nodes[n1], state.groups[g1]) = (node, group)
         return state

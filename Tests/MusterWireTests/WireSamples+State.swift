@@ -17,8 +17,8 @@ extension Sample {
         return step
     }
 
-    static let outstanding: Outstanding = {
-        var outstanding = Outstanding(
+    static let outstanding: IssuedCommand = {
+        var outstanding = IssuedCommand(
             id: commandID, command: command(.removeMember), issued: time(3))
         outstanding.succeeded = time(4)
         outstanding.observeAsked = time(5)
@@ -42,7 +42,7 @@ extension Sample {
             requests: [], role: .replica, groups: .all, overrides: [], began: time(1),
             correlation: "")
         change.phase = .old(.rollingBack(refusalLeast))
-        change.newcomer = Change.Newcomer(node: n3, store: store(3))
+        change.newcomer = Change.NodeOnDisk(node: n3, store: store(3))
         change.oldSteps.byGroup[g1] = step(.takeBack, .inDoubt(outstanding))
         return change
     }()
@@ -140,8 +140,8 @@ extension Sample {
                 pending: false)
         }
         state.breaks = [
-            GroupBreak(group: g2, at: time(2), ended: nil),
-            GroupBreak(group: g1, at: time(3), ended: GroupIncarnation(unchecked: "first")),
+            HistoryReset(group: g2, at: time(2), ended: nil),
+            HistoryReset(group: g1, at: time(3), ended: GroupIncarnation(unchecked: "first")),
         ]
         return state
     }()
@@ -184,7 +184,7 @@ extension Sample {
         state.groups.update(g1) {
             $0.move = move
             $0.ownReplicas = 5
-            $0.setback = Setback(node: n1, refusal: refusal, until: time(600_000))
+            $0.setback = FailedMove(node: n1, refusal: refusal, until: time(600_000))
         }
         return state
     }()
@@ -353,7 +353,7 @@ extension Sample {
         node.leaving = true
         node.roleIsSet = true
         node.ordinaryHold = interval
-        node.flaps = FlapScore(points: 3100, since: time(2), isDamped: true)
+        node.flaps = FlapScore(points: 3100, since: time(2), isFlapping: true)
         node.conflict = refusal
         node.conflictStart = Incarnation(7)
         node.regressed = refusalLeast

@@ -113,7 +113,7 @@ struct DecisionCheck {
         let events = state.decide(input, evidence: evidence, at: decision.at)
         if events != decision.events {
             if decision.events == input.shortDelayRefusal(state.requests) { return }
-            if decision.isOldForm(of: events, in: state) { return }
+            if decision.isLegacyEquivalent(of: events, in: state) { return }
             find(
                 "decided again it is something else (it was decided by version "
                     + "\(decision.manager.version))", .decidedOtherwise, decided: events)

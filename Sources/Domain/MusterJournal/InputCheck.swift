@@ -207,8 +207,8 @@ struct InputCheck {
     ) -> (events: [Event], isCertain: Bool) {
         var state = state
         state.next[pending.position.partition] = nil
-        let answer = state.answer(
-            to: input, evidence: Evidence(), at: max(state.at, pending.appended))
+        let answer = state.decideRecordingReads(
+            on: input, evidence: Evidence(), at: max(state.at, pending.appended))
         if case .request = input.content { return (answer.events, true) }
         return (answer.events, answer.read == nil && !answer.events.mayBeDeferred)
     }

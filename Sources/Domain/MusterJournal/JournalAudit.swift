@@ -55,7 +55,7 @@ package struct JournalAudit {
         }
     }
 
-    /// Also checks the input topics. `hear` receives their records in the order of append times.
+    /// Also checks the input topics. `ingest` receives their records in the order of append times.
     ///
     /// - Parameters:
     ///   - kept: the available offsets of each input partition.
@@ -75,7 +75,7 @@ package struct JournalAudit {
     // MARK: Reading
 
     /// The next record of an input topic.
-    package mutating func hear(_ batch: RecordBatch, _ index: Int) {
+    package mutating func ingest(_ batch: RecordBatch, _ index: Int) {
         if inputs == nil { return }
         let view = batch[index]
         let position = Position(batch.partition, view.offset)

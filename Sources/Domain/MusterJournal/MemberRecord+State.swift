@@ -27,14 +27,14 @@ extension MemberRecord {
         // A refused join does not matter after a request has added the node.
         let isIn = membership != .known && membership != .removed
         let ofJoining: [Refusal.Code] = [.notListed, .tombstoned, .learnerSlot]
-        let refused = state.standingRefusal(of: node).flatMap {
+        let refused = state.refusalStillInEffect(of: node).flatMap {
             isIn && ofJoining.contains($0.code) ? nil : $0
         }
         refusal = known.conflict ?? refused
         isStopping = known.stopAnnounced
         problems = known.problems
         inventory = state.inventory(of: known)
-        question = state.question(for: node)
+        question = state.stopQuestion(for: node)
         givenUp = known.lastCopies?.risks ?? AcceptedRisks()
         isRemovedByOthers =
             state.tombstones[known.identity.store].map { $0.reason == .external && !$0.stopped }

@@ -52,7 +52,7 @@ package struct PlacementMetrics {
                     "cluster": cluster, "node": node.text, "zone": host.zone,
                 ]
                 add("node_replicas", labels, host.replicas)
-                add("node_leaders", labels, host.leads)
+                add("node_leaders", labels, host.leaderCount)
                 add("node_coming", labels, survey.traffic[node]?.coming ?? 0)
                 add("node_going", labels, survey.traffic[node]?.going ?? 0)
                 if let space = host.disk?.space {

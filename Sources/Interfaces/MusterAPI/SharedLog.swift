@@ -317,7 +317,7 @@ package actor SharedLog {
             case .checkpoint(let checkpoint): checkpoints[checkpoint.partition] = checkpoint
             case .message(let message, let heard):
                 guard let state = follower?.state(of: message.cluster) else { continue }
-                state.hear(message, heard, &evidence[message.cluster, default: Evidence()])
+                state.ingest(message, heard, &evidence[message.cluster, default: Evidence()])
             }
         }
     }

@@ -66,13 +66,13 @@ package struct HeardMessages {
                 report = evidence.marked.complete(soft, at: heard.appended)
             case .fact(.groupObserved(let told)) where isEarly: report = told
             default:
-                state.hear(message, heard, &evidence)
+                state.ingest(message, heard, &evidence)
                 continue
             }
             let observer = report.observer.node
             report.groups.removeAll { isNeeded?($0.group, observer) != true }
             evidence.apply(state.breaks, engineSince: state.engineSince)
-            state.hear(report, heard, said: heard.appended, isFact: false, into: &evidence)
+            state.ingest(report, heard, said: heard.appended, isFact: false, into: &evidence)
         }
         let places = evidence.groups
         evidence.groups = SortedMap()
@@ -104,21 +104,22 @@ package struct HeardMessages {
 
 extension ClusterState {
     /// Adds a heartbeat, a report or a start to the evidence.
-    package func hear(_ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence)
-    {
+    package func ingest(
+        _ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence
+    ) {
         evidence.apply(breaks, engineSince: engineSince)
         switch message.content {
         case .heartbeat(let heartbeat):
             let isCurrent = nodes.isCurrent(heartbeat.identity)
-            evidence.hear(heartbeat, heard, lease: lease, isCurrent: isCurrent)
+            evidence.ingest(heartbeat, heard, lease: lease, isCurrent: isCurrent)
         case .report(let report):
             let whole = evidence.marked.complete(report, at: heard.appended)
-            hear(whole, heard, said: heard.appended, isFact: false, into: &evidence)
+            ingest(whole, heard, said: heard.appended, isFact: false, into: &evidence)
         case .fact(.groupObserved(let report)):
-            hear(report, heard, said: heard.appended, isFact: true, into: &evidence)
+            ingest(report, heard, said: heard.appended, isFact: true, into: &evidence)
         case .fact(.nodeUp(let up)):
             let isCurrent = nodes.isCurrent(up.identity)
-            evidence.hear(up, heard, lease: lease, isCurrent: isCurrent)
+            evidence.ingest(up, heard, lease: lease, isCurrent: isCurrent)
         case .fact, .request: break
         }
     }

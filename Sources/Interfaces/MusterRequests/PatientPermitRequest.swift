@@ -82,7 +82,7 @@ package struct PatientPermitRequest {
         var request = run.request
         request.validFor = min(request.validFor, run.limit ?? request.validFor)
         let hasPermit = state.nodes.hasValue { $0.permits?[request.id] != nil }
-        if hasPermit || state.waiting(request.id) != nil
+        if hasPermit || state.waitingRequest(request.id) != nil
             || state.requests.contains(where: { $0.id == request.id })
         {
             request.id = RequestID.random()

@@ -50,7 +50,7 @@ package struct RequestRun: Sendable {
             let begun =
                 if let known {
                     try await repeated(known, state, query)
-                } else if let waiting = state.waiting(request.id) {
+                } else if let waiting = state.waitingRequest(request.id) {
                     repeated(waiting, state)
                 } else {
                     try await send(query, state)
@@ -256,7 +256,7 @@ package struct RequestRun: Sendable {
             guard case .command(.failed(_, let node, let group, _, _)) = event,
                 let before = entry.before
             else { return false }
-            let change = before.record(of: before.seats[node, group]?.owner ?? .change(node))
+            let change = before.owningChange(of: before.seats[node, group]?.owner ?? .change(node))
             return change?.requests.contains(request.id) ?? false
         }
         return isOurs ? CauseView(entry.decision, InputReader()).sentence : nil

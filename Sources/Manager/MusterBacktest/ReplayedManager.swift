@@ -102,10 +102,11 @@ struct ReplayedManager {
         guard let index = loop.reader.index(of: cluster) else { return }
         let state = loop.ahead(index)
         for group in groups where state.groups[group]?.configuration != nil {
-            let health = state.health(
-                of: group, evidence: loop.evidence(of: index), at: moment)
-            if health.unusable == nil, !health.voters.isEmpty {
-                outcome.note(health.spare, of: group, at: moment)
+            let health = state.inspection(evidence: loop.evidence(of: index), at: moment)
+                .health(
+                    of: group)
+            if health.refusalIfReportIsUnusable == nil, !health.voters.isEmpty {
+                outcome.note(health.toleratedFailures, of: group, at: moment)
             }
         }
     }

@@ -4,8 +4,8 @@ package import MusterVerdicts
 
 /// Rules 1.1 to 1.8 and 4.5: may this node join?
 ///
-/// The join policy limits only automation. The other rules also hold for requests, and for the successor in a
-/// replacement. They read the state, and no heartbeats.
+/// The join policy limits only automation. The other rules also hold for requests, and for the
+/// successor in a replacement. They read the state, and no heartbeats.
 ///
 /// Whether the group can take a new member *now* is a question for `QuorumProver`.
 ///
@@ -14,48 +14,51 @@ package import MusterVerdicts
 /// | it is about | add it to |
 /// |---|---|
 /// | the node, its disk or its address | `refusalIfNodeIsUnfit` |
-/// | the role that the node wants in a group | `refusalIfRoleHasNoPlace` |
-/// | only what automation may do by itself | `isInvited` |
+/// | the role that the node wants in a group | `refusalIfRoleIsUnavailable` |
+/// | only what automation may do by itself | `mayJoinAutomatically` |
 /// | only clusters that place replicas | `PlacedReplicas.refusalToJoin` in `MusterAllocator` |
 ///
-/// For example, n5 announces the same host and port as the living member n2. The group would get the server of n2 a
-/// second time, so n5 is refused, also if a person asks for it.
+/// For example, n5 announces the same host and port as the living member n2. The group would get
+/// the server of n2 a second time, so n5 is refused, also if an operator asks for it.
+///
+/// A rule is a function that returns a `Refusal`, or nil if it has no objection. `Joins` calls
+/// these functions before a join begins, both for requests and for automation.
 package struct JoinAdmission: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
     /// Why the node cannot join, even by request; nil if it can.
-    package func refusalIfNodeIsUnfit(_ known: NodeState) -> Refusal? {
-        cluster.refusalIfIdentityIsInvalid(known) ?? cluster.refusalIfEarlierData(known)
-            ?? cluster.refusalIfMemberOnOtherDisk(known.identity)
-            ?? refusalIfMemberHasSameAddress(known) ?? refusalIfMemberHasSameDisk(known)
+    package func refusalIfNodeIsUnfit(_ nodeState: NodeState) -> Refusal? {
+        cluster.refusalIfIdentityIsInvalid(nodeState) ?? DataAdoption(cluster)
+            .refusalIfExcludedByAdoption(nodeState)
+            ?? cluster.refusalIfMemberOnOtherDisk(nodeState.identity)
+            ?? refusalIfMemberHasSameAddress(nodeState) ?? refusalIfMemberHasSameDisk(nodeState)
     }
 
     /// The refusal if the node may join only by request.
     package func refusalByJoinPolicy(_ node: NodeID) -> Refusal? {
-        situation.isManaged && !isInvited(node) ? .notListed(node) : nil
+        situation.hasPolicy && !mayJoinAutomatically(node) ? .notListed(node) : nil
     }
 
     /// Whether the policy lets automation add the node.
-    package func isInvited(_ node: NodeID) -> Bool {
-        situation.isManaged && (policy.joinPolicy == .open || policy.listed.contains(node))
+    package func mayJoinAutomatically(_ node: NodeID) -> Bool {
+        situation.hasPolicy && (policy.joinPolicy == .open || policy.listed.contains(node))
     }
 
     /// The refusal if one of these groups cannot have the node in that role.
     ///
-    /// A readonly node stays a learner, so it may not take the only learner slot of a group: no other node
-    /// could ever join. A replica cannot join an engine without learners, because it would get a vote.
-    package func refusalIfRoleHasNoPlace(
+    /// A readonly node stays a learner, so it may not take the only learner slot of a group: no
+    /// other node could ever join. A replica cannot join an engine without learners, because it
+    /// would get a vote.
+    package func refusalIfRoleIsUnavailable(
         _ role: Role, of node: NodeID, in selection: GroupSelection
-    )
-        -> Refusal?
-    {
+    ) -> Refusal? {
         guard role != .voter else { return nil }
         for (group, state) in groups {
             if case .list(let names) = selection, !names.contains(group) { continue }
             guard state.member(node) == nil else { continue }
-            let slots = situation.learnerSlots(of: group, for: node)
+            let slots = situation.maximumLearners(of: group, for: node)
             if role == .replica, let refusal = refusalIfEngineHasOnlyVoters(in: group, for: node) {
                 return refusal
             }
@@ -73,9 +76,10 @@ package struct JoinAdmission: RuleComponent {
         return .unsupported(in: group, node, "an engine without learners has only voters")
     }
 
-    /// If two nodes announced one disk, the removal of either would count for both.
-    private func refusalIfMemberHasSameDisk(_ known: NodeState) -> Refusal? {
-        let (node, store) = (known.identity.node, known.identity.store)
+    /// Refuses a node that announces the disk of a running member. Removals are recorded per disk,
+    /// so removing either node would remove both.
+    private func refusalIfMemberHasSameDisk(_ nodeState: NodeState) -> Refusal? {
+        let (node, store) = (nodeState.identity.node, nodeState.identity.store)
         if cluster.isMember(node) { return nil }
         let other = nodes.first {
             $0.value.identity.store == store && $0.value.liveness == .up && cluster.isMember($0.key)
@@ -86,15 +90,15 @@ package struct JoinAdmission: RuleComponent {
         }
     }
 
-    private func refusalIfMemberHasSameAddress(_ known: NodeState) -> Refusal? {
-        let node = known.identity.node
-        if known.address.isEmpty || cluster.isMember(node) { return nil }
+    private func refusalIfMemberHasSameAddress(_ nodeState: NodeState) -> Refusal? {
+        let node = nodeState.identity.node
+        if nodeState.address.isEmpty || cluster.isMember(node) { return nil }
         let other = nodes.first {
             nodes.shareAddress(node, $0.key) && $0.value.liveness == .up && cluster.isMember($0.key)
         }
         return other.map {
             .unsupported(
-                node, "\($0.key) has the same address, \(known.address); correct the wrong one")
+                node, "\($0.key) has the same address, \(nodeState.address); correct the wrong one")
         }
     }
 }

@@ -5,25 +5,29 @@ package import MusterVerdicts
 
 /// Section 7 of the rules: may this request begin something?
 ///
-/// These are the checks that many kinds of request share. Every request passes `refusalAtArrival` first. The
-/// component that carries the request out then asks for the other checks that it needs.
+/// These are the checks that many kinds of request share. Every request passes `refusalAtArrival`
+/// first. The component that carries the request out then asks for the other checks that it needs.
 ///
-/// For example, `muster remove n4` was appended at 10:00 and is valid for one minute. A manager that reads it at
-/// 10:05 refuses it as expired, because its sender has given up, and may have decided otherwise since.
+/// For example, `muster remove n4` was appended at 10:00 and is valid for one minute. A manager
+/// that reads it at 10:05 refuses it as expired, because its sender has given up, and may have
+/// decided otherwise since.
 package struct RequestAdmission: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// The refusal if the request has expired, names another version of the membership, or is about a held node.
+    /// The refusal if the request has expired, was made for an outdated membership version, or is
+    /// about a node that is held for maintenance.
     ///
-    /// - Parameter said: when the request was appended; nil if its age is not to be checked.
-    package func refusalAtArrival(of request: Request, said: Timestamp?) -> Refusal? {
-        refusalIfOutOfDate(request, said) ?? refusalIfAboutHeldNode(request)
+    /// - Parameter appendedAt: when the request was appended to the log; nil to skip the check for
+    ///   expiry.
+    package func refusalAtArrival(of request: Request, appendedAt: Timestamp?) -> Refusal? {
+        refusalIfOutOfDate(request, appendedAt) ?? refusalIfAboutHeldNode(request)
     }
 
-    /// Rule 7.7: a request about a held node needs an override. Unknown names are refused first,
-    /// because the override would not help.
+    /// Rule 7.7: refuses a request about a node that is held for maintenance, unless the request
+    /// overrides the hold. If the request also names an unknown group or successor, that error is
+    /// reported instead.
     package func refusalIfAboutHeldNode(_ request: Request) -> Refusal? {
         switch request.action {
         case .hold, .holdUntilBack, .holdUntilFinished, .finish, .release, .readdress: return nil
@@ -37,9 +41,11 @@ package struct RequestAdmission: RuleComponent {
     }
 
     /// The refusal if the cluster has no policy.
-    package var refusalIfUnmanaged: Refusal? { situation.isManaged ? nil : Refusal.standalone() }
+    package var refusalIfClusterHasNoPolicy: Refusal? {
+        situation.hasPolicy ? nil : Refusal.standalone()
+    }
 
-    /// The refusal if the node was never heard and is no member.
+    /// The refusal if the node has never sent a heartbeat and is no member.
     package func refusalIfUnknown(_ node: NodeID) -> Refusal? {
         nodes[node] == nil && !cluster.isMember(node) ? Refusal.unknownNode(node) : nil
     }
@@ -56,30 +62,34 @@ package struct RequestAdmission: RuleComponent {
         return named.first { groups[$0] == nil }.map { Refusal.unknownGroup(in: $0) }
     }
 
-    /// The refusal if a change occupies the node.
+    /// The refusal if the node already takes part in a change.
     package func refusalIfBusy(_ node: NodeID) -> Refusal? {
-        cluster.changeOwner(occupying: node).flatMap { changes[$0] }.map {
+        cluster.nodeWithChange(blocking: node).flatMap { changes[$0] }.map {
             .busy(node, with: $0, at: now)
         }
     }
 
-    /// The refusal to cancel or put off a removal of the node that is not pending.
-    package func refusalWithoutPendingRemoval(of node: NodeID) -> Refusal {
+    /// The refusal for a request to cancel or postpone a removal, if the node has no pending
+    /// removal.
+    package func refusalBecauseNoRemovalIsPending(of node: NodeID) -> Refusal {
         refusalIfBusy(node) ?? Refusal.nothingToCancel(node)
     }
 
     // MARK: Requests that wait for evidence
 
-    /// Rule 7.12: the event that lets a refused request wait for evidence, for the rest of its validity.
-    /// Nil if it is refused at once.
-    package func wait(of request: Request, after refusal: Refusal, said: Timestamp) -> Event? {
-        let end = now + (request.validFor - max(.zero, clock(for: said) - said))
+    /// Rule 7.12: the event that defers a request until missing reports arrive, or the request
+    /// expires. Nil if the request has to be rejected now.
+    package func eventDeferringRequest(
+        _ request: Request, after refusal: Refusal, appendedAt: Timestamp
+    ) -> Event? {
+        let end = now + (request.validFor - max(.zero, referenceTime(for: appendedAt) - appendedAt))
         guard end > now, cluster.waiting.count < WaitingRequest.countMax,
-            PendingEvidence(situation).isAboutToCome(after: refusal)
+            PendingEvidence(situation).expectsReportsSoon(after: refusal)
         else { return nil }
         var waiting = WaitingRequest(
             request, correlation: situation.correlation, since: now, until: end, refusal: refusal)
-        // A request that names an existing permit never waits, so the state does not store that name.
+        // The stored form of a waiting request has no permit id, because requests about an existing
+        // permit never wait.
         waiting.request.permit = nil
         waiting.sequence = cluster.head.sequence.next
         if request.action.holdsNode, let node = request.action.node {
@@ -90,20 +100,23 @@ package struct RequestAdmission: RuleComponent {
         return .request(.waits(waiting))
     }
 
-    /// The events that refuse the waiting requests which a later request takes back.
-    package func dropWaitingRequests(for later: Request, where isMeant: (Request.Action) -> Bool)
+    /// The events that reject the matching waiting requests, because the request `later` cancels
+    /// them.
+    package func eventsRejectingWaitingRequests(
+        for later: Request, where isIncluded: (Request.Action) -> Bool
+    )
         -> [Event]
     {
-        cluster.waiting.filter { isMeant($0.request.action) }.flatMap {
-            $0.refused(.supersededBy($0.request.action.node, later.id.text)).all
+        cluster.waiting.filter { isIncluded($0.request.action) }.flatMap {
+            $0.rejectionEvents(.supersededBy($0.request.action.node, later.id.text)).all
         }
     }
 
-    // MARK: Age
+    // MARK: Expiry of requests
 
-    private func refusalIfOutOfDate(_ request: Request, _ said: Timestamp?) -> Refusal? {
-        if let said {
-            let age = clock(for: said) - said
+    private func refusalIfOutOfDate(_ request: Request, _ appendedAt: Timestamp?) -> Refusal? {
+        if let appendedAt {
+            let age = referenceTime(for: appendedAt) - appendedAt
             if age > request.validFor { return .expired(age, request.validFor) }
         }
         let version = cluster.membershipVersion
@@ -111,12 +124,12 @@ package struct RequestAdmission: RuleComponent {
         return .changed(version, wanted)
     }
 
-    /// The time against which the age of a request is measured (rules 3.1 and 7.2): the newest
-    /// append time that the manager knows. If the log's clock went back, requests since then are
-    /// measured against the last heartbeat.
-    private func clock(for appended: Timestamp) -> Timestamp {
-        guard let newest = evidence.newest?.appended else { return now }
-        let last = evidence.behind?.appended ?? newest
+    /// Rules 3.1 and 7.2: the "current time" for computing a request's age. Normally that is the
+    /// newest append time in the log. If the log's clock was set back before the request, it is the
+    /// time of the last heartbeat.
+    private func referenceTime(for appended: Timestamp) -> Timestamp {
+        guard let newest = evidence.newestHeartbeat?.appended else { return now }
+        let last = evidence.heartbeatAfterClockRegression?.appended ?? newest
         let lease = policy.lease
         let isBehind = last < max(cluster.heard, newest) - lease && appended <= last + lease
         return isBehind ? last : max(now, newest)

@@ -4,78 +4,93 @@ package import MusterVerdicts
 
 /// Rule 6.12: which node may take the place of a member?
 ///
-/// The successor is another node, or the member's own node with a new or cleared disk. The second is a
-/// replacement *in place*.
+/// The successor is another node, or the member's own node with a new or cleared disk. The second
+/// is a replacement *in place*.
+///
+/// For example, n3 is dead, and the spare nodes n4 and n5 are up. n4 is held for maintenance, so n5
+/// becomes the successor.
 package struct SuccessorAdmission: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// The best other node to replace a member; nil if there is none. In this order, it prefers a node that
-    /// can start its server, one whose zone gets no majority of the voters, a replica that is a learner of
-    /// the member's groups already, and the lowest name.
+    /// The best other node to replace a member; nil if there is none. The preferences are, in this
+    /// order:
     ///
-    /// - Parameter byRequest: whether nodes count that join only by request.
-    package func best(for node: NodeID, byRequest: Bool = false) -> NodeID? {
+    /// 1. The node can start its server.
+    /// 2. No group's majority would depend on the node's zone.
+    /// 3. The node is already a learner of the member's groups.
+    /// 4. The node has the lowest name.
+    ///
+    /// - Parameter byRequest: whether to include nodes that the policy does not let join
+    ///   automatically.
+    package func bestSuccessor(for node: NodeID, byRequest: Bool = false) -> NodeID? {
         let fit = candidates(for: node, byRequest: byRequest).filter { name in
-            guard let known = nodes[name] else { return false }
-            return refusalIfUnreliable(name, for: node) == nil
-                && refusalIfUnfit(known, for: node) == nil
+            guard let nodeState = nodes[name] else { return false }
+            return refusalIfHeldOrFlapping(name, for: node) == nil
+                && refusalIfUnfit(nodeState, for: node) == nil
         }
-        let starting = fit.filter { nodes.problemAtStart(of: $0, insteadOf: node) == nil }
-        let able = starting.isEmpty ? fit : starting
-        let spread = able.filter { !wouldMakeZoneIndispensable($0, insteadOf: node) }
-        let best = spread.isEmpty ? able : spread
+        let starting = fit.filter { nodes.problemPreventingStart(of: $0, insteadOf: node) == nil }
+        let eligible = starting.isEmpty ? fit : starting
+        let spread = eligible.filter { !wouldMakeQuorumDependOnZone($0, insteadOf: node) }
+        let best = spread.isEmpty ? eligible : spread
         return best.first { nodes[$0]?.role == .replica } ?? best.first
     }
 
-    /// The other nodes that are up and have a suitable role, without regard to the evidence.
+    /// The nodes that are recorded as up, and whose role allows them to replace `node`. Heartbeats
+    /// are not checked.
     package func candidates(for node: NodeID, byRequest: Bool = false) -> [NodeID] {
-        guard situation.isManaged else { return [] }
-        let wanted = groupsToFill(for: node)
-        return nodes.filter { name, known in
-            if name == node || known.liveness != .up { return false }
-            switch known.role {
+        guard situation.hasPolicy else { return [] }
+        let wanted = groupsNeedingSuccessor(for: node)
+        return nodes.filter { name, nodeState in
+            if name == node || nodeState.liveness != .up { return false }
+            switch nodeState.role {
             case .readonly: return false
             case .replica: return wanted.allSatisfy { groups[$0]?.member(name)?.role == .learner }
             case .voter:
                 let mayJoin =
                     byRequest || changes[name]?.kind == .join
-                    || JoinAdmission(situation).isInvited(name)
+                    || JoinAdmission(situation).mayJoinAutomatically(name)
                 return mayJoin && !wanted.contains { cluster.isVoter(name, in: $0) }
             }
         }.map(\.key)
     }
 
-    /// The refusal if another node is held or damped. A request can override it.
-    package func refusalIfUnreliable(_ successor: NodeID, for node: NodeID) -> Refusal? {
+    /// The refusal if the successor is held for maintenance or is flapping. A request can override
+    /// this refusal.
+    package func refusalIfHeldOrFlapping(_ successor: NodeID, for node: NodeID) -> Refusal? {
         if successor == node { return nil }
-        return automation.refusalIfHeld(successor) ?? automation.refusalIfDamped(successor)
+        return automation.refusalIfHeld(successor) ?? automation.refusalIfFlapping(successor)
     }
 
     /// Why the successor cannot replace the node, even by request; nil if it can.
     package func refusalIfUnfit(_ successor: NodeState, for node: NodeID) -> Refusal? {
         let name = successor.identity.node
         let isInPlace = name == node
-        if successor.liveness != .up || !situation.isHeard(name) || successor.stopAnnounced {
+        if successor.liveness != .up || !situation.hasRecentHeartbeat(name)
+            || successor.stopAnnounced
+        {
             return .nodeDown(name)
         }
-        if successor.role == .readonly && !isInPlace { return .readonly(name) }
+        if successor.role == .readonly && !isInPlace { return .readonlyNodeCannotVote(name) }
         if successor.leaving { return .busy([name], nil, nil, Change.Kind.leave.rawValue) }
         if let tombstone = tombstones[successor.identity.store], !isInPlace {
             return .tombstoned(name, tombstone.reason.rawValue)
         }
         if let conflict = successor.conflict { return conflict }
-        if isInPlace { return cluster.isStillBlank(successor) ? nil : refusalToClear(successor) }
+        if isInPlace {
+            return cluster.hasEmptyDisk(successor) ? nil : refusalToClearDisk(successor)
+        }
         if let refusal = JoinAdmission(situation).refusalIfNodeIsUnfit(successor) { return refusal }
         let wanted = cluster.groups(of: node)
         if let group = wanted.first(where: { cluster.isVoter(name, in: $0) }) {
             return .alreadyMember(in: group, name)
         }
-        guard let owner = cluster.changeOwner(involving: name), owner != node,
+        guard let owner = cluster.nodeWithChange(involving: name), owner != node,
             let change = changes[owner]
         else { return nil }
-        // The replacement takes over a join that only wants the successor in the same groups.
+        // If the successor is already joining, the replacement can take that join over, provided
+        // that the join covers only groups of the old member.
         let canTakeOver =
             change.kind == .join && change.store == successor.identity.store
             && seats.of(.change(owner)).allSatisfy { seat in
@@ -84,32 +99,35 @@ package struct SuccessorAdmission: RuleComponent {
         return canTakeOver ? nil : .busy(name, with: change, at: now)
     }
 
-    /// Why a replacement in place may not clear the node's disk; nil if it may. The proofs of its groups
-    /// show that the others have the same data, but not for a group that nobody else knows.
-    private func refusalToClear(_ known: NodeState) -> Refusal? {
-        let node = known.identity.node
-        if cluster.hasLostEntries(known) { return nil }
-        if !cluster.hasUselessData(known) { return .alreadyMember(node) }
-        if let foreign = cluster.refusalIfForeignData(known) ?? cluster.refusalIfEarlierData(known)
+    /// Why the node's disk may not be cleared so that the node can rejoin; nil if it may. This
+    /// protects data that the quorum proofs do not cover, such as that of unreported groups.
+    private func refusalToClearDisk(_ nodeState: NodeState) -> Refusal? {
+        let node = nodeState.identity.node
+        if cluster.hasLostEntries(nodeState) { return nil }
+        if !cluster.hasUnusableData(nodeState) { return .alreadyMember(node) }
+        if let foreign = cluster.refusalIfForeignData(nodeState)
+            ?? DataAdoption(cluster).refusalIfExcludedByAdoption(nodeState)
         {
             return foreign
         }
-        if !known.strays.isEmpty { return .storeWithData(node) }
-        return cluster.unconfirmedGroups(of: node).first.map { .maybeMember(in: $0, node) }
+        if !nodeState.strays.isEmpty { return .storeWithData(node) }
+        return DiskDependents(cluster).unconfirmedGroups(of: node).first.map {
+            .maybeMember(in: $0, node)
+        }
     }
 
-    /// Whether a group would lose its majority with the successor's zone, if the successor voted instead
-    /// of the node.
-    private func wouldMakeZoneIndispensable(_ successor: NodeID, insteadOf node: NodeID) -> Bool {
+    /// Whether, after the replacement, a failure of the successor's zone would cost some group its
+    /// majority.
+    private func wouldMakeQuorumDependOnZone(_ successor: NodeID, insteadOf node: NodeID) -> Bool {
         guard let zone = nodes[successor]?.zone else { return false }
-        return groupsToFill(for: node).contains { group in
+        return groupsNeedingSuccessor(for: node).contains { group in
             let others = (groups[group]?.voters ?? []).filter { $0 != node }
-            return cluster.indispensableZone(of: others + [successor]) == zone
+            return cluster.zoneCriticalForQuorum(of: others + [successor]) == zone
         }
     }
 
     /// The groups in which the node votes, or voted until its replacement removed it.
-    private func groupsToFill(for node: NodeID) -> [GroupID] {
+    private func groupsNeedingSuccessor(for node: NodeID) -> [GroupID] {
         groups.compactMap { group, state in
             if cluster.isVoter(node, in: group) { return group }
             let hasLeft =
@@ -120,8 +138,8 @@ package struct SuccessorAdmission: RuleComponent {
 }
 
 extension Refusal {
-    /// The refusal because a readonly node is to vote.
-    package static func readonly(_ node: NodeID) -> Refusal {
+    /// The refusal to make a readonly node a voter.
+    package static func readonlyNodeCannotVote(_ node: NodeID) -> Refusal {
         Refusal.unsupported(node, "a readonly node never votes")
     }
 }

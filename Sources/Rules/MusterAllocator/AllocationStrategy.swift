@@ -1,34 +1,40 @@
 package import MusterModel
 package import MusterVerdicts
 
-/// What the allocation of replicas means for the change of a node. `Allocator` describes the two strategies.
+/// How joins, removals and other changes of nodes depend on the way in which replicas are
+/// allocated. `Allocator` describes the two strategies.
 package protocol AllocationStrategy {
-    /// Whether the change asks for seats in groups itself. Otherwise moves do that for it.
-    func asksForSeats(_ change: Change) -> Bool
+    /// Whether the change itself adds the node to groups or removes it. Otherwise separate replica
+    /// moves do that.
+    func requestsSeatsDirectly(_ change: Change) -> Bool
 
     /// The refusal if a node cannot join in that role.
     func refusalToJoin(_ node: NodeID, as role: Role) -> Refusal?
     /// The refusal if no join may begin yet, because a group has no usable view.
     var refusalIfViewsAreUnusable: Refusal? { get }
     /// Whether a join with these seats has nothing to do.
-    func isNeedless(_ join: Change, wanting seats: [Seat]) -> Bool
-    /// The verdict on a node without a change, if it has joined for good. Nil if it may need another join.
-    func verdict(onJoined known: NodeState) -> Verdict?
+    func isUnnecessary(_ join: Change, wanting seats: [Seat]) -> Bool
+    /// The verdict on a node that has finished joining and has no running change. Nil if the caller
+    /// should check whether the node needs another join.
+    func verdict(onJoined nodeState: NodeState) -> Verdict?
 
-    /// The refusal if the other nodes are too few for the replicas of this one.
+    /// The refusal if too few other nodes would remain to take over the replicas of `node`.
     func refusalIfTooFewNodes(without node: NodeID, overrides: [Request.Override]) -> Refusal?
-    /// The refusal if the removal may not begin. The request is nil for automation.
+    /// The refusal if the removal may not begin. `request` is nil for an automatic removal.
     func refusalToBegin(removal: Change, for request: Request?) -> Refusal?
-    /// The groups that a removal takes the node out of itself. Each needs a proof before the removal begins.
-    func groupsLeft(byRemovalOf node: NodeID) -> [GroupID]
-    /// The wait of a removal whose node is still a member; nil if nothing else will take it out.
+    /// The groups from which the removal itself takes the node, without replica moves. Each needs a
+    /// quorum proof before the removal begins.
+    func groupsLeftDirectly(byRemovalOf node: NodeID) -> [GroupID]
+    /// Waits for moves to take the remaining replicas off a node that is being removed; nil if this
+    /// strategy has no moves.
     func waitForReplicas(toLeave node: NodeID) -> Verdict?
     /// The refusal if a removal may not stop the node, although it has left all groups.
     func refusalToFinish(removal: Change) -> Refusal?
-    /// Whether the node may be a member of a group that it lists, and whose members nobody has reported.
-    func mayBeMember(_ known: NodeState, ofUnreported group: GroupID) -> Bool
+    /// Whether the node may be a member of a group that it says it hosts, but whose members no
+    /// leader has reported.
+    func mayBeMember(_ nodeState: NodeState, ofUnreported group: GroupID) -> Bool
 
-    /// The refusal if nodes are not replaced by a change of their own.
+    /// The refusal if this strategy does not support replacing a whole node.
     func refusalToReplace(_ node: NodeID) -> Refusal?
     /// The refusal if members cannot be promoted or demoted.
     func refusalToChangeRole(of node: NodeID) -> Refusal?

@@ -3,41 +3,45 @@ internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
-/// Section 8 of the rules, the strategy for sharded stores: each group has its replicas on some of the nodes.
-struct PlacedReplicas: AllocationStrategy, AllocatingComponent {
+/// Section 8 of the rules, the strategy for sharded stores: each group has its replicas on some of
+/// the nodes.
+struct PlacedReplicas: AllocationStrategy, ComponentWithAllocator {
     let allocator: Allocator
 
     init(_ allocator: Allocator) { self.allocator = allocator }
 
-    func asksForSeats(_ change: Change) -> Bool { change.kind != .join && !change.kind.isRemoval }
+    func requestsSeatsDirectly(_ change: Change) -> Bool {
+        change.kind != .join && !change.kind.isRemoval
+    }
 
     func refusalToJoin(_ node: NodeID, as role: Role) -> Refusal? {
         if role == .voter { return nil }
         return .unsupported(node, "a \(role.rawValue) gets no replica of groups that are placed")
     }
 
-    /// A join changes no group.
+    /// Always nil, because with this strategy a join changes no group.
     var refusalIfViewsAreUnusable: Refusal? { nil }
 
-    func isNeedless(_ join: Change, wanting seats: [Seat]) -> Bool {
+    func isUnnecessary(_ join: Change, wanting seats: [Seat]) -> Bool {
         nodes[join.node].map { $0.isAdmitted && $0.role == join.role } ?? false
     }
 
-    /// An admitted node needs nothing, unless its disk has lost entries. Then its replicas move away, and it
-    /// gets none until a person has removed it and added it again.
-    func verdict(onJoined known: NodeState) -> Verdict? {
-        guard known.isAdmitted else { return nil }
-        guard let lostEntries = known.regressed else { return .settled }
-        let node = known.identity.node
+    /// An admitted node needs no further join. If its disk has lost log entries, its replicas move
+    /// away, and an operator has to remove the node and add it again.
+    func verdict(onJoined nodeState: NodeState) -> Verdict? {
+        guard nodeState.isAdmitted else { return nil }
+        guard let lostEntries = nodeState.regressed else { return .settled }
+        let node = nodeState.identity.node
         return cluster.isInAnyGroup(node)
-            ? waits.forReplicas(toLeave: node) : .wait(waits.wait(for: lostEntries, since: now))
+            ? waitBuilder.waitForReplicas(toLeave: node)
+            : .wait(waitBuilder.wait(for: lostEntries, since: now))
     }
 
     func refusalIfTooFewNodes(without node: NodeID, overrides: [Request.Override]) -> Refusal? {
         if overrides.contains(.belowFloor) { return nil }
-        let others = placement.hosts.count { $0.key != node && $0.value.keeps }
+        let others = placement.hosts.count { $0.key != node && $0.value.mayKeepReplicas }
         let lacking = groups.first { _, state in
-            // A learner that is meant to stay a learner needs no successor.
+            // A permanent learner is not moved to another node, so it needs no spare node.
             let isReplica = nodes[node]?.role ?? .voter == .voter || state.voters.contains(node)
             return state.has(node) && isReplica
                 && others < cluster.replicas(of: state, without: node)
@@ -49,25 +53,27 @@ struct PlacedReplicas: AllocationStrategy, AllocatingComponent {
         }
     }
 
-    /// Automation always begins, so that the groups of a dead node are repaired. Only the end of its removal
-    /// waits for protected groups.
+    /// An automatic removal is never refused here, so that the groups of a dead node get repaired.
+    /// `refusalToFinish` checks the protected groups later.
     func refusalToBegin(removal: Change, for request: Request?) -> Refusal? {
         guard let request else { return nil }
         return refusalIfTooFewNodes(without: removal.node, overrides: request.overrides)
             ?? (request.overrides.contains(.frozen) ? nil : cluster.refusalIfRemovalsAreSuspended)
-            ?? ProtectedCopies(situation).refusal(for: Departure(removal))
+            ?? ProtectedCopies(situation).refusalToRemove(disk: DepartingDisk(removal))
     }
 
-    func groupsLeft(byRemovalOf node: NodeID) -> [GroupID] { [] }
+    func groupsLeftDirectly(byRemovalOf node: NodeID) -> [GroupID] { [] }
 
-    func waitForReplicas(toLeave node: NodeID) -> Verdict? { waits.forReplicas(toLeave: node) }
+    func waitForReplicas(toLeave node: NodeID) -> Verdict? {
+        waitBuilder.waitForReplicas(toLeave: node)
+    }
 
     func refusalToFinish(removal: Change) -> Refusal? {
-        ProtectedCopies(situation).refusalOfCommand(for: Departure(removal))
+        ProtectedCopies(situation).refusalToIssueCommand(for: DepartingDisk(removal))
     }
 
-    /// A node lists only the groups of which it has a replica.
-    func mayBeMember(_ known: NodeState, ofUnreported group: GroupID) -> Bool { true }
+    /// Always true, because with this strategy a node lists only groups of which it has a replica.
+    func mayBeMember(_ nodeState: NodeState, ofUnreported group: GroupID) -> Bool { true }
 
     func refusalToReplace(_ node: NodeID) -> Refusal? {
         .unsupported(node, "the replicas of a removed node move to other nodes; remove it instead")

@@ -2,94 +2,104 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// Rule 6.16: when is the address of a node corrected in the member list of its engine?
+/// Rule 6.16: when does Muster correct a node's address in the engine's member list?
 ///
-/// An agent only reports that the list does not lead to its server. If the server has moved, automation sends the
-/// command. If somebody may have changed the list, only a request does.
+/// The agent reports that the listed address is not that of its server. If the server has moved,
+/// automation corrects the list. If somebody may have edited the list on purpose, an operator has
+/// to request the correction.
 ///
-/// A correction is no change of members. It goes on beside the change of the node, which may need the node healthy.
+/// A correction can run during another change of the node, because that change may need the node to
+/// be reachable.
 package struct AddressRepair: RuleComponent {
     package let situation: Situation
-    private let known: NodeState
+    private let nodeState: NodeState
 
-    package init(_ situation: Situation, _ known: NodeState) {
+    package init(_ situation: Situation, _ nodeState: NodeState) {
         self.situation = situation
-        self.known = known
+        self.nodeState = nodeState
     }
 
-    private var node: NodeID { known.identity.node }
+    private var node: NodeID { nodeState.identity.node }
 
-    /// The event with which automation begins a correction, or those that end one without an answer.
-    package var events: [Event] {
-        if let command = known.addressCorrection?.outstanding?.command {
+    /// The events that start an automatic correction, or end a correction whose agent has not
+    /// answered in time.
+    package var eventsOfAutomaticRepair: [Event] {
+        if let command = nodeState.addressCorrection?.outstanding?.command {
             let isLost =
-                command.executor != known.identity
+                command.executor != nodeState.identity
                 || situation.hasPassed(command.notAfter + policy.lease)
-            return isLost ? end(.attemptsUsedUp(node, 1, command.action.name)) : []
+            return isLost ? eventsToEnd(.attemptsUsedUp(node, 1, command.action.name)) : []
         }
-        // A permit is no obstacle: it lasts until the node is healthy.
-        guard known.addressChange == .server, situation.isManaged, policy.mode(.join) == .act,
-            !cluster.isPaused(at: now), known.ordinaryHold == nil, refusalToCorrect == nil,
-            situation.hasCome(nextAttempt)
+        // A permit to stop the node does not block the correction. The permit ends only when the
+        // node is healthy, which needs the right address.
+        guard nodeState.addressChange == .server, situation.hasPolicy, policy.mode(.join) == .act,
+            !cluster.isPaused(at: now), nodeState.ordinaryHold == nil,
+            refusalToCorrectAddress == nil,
+            situation.hasReached(nextAttemptTime)
         else { return [] }
-        return [ask(for: nil)]
+        return [eventIssuingCorrection(for: nil)]
     }
 
-    /// The events of a request.
-    package func events(for request: Request) throws(Obstacle) -> Events {
-        try refuse(refusalToCorrect)
-        return request.accepted.then([ask(for: request.id)])
+    /// The events that start a correction at an operator's request.
+    package func events(for request: Request) throws(RefusalError) -> NonEmptyEvents {
+        try throwIfRefused(refusalToCorrectAddress)
+        return request.acceptanceEvents.appending([eventIssuingCorrection(for: request.id)])
     }
 
-    /// The events of an agent's report; nil if it is about another command.
+    /// The events that end the correction when its agent reports the outcome; nil if the report is
+    /// about another command.
     ///
     /// - Parameter hasFailed: whether the command has failed, or its outcome is unknown.
     package func events(after report: CommandReport, hasFailed: Bool) -> [Event]? {
-        guard let outstanding = known.addressCorrection?.outstanding,
+        guard let outstanding = nodeState.addressCorrection?.outstanding,
             outstanding.id == report.command,
             outstanding.command.executor == report.executor
         else { return nil }
         var refusal = Refusal.attemptsUsedUp(node, 1, outstanding.command.action.name)
         refusal.said = report.detail.cut(toBytes: 300)
-        return end(hasFailed ? refusal : nil)
+        return eventsToEnd(hasFailed ? refusal : nil)
     }
 
-    /// The events that end the correction in progress and answer its requests; empty if there is none.
-    package func end(_ refusal: Refusal?) -> [Event] {
-        guard let correction = known.addressCorrection, correction.outstanding != nil else {
+    /// The events that end the correction in progress and answer its requests; empty if there is
+    /// none.
+    package func eventsToEnd(_ refusal: Refusal?) -> [Event] {
+        guard let correction = nodeState.addressCorrection, correction.outstanding != nil else {
             return []
         }
         return [.command(.addressSettled(node, refusal))]
             + correction.requests.map { .request(.completed($0, refusal)) }
     }
 
-    private var refusalToCorrect: Refusal? {
-        if !cluster.isMemberOnItsDisk(known.identity) { return .notMember(node) }
-        if known.liveness != .up || known.stopAnnounced { return .nodeDown(node) }
-        if let refusal = known.conflict ?? cluster.refusalIfForeignData(known) { return refusal }
+    private var refusalToCorrectAddress: Refusal? {
+        if !cluster.isMemberWithCurrentDisk(nodeState.identity) { return .notMember(node) }
+        if nodeState.liveness != .up || nodeState.stopAnnounced { return .nodeDown(node) }
+        if let refusal = nodeState.conflict ?? cluster.refusalIfForeignData(nodeState) {
+            return refusal
+        }
         let reason = "its agent reports no wrong address that it could correct"
-        return known.addressChange == nil ? .unsupported(node, reason) : nil
+        return nodeState.addressChange == nil ? .unsupported(node, reason) : nil
     }
 
-    /// After a success, the agent needs a while to withdraw its problem, so only a new one counts.
-    /// After failures the pause doubles.
-    private var nextAttempt: Timestamp {
-        guard let last = known.addressCorrection else { return .zero }
+    /// When automation may try the next correction. After a success it waits, unless the problem is
+    /// reported anew, because the agent's old report may linger. After each failure the delay
+    /// doubles.
+    private var nextAttemptTime: Timestamp {
+        guard let last = nodeState.addressCorrection else { return .zero }
         if last.failures == 0 {
-            let reported = known.problems.first { $0.addressChange != nil }?.since ?? .zero
-            return max(reported, known.started) > last.since
+            let reported = nodeState.problems.first { $0.addressChange != nil }?.since ?? .zero
+            return max(reported, nodeState.started) > last.since
                 ? .zero : last.since + policy.stallRetry
         }
         return last.since + min(policy.stallRetry, policy.lease * (1 << min(last.failures - 1, 10)))
     }
 
-    private func ask(for request: RequestID?) -> Event {
+    private func eventIssuingCorrection(for request: RequestID?) -> Event {
         let command = Command(
             action: .updateAddress(overwrites: request != nil),
-            group: known.problems.first { $0.addressChange != nil }?.group, node: node,
-            store: known.identity.store, executor: known.identity, require: nil,
+            group: nodeState.problems.first { $0.addressChange != nil }?.group, node: node,
+            store: nodeState.identity.store, executor: nodeState.identity, require: nil,
             notAfter: now + policy.changeLimit,
-            attempt: (known.addressCorrection?.failures ?? 0) &+ 1)
+            attempt: (nodeState.addressCorrection?.failures ?? 0) &+ 1)
         return .command(.addressAsked(command, request))
     }
 }

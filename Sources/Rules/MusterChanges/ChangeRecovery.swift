@@ -7,192 +7,234 @@ internal import MusterVerdicts
 
 /// Rule 6.6: what becomes of a change that fails?
 ///
-/// It *gives up* its seats: the learners that it has added leave again, and a server that is in no group is
-/// stopped. Then it ends, or it *stalls* if it is still needed. A stalled change wants nothing. After a pause it
-/// is planned again from the current state, so nothing has to remember how far it had come.
+/// The change is rolled back: the learners that it has added leave again, and a server that is in
+/// no group is stopped. Then the change ends, or it *stalls* if it is still needed. A stalled
+/// change issues no new commands. After a pause it is planned again from the current state, so
+/// nothing has to remember how far it had come.
 ///
-/// For example, the learner n4 makes no progress. Its join takes it out of the group, stops its server, and
-/// stalls. If n4 restarts with a new disk, the join is tried at once; otherwise after the pause.
-struct ChangeRecovery: AllocatingComponent {
-    private let intent: NodeChange
+/// For example, the learner n4 makes no progress. Its join takes it out of the group, stops its
+/// server, and stalls. If n4 restarts with a new disk, the join is tried at once; otherwise after
+/// the pause.
+struct ChangeRecovery: ComponentWithAllocator {
+    private let nodeChange: NodeChange
 
-    init(_ intent: NodeChange) { self.intent = intent }
+    init(_ nodeChange: NodeChange) { self.nodeChange = nodeChange }
 
-    var allocator: Allocator { intent.allocator }
-    private var change: Change { intent.change }
-    private var node: NodeID { intent.change.node }
+    var allocator: Allocator { nodeChange.allocator }
+    private var change: Change { nodeChange.change }
+    private var node: NodeID { nodeChange.change.node }
 
     // MARK: Failures
 
-    /// What follows if the node that comes in runs with another disk; nil if it does not.
-    func verdictIfOnAnotherDisk(_ own: [Seat]) -> Verdict? {
-        guard !change.kind.isRemoval, intent.isOnAnotherDisk, let known = nodes[change.joiner.node]
+    /// What to do if the joining node has restarted with a different disk; nil if its disk is
+    /// unchanged.
+    func verdictIfOnAnotherDisk(_ ownedSeats: [Seat]) -> Verdict? {
+        guard !change.kind.isRemoval, nodeChange.hasJoiningNodeChangedDisk,
+            let nodeState = nodes[change.joiningNode.node]
         else { return nil }
-        // Clearing a disk gives it a new identity. That step ends first.
-        if let clearing = own.first, clearing.step.name == .clear, clearing.step.hasCommand {
-            return waits.forSeat(clearing)
+        // Clearing a disk gives it a new id, so the different disk is expected. Let that step
+        // finish first.
+        if let clearing = ownedSeats.first, clearing.step.name == .clear, clearing.step.hasCommand {
+            return waitBuilder.waitForSeat(clearing)
         }
-        if change.kind == .join, !own.contains(where: \.step.added) {
-            return .act(Joins(allocator).beginAgain(change, known))
+        if change.kind == .join, !ownedSeats.contains(where: \.step.added) {
+            return .act(Joins(allocator).eventsRestartingJoin(change, nodeState))
         }
-        if change.isOnOldStore && intent.hasTakenOut && known.blank {
-            // A node that leaves does not come in again.
-            if known.leaving { return .act(intent.end(.superseded(node))) }
-            return continueReplacement(with: node).map(Verdict.act) ?? waits.forAgent(of: node)
+        if change.rejoinsAfterClearingDisk && nodeChange.hasLeftAnyGroup && nodeState.blank {
+            // Do not let the node rejoin if it has announced that it leaves the cluster.
+            if nodeState.leaving { return .act(nodeChange.eventsToEnd(.superseded(node))) }
+            return eventsContinuingReplacement(with: node).map(Verdict.act)
+                ?? waitBuilder.waitForAgent(of: node)
         }
-        return .act(giveUp(.nodeReplaced(known.identity.node)))
+        return .act(eventsUndoingChange(.nodeReplaced(nodeState.identity.node)))
     }
 
-    /// What follows if a step has failed for good; nil if none has.
-    func verdictAfterFailedStep(_ own: [Seat]) -> Verdict? {
-        for seat in own {
+    /// What to do after a step has failed permanently; nil if no step has failed.
+    func verdictAfterFailedStep(_ ownedSeats: [Seat]) -> Verdict? {
+        for seat in ownedSeats {
             guard let refusal = seat.step.failure else { continue }
-            // The removal ends in spite of a failed stop. The removed disk gets the stop command again later.
-            if seat.want == .stopped && !change.isOnOldStore && tombstones[change.store] == nil {
+            // A failed stop does not prevent the removal from completing. A separate change retries
+            // the stop later.
+            if seat.want == .stopped && !change.rejoinsAfterClearingDisk
+                && tombstones[change.store] == nil
+            {
                 continue
             }
-            // Only a request brings a member back that was removed by hand.
+            // Somebody has removed the joining member from this group manually. Do not retry there,
+            // because only a request may add it back.
             if change.kind == .join && refusal.code == .notMember { continue }
-            // A learner that only lacks its vote stays a member.
+            // If only a promotion or another change of role has failed, keep the member and retry
+            // later.
             let stays =
                 change.kind == .join ? seat.step.name == .promote : change.kind.givesWayToRemoval
-            if stays || seat.group == nil { return .act(stall(refusal)) }
-            // A replacement first finishes the other groups, above all those that have lost the old member.
-            let failed = own.filter { $0.step.hasFailed }.map(\.group)
-            let isReplacingElsewhere = change.showing(own).steps.contains { group, step in
+            if stays || seat.group == nil { return .act(eventsStallingChange(refusal)) }
+            // Let a replacement finish in its other groups before rolling back, especially where
+            // the old member is already gone.
+            let failed = ownedSeats.filter { $0.step.hasFailed }.map(\.group)
+            let isReplacingElsewhere = change.withProgress(ownedSeats).steps.contains {
+                group, step in
                 step.name != .done && !failed.contains(group)
                     && (step.removed || step.blocked == nil)
             }
             let others =
-                change.kind == .replace && isReplacingElsewhere ? waits.forActiveSeats(own) : nil
-            return others ?? .act(giveUp(refusal))
+                change.kind == .replace && isReplacingElsewhere
+                ? waitBuilder.waitForActiveSeats(ownedSeats) : nil
+            return others ?? .act(eventsUndoingChange(refusal))
         }
         return nil
     }
 
-    /// Takes back the learners of the change, stops a server that is then in no group, and stalls or ends.
-    func giveUp(_ refusal: Refusal) -> Events {
+    /// The events that roll a failed change back: they remove the learners that it added, and stop
+    /// a server that is then in no group. The change then stalls if it will be retried, and ends
+    /// otherwise.
+    func eventsUndoingChange(_ refusal: Refusal) -> NonEmptyEvents {
         let wanted = WantedSeats(situation)
-        // A member whose disk has lost entries stays, because only a member can replace itself.
+        // Keep a member whose disk has lost log entries, because automation clears and rejoins only
+        // nodes that are members.
         var cleanup =
-            refusal.code == .storeRegressed ? [] : wanted.seatsThatTakeBack(seats.of(intent.owner))
+            refusal.code == .storeRegressed
+            ? [] : wanted.seatsUndoingAdditions(seats.of(nodeChange.owner))
         let isOver = refusal.code == .superseded || refusal.code == .nodeReplaced
         let isRetried: Bool
         switch change.kind {
         case .join: isRetried = refusal.code != .superseded || change.reason != .request
-        // If an automatic replacement ended, automation would start it again without a pause.
-        case .replace: isRetried = intent.hasTakenOut || change.reason == .policy && !isOver
+        // Stall an automatic replacement instead of ending it. Otherwise automation would restart
+        // it at once, without a backoff.
+        case .replace: isRetried = nodeChange.hasLeftAnyGroup || change.reason == .policy && !isOver
         case .remove, .leave: isRetried = true
         case .promote, .demote, .transfer: isRetried = false
         }
-        if change.kind == .join || change.kind == .replace, situation.canReceiveStop(change.joiner),
-            cluster.groups(of: change.joiner.node).count <= cleanup.count
+        if change.kind == .join || change.kind == .replace,
+            situation.canReceiveStopCommand(change.joiningNode),
+            cluster.groups(of: change.joiningNode.node).count <= cleanup.count
         {
-            cleanup.append(wanted.seat(forWholeNode: change.joiner, .stopped, of: nil))
+            cleanup.append(wanted.seat(forWholeNode: change.joiningNode, .stopped, of: nil))
         }
-        return (isRetried ? stall(refusal) : intent.end(refusal)).after(change.ask(for: cleanup))
+        return (isRetried ? eventsStallingChange(refusal) : nodeChange.eventsToEnd(refusal))
+            .prepending(change.eventsRequestingSeats(cleanup))
     }
 
-    /// Records that the change waits for another attempt, and answers its requests with the failure.
-    func stall(_ refusal: Refusal) -> Events {
-        Events(.change(.stalled(node, refusal, retryAt: now + policy.stallRetry)))
-            .then(change.answers(refusal))
+    /// Records that the change waits for another attempt, and answers its requests with the
+    /// failure.
+    func eventsStallingChange(_ refusal: Refusal) -> NonEmptyEvents {
+        NonEmptyEvents(.change(.stalled(node, refusal, retryAt: now + policy.stallRetry)))
+            .appending(change.eventsAnsweringRequests(refusal))
     }
 
     // MARK: Stalled changes
 
-    /// A stalled change is planned again when its pause is over.
-    func verdictWhileStalled(_ own: [Seat]) -> Verdict? {
+    /// Waits until the retry time of a stalled change, and then plans the change again.
+    func verdictWhileStalled(_ ownedSeats: [Seat]) -> Verdict? {
         guard case .stalled(let refusal, let retryAt) = change.phase else { return nil }
-        if change.kind == .replace && intent.hasTakenOut,
-            let events = fillEmptiedPlaces(own, after: refusal, retryAt)
+        if change.kind == .replace && nodeChange.hasLeftAnyGroup,
+            let events = eventsResolvingStalledReplacement(ownedSeats, after: refusal, retryAt)
         {
             return .act(events)
         }
-        if now < retryAt, !intent.hasJoinerStarted(since: retryAt - policy.stallRetry) {
+        if now < retryAt, !nodeChange.hasJoiningNodeRestarted(since: retryAt - policy.stallRetry) {
             return .wait(Wait(.stalled(refusal), until: .time(retryAt)))
         }
-        if change.isAutomatic, let halted = automation.refusalIfHeldOrPaused(node) {
-            return .wait(waits.wait(for: halted, since: now))
+        if change.isAutomatic, let holdOrPause = automation.refusalIfHeldOrPaused(node) {
+            return .wait(waitBuilder.wait(for: holdOrPause, since: now))
         }
-        return Removals(allocator).planOrWait(for: node, since: retryAt) { () throws(Obstacle) in
-            try planAgain()
+        return Removals(allocator).planOrWaitIfRefused(for: node, since: retryAt) {
+            () throws(RefusalError) in
+            try planRetry()
         }
     }
 
     /// Plans a stalled change again.
-    func planAgain() throws(Obstacle) -> Verdict {
+    func planRetry() throws(RefusalError) -> Verdict {
         switch change.kind {
         case .join:
-            guard let known = nodes[node], known.liveness == .up else {
-                return waits.forAgent(of: node)
+            guard let nodeState = nodes[node], nodeState.liveness == .up else {
+                return waitBuilder.waitForAgent(of: node)
             }
-            if let conflict = known.conflict { return .wait(waits.wait(for: conflict, since: now)) }
-            return .act(Joins(allocator).beginAgain(change, known))
+            if let conflict = nodeState.conflict {
+                return .wait(waitBuilder.wait(for: conflict, since: now))
+            }
+            return .act(Joins(allocator).eventsRestartingJoin(change, nodeState))
         case .promote, .demote, .transfer:
-            let wanted = intent.wantedSeats
-            if wanted.isEmpty { return .act(intent.end(nil)) }
-            return .act(NodeChange(allocator, change.resumed).begin(with: wanted))
+            let wanted = nodeChange.wantedSeats
+            if wanted.isEmpty { return .act(nodeChange.eventsToEnd(nil)) }
+            return .act(NodeChange(allocator, change.resumed).eventsToStart(with: wanted))
         case .replace:
             // If the old member has left no group, the replacement ends and is decided anew.
-            if !intent.hasTakenOut { return .act(intent.end(nil)) }
-            return continueReplacement(with: change.joiner.node).map(Verdict.act)
-                ?? .wait(waits.wait(for: .noReplacement(node), since: now))
+            if !nodeChange.hasLeftAnyGroup { return .act(nodeChange.eventsToEnd(nil)) }
+            return eventsContinuingReplacement(with: change.joiningNode.node).map(Verdict.act)
+                ?? .wait(waitBuilder.wait(for: .noReplacement(node), since: now))
         case .remove, .leave:
-            // If only the stop has failed, the change ends. Another one for that stop begins at once.
-            if seats.of(intent.owner).allSatisfy({ $0.group == nil }) {
-                return .act(intent.end(nil))
+            // Only the stop of the server has failed. End this change, so that automation starts a
+            // new change that retries the stop.
+            if seats.of(nodeChange.owner).allSatisfy({ $0.group == nil }) {
+                return .act(nodeChange.eventsToEnd(nil))
             }
-            return try Removals(allocator).plan(of: node, because: change.reason, after: change)
+            return try Removals(allocator).planRemoval(
+                of: node, because: change.reason, after: change)
         }
     }
 
-    /// What becomes of a stalled replacement whose old member has left: it ends, or continues with
-    /// another disk or node. Nil if neither is possible now.
-    private func fillEmptiedPlaces(_ own: [Seat], after refusal: Refusal, _ retryAt: Timestamp)
-        -> Events?
+    /// Handles a stalled replacement whose old member is already removed: ends it if the groups
+    /// have enough voters, or continues with another successor. Nil if neither is possible now.
+    private func eventsResolvingStalledReplacement(
+        _ ownedSeats: [Seat], after refusal: Refusal, _ retryAt: Timestamp
+    )
+        -> NonEmptyEvents?
     {
         let hasLeft = change.isInPlace && nodes[node]?.leaving == true && !cluster.isMember(node)
-        if hasLeft || lacksNoVoter(own) {
-            return intent.isMemberAgain
-                ? intent.end(.superseded(node)) : Events(intent.recordOfRemoval) ?? intent.end(nil)
+        if hasLeft || groupsHaveEnoughVoters(ownedSeats) {
+            return nodeChange.isOldMemberInAnyGroup
+                ? nodeChange.eventsToEnd(.superseded(node))
+                : NonEmptyEvents(nodeChange.eventsRecordingRemoval) ?? nodeChange.eventsToEnd(nil)
         }
-        // A leader that has refused the command would refuse it for another successor too.
+        // Wait for the retry time if the leader has rejected the command, because it would reject
+        // the command for another successor too.
         let isRefused = refusal.code == .commandRejected || refusal.code == .attemptsUsedUp
-        if isRefused && !situation.hasCome(retryAt) { return nil }
-        for name in [change.joiner.node] + SuccessorAdmission(situation).candidates(for: node) {
-            // The disk that has just failed waits for the pause.
-            if name == change.joiner.node && !intent.isOnAnotherDisk { continue }
-            if let events = continueReplacement(with: name) { return events }
+        if isRefused && !situation.hasReached(retryAt) { return nil }
+        for name in [change.joiningNode.node] + SuccessorAdmission(situation).candidates(for: node)
+        {
+            // Skip the successor that has just failed, unless it has a new disk.
+            if name == change.joiningNode.node && !nodeChange.hasJoiningNodeChangedDisk { continue }
+            if let events = eventsContinuingReplacement(with: name) { return events }
         }
         return nil
     }
 
-    /// Whether the groups of a replacement have lost its old member, and lack no voter.
-    private func lacksNoVoter(_ own: [Seat]) -> Bool {
-        if change.isOnOldStore || change.isInPlace && intent.isOnAnotherDisk { return false }
-        return own.compactMap { $0.group.flatMap { groups[$0] } }.allSatisfy { group in
+    /// Whether the old member has left all groups of the replacement, and each of them has enough
+    /// voters.
+    private func groupsHaveEnoughVoters(_ ownedSeats: [Seat]) -> Bool {
+        if change.rejoinsAfterClearingDisk
+            || change.isInPlace && nodeChange.hasJoiningNodeChangedDisk
+        {
+            return false
+        }
+        return ownedSeats.compactMap { $0.group.flatMap { groups[$0] } }.allSatisfy { group in
             !group.has(node, on: change.store)
                 && (group.voters.count >= group.desired
-                    || group.voters.contains(change.joiner.node))
+                    || group.voters.contains(change.joiningNode.node))
         }
     }
 
-    /// Continues a replacement with that node as the successor; nil if the node cannot be the successor.
-    private func continueReplacement(with name: NodeID) -> Events? {
-        guard let known = nodes[name], known.liveness == .up, known.conflict == nil,
-            !known.stopAnnounced, !known.leaving, evidence.node(name)?.identity == known.identity,
-            // A person may have removed the successor from one group before it joined another.
-            tombstones[known.identity.store] == nil || cluster.isMemberOnItsDisk(known.identity)
-                || name == node && known.identity.store == change.store,
-            // Another member on a lost disk needs a replacement itself.
+    /// The events that continue the replacement with `name` as the successor; nil if that node is
+    /// not eligible.
+    private func eventsContinuingReplacement(with name: NodeID) -> NonEmptyEvents? {
+        guard let nodeState = nodes[name], nodeState.liveness == .up, nodeState.conflict == nil,
+            !nodeState.stopAnnounced, !nodeState.leaving,
+            evidence.node(name)?.identity == nodeState.identity,
+            // A disk that is recorded as removed is acceptable if some group still has it: an
+            // operator may have removed it from only one group.
+            tombstones[nodeState.identity.store] == nil
+                || cluster.isMemberWithCurrentDisk(nodeState.identity)
+                || name == node && nodeState.identity.store == change.store,
+            // Any other node must be fit to join. For example, it must not be waiting for a
+            // replacement of its own disk.
             name == node
-                || known.role != .readonly
-                    && JoinAdmission(situation).refusalIfNodeIsUnfit(known) == nil,
-            (cluster.changeOwner(involving: name) ?? node) == node
+                || nodeState.role != .readonly
+                    && JoinAdmission(situation).refusalIfNodeIsUnfit(nodeState) == nil,
+            (cluster.nodeWithChange(involving: name) ?? node) == node
         else { return nil }
-        var again = change.resumed
-        again.newcomer = Change.Newcomer(node: name, store: known.identity.store)
-        return NodeChange(allocator, again).begin()
+        var updated = change.resumed
+        updated.newcomer = Change.NodeOnDisk(node: name, store: nodeState.identity.store)
+        return NodeChange(allocator, updated).eventsToStart()
     }
 }

@@ -5,10 +5,10 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// Which change does a node need that has none?
+/// Which change should automation start for a node that has no running change?
 ///
-/// `verdict(on:)` is the list of all changes that begin without a request, for a node that is up. The first line
-/// that applies decides:
+/// `verdict(on:)` is the list of all changes that begin without a request, for a node that is up.
+/// The first line that applies decides:
 ///
 /// | the node | its change |
 /// |---|---|
@@ -18,87 +18,102 @@ package import MusterVerdicts
 /// | is no member, or is a learner that should vote | a join |
 ///
 /// The removal of a node that is down begins in `Removals`.
-package struct ChangeTriggers: AllocatingComponent {
+///
+/// For example, the member n3 restarts with an empty disk. The first row applies, so Muster removes
+/// its old member from each group and adds n3 again.
+package struct ChangeTriggers: ComponentWithAllocator {
     package let allocator: Allocator
 
     package init(_ allocator: Allocator) { self.allocator = allocator }
 
-    /// The change that begins for the node, or why none does.
+    /// Starts the change that the node needs, or says why no change starts.
     package func verdict(on node: NodeID) -> Verdict {
-        guard situation.isManaged, let known = nodes[node], known.liveness == .up else {
+        guard situation.hasPolicy, let nodeState = nodes[node], nodeState.liveness == .up else {
             return .settled
         }
-        if let wait = waitBeforeAnyChange(of: known) { return wait }
-        // Rules 1.4 and 1.5.
-        if cluster.replacesLostDisksInPlace, cluster.mustRejoin(known), !known.stopAnnounced,
-            !known.leaving
+        if let wait = waitBeforeAnyChange(of: nodeState) { return wait }
+        // Rules 1.4 and 1.5: a member that has lost its disk or log entries has to rejoin as a new
+        // member.
+        if cluster.allocation.replacesLostDisksInPlace, cluster.mustRejoinAsNewMember(nodeState),
+            !nodeState.stopAnnounced,
+            !nodeState.leaving
         {
-            guard let doubt = cluster.refusalIfOnlyLeaderReportsLoss(known) else {
-                return Replacements(allocator).automatic(of: node, with: node, because: .policy)
+            guard let unconfirmedLoss = cluster.refusalIfOnlyLeaderReportsLoss(nodeState) else {
+                return Replacements(allocator).verdictOnAutomaticReplacement(
+                    of: node, with: node, because: .policy)
             }
-            return .wait(Wait(.refusal(doubt), until: .person))
+            return .wait(Wait(.refusal(unconfirmedLoss), until: .person))
         }
-        if let tombstone = tombstones[known.identity.store],
-            let verdict = verdict(onRemoved: known, tombstone)
+        if let tombstone = tombstones[nodeState.identity.store],
+            let verdict = verdict(onRemoved: nodeState, tombstone)
         {
             return verdict
         }
-        if known.stopAnnounced { return .settled }
-        if known.leaving {
+        if nodeState.stopAnnounced { return .settled }
+        if nodeState.leaving {
             return cluster.isMember(node)
-                ? Removals(allocator).automatic(of: node, because: .leave) : .settled
+                ? Removals(allocator).verdictOnAutomaticRemoval(of: node, because: .leave)
+                : .settled
         }
-        if let verdict = strategy.verdict(onJoined: known) { return verdict }
-        return groups.isEmpty ? .settled : Joins(allocator).automatic(of: known)
+        if let verdict = strategy.verdict(onJoined: nodeState) { return verdict }
+        return groups.isEmpty ? .settled : Joins(allocator).verdictOnAutomaticJoin(of: nodeState)
     }
 
-    private func waitBeforeAnyChange(of known: NodeState) -> Verdict? {
-        let node = known.identity.node
-        if let conflict = known.conflict { return .wait(waits.wait(for: conflict, since: now)) }
-        let leftovers = seats.all.filter {
-            $0.node == node && ($0.owner == nil || cluster.isOpen($0) && $0.isCleanup)
+    private func waitBeforeAnyChange(of nodeState: NodeState) -> Verdict? {
+        let node = nodeState.identity.node
+        if let conflict = nodeState.conflict {
+            return .wait(waitBuilder.wait(for: conflict, since: now))
         }
-        if let wait = waits.forChange(of: node) ?? waits.forAcceptedGroups
-            ?? waits.forActiveSeats(leftovers)
+        let leftovers = seats.all.filter {
+            $0.node == node && ($0.owner == nil || cluster.isInProgress($0) && $0.isCleanup)
+        }
+        if let wait = waitBuilder.waitForChange(of: node) ?? waitBuilder.waitForReportsAfterAdoption
+            ?? waitBuilder.waitForActiveSeats(leftovers)
         {
             return wait
         }
-        if let foreign = cluster.refusalIfForeignData(known) ?? cluster.refusalIfEarlierData(known)
+        if let foreign = cluster.refusalIfForeignData(nodeState)
+            ?? DataAdoption(cluster).refusalIfExcludedByAdoption(nodeState)
         {
-            return .staysOutside(node, foreign)
+            return .joinRefused(node, foreign)
         }
         return ProtectedCopies(situation).refusalIfLastCopiesAreMissing(on: node).map {
-            .wait(waits.wait(for: $0, since: now))
+            .wait(waitBuilder.wait(for: $0, since: now))
         }
     }
 
-    /// Rule 1.7: what a node on a removed disk needs first; nil if it may join again.
-    private func verdict(onRemoved known: NodeState, _ tombstone: Tombstone) -> Verdict? {
-        let node = known.identity.node
-        if !tombstone.stopped && !cluster.isMemberOnItsDisk(known.identity) {
-            if let wait = RemovalByOthers(situation, known, tombstone)?.waitBeforeStop {
+    /// Rule 1.7: handles a running node whose disk was removed, usually by stopping its server. Nil
+    /// if the node may join again.
+    private func verdict(onRemoved nodeState: NodeState, _ tombstone: Tombstone) -> Verdict? {
+        let node = nodeState.identity.node
+        if !tombstone.stopped && !cluster.isMemberWithCurrentDisk(nodeState.identity) {
+            if let wait = ExternalRemoval(situation, nodeState, tombstone)?.waitBeforeStop {
                 return .wait(wait)
             }
             let stop = Change(
-                .remove, of: node, on: known.identity.store, role: known.role, because: .policy,
+                .remove, of: node, on: nodeState.identity.store, role: nodeState.role,
+                because: .policy,
                 in: situation)
-            guard situation.canReceiveStop(stop.own) else { return waits.forAgent(of: node) }
-            let seat = WantedSeats(situation).seat(forWholeNode: stop.own, .stopped, of: stop)
-            return .act(NodeChange(allocator, stop).begin(with: [seat]))
-        }
-        if cluster.hasAddedItself(known) {
-            return automation.refusalIfHeldOrPaused(node).map {
-                .wait(waits.wait(for: $0, since: now))
+            guard situation.canReceiveStopCommand(stop.own) else {
+                return waitBuilder.waitForAgent(of: node)
             }
-                ?? Removals(allocator).automatic(of: node, because: .policy)
+            let seat = WantedSeats(situation).seat(forWholeNode: stop.own, .stopped, of: stop)
+            return .act(NodeChange(allocator, stop).eventsToStart(with: [seat]))
         }
-        // Somebody has added the node again by hand, but it cannot count while it lacks entries.
-        if let lostEntries = known.regressed, cluster.replacesLostDisksInPlace,
-            cluster.isMemberOnItsDisk(known.identity)
+        if cluster.hasRejoinedWithRemovedDisk(nodeState) {
+            return automation.refusalIfHeldOrPaused(node).map {
+                .wait(waitBuilder.wait(for: $0, since: now))
+            }
+                ?? Removals(allocator).verdictOnAutomaticRemoval(of: node, because: .policy)
+        }
+        // Somebody has added the node back manually, but its disk has lost log entries. An operator
+        // has to resolve that.
+        if let lostEntries = nodeState.regressed, cluster.allocation.replacesLostDisksInPlace,
+            cluster.isMemberWithCurrentDisk(nodeState.identity)
         {
-            return .wait(waits.wait(for: lostEntries, since: now))
+            return .wait(waitBuilder.wait(for: lostEntries, since: now))
         }
         if tombstone.reason == .silence { return nil }
-        return .staysOutside(node, .tombstoned(node, tombstone.reason.rawValue))
+        return .joinRefused(node, .tombstoned(node, tombstone.reason.rawValue))
     }
 }

@@ -6,133 +6,148 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// Rules 6.3 and 6.4: how a join begins, by automation or by request. `JoinAdmission` says who may join.
-package struct Joins: AllocatingComponent {
+/// Rules 6.3 and 6.4: how a join begins, by automation or by request. `JoinAdmission` says who may
+/// join.
+///
+/// For example, the new node n4 announces itself, and the join policy is open. A join starts that
+/// makes n4 a voter of every group.
+package struct Joins: ComponentWithAllocator {
     package let allocator: Allocator
 
     package init(_ allocator: Allocator) { self.allocator = allocator }
 
     /// The events of a request to add a node.
     ///
-    /// - Parameter wipe: the disk whose data the request gives up; nil if it gives up none.
-    package func add(
+    /// - Parameter wipe: the disk that the operator allows Muster to clear; nil if there is none.
+    package func eventsForAddRequest(
         _ request: Request, _ node: NodeID, as role: Role, to selection: GroupSelection,
         wipe: StoreID?
-    ) throws(Obstacle) -> Events {
+    ) throws(RefusalError) -> NonEmptyEvents {
         let admission = RequestAdmission(situation)
-        try refuse(admission.refusalIfUnmanaged)
-        guard let known = nodes[node] else { throw Obstacle(.unknownNode(node)) }
-        try refuse(admission.refusalIfNamesAreUnknown(in: request.action))
-        if let owner = cluster.changeOwner(occupying: node), let change = changes[owner],
+        try throwIfRefused(admission.refusalIfClusterHasNoPolicy)
+        guard let nodeState = nodes[node] else { throw RefusalError(.unknownNode(node)) }
+        try throwIfRefused(admission.refusalIfNamesAreUnknown(in: request.action))
+        if let owner = cluster.nodeWithChange(blocking: node), let change = changes[owner],
             !change.isStalled
         {
             if change.kind == .join && change.role == role {
-                return request.accepted(joiningChangeOf: node)
+                return request.acceptanceEvents(joiningChangeOf: node)
             }
-            throw Obstacle(.busy(node, with: change, at: now))
+            throw RefusalError(.busy(node, with: change, at: now))
         }
-        if known.liveness != .up { throw Obstacle(.nodeDown(node)) }
-        try refuse(
-            refusalToJoin(known, as: role, in: selection) ?? strategy.refusalIfViewsAreUnusable)
-        if groups.isEmpty { throw Obstacle(.noLeader(Term(0))) }
+        if nodeState.liveness != .up { throw RefusalError(.nodeDown(node)) }
+        try throwIfRefused(
+            refusalToJoin(nodeState, as: role, in: selection) ?? strategy.refusalIfViewsAreUnusable)
+        if groups.isEmpty { throw RefusalError(.noLeader(Term(0))) }
         var join = Change(
-            .join, of: node, on: known.identity.store, role: role, because: .request, for: request,
+            .join, of: node, on: nodeState.identity.store, role: role, because: .request,
+            for: request,
             groups: selection, in: situation)
-        guard let wanted = seatsIfNeeded(by: join) else { return request.completed }
-        if let wipe, wipe != join.store { throw Obstacle(.otherStore(node, "\(join.store)")) }
+        guard let wanted = seatsIfNeeded(by: join) else { return request.completionEvents }
+        if let wipe, wipe != join.store { throw RefusalError(.otherStore(node, "\(join.store)")) }
         join.wipes = wipe != nil
-        // A disk with data is cleared first, but only if the request names it. A node that was
-        // announced as blank may have got data since then.
-        let clears = join.wipes && !(known.blank && known.groups.isEmpty)
+        // Clear the disk only if the request names it and it has data. Check the node's groups too,
+        // because a node that started empty may have received data since.
+        let clears = join.wipes && !(nodeState.blank && nodeState.groups.isEmpty)
         if clears || tombstones[join.store] != nil {
-            try refuse(ProtectedCopies(situation).refusal(for: Departure(join)))
+            try throwIfRefused(
+                ProtectedCopies(situation).refusalToRemove(disk: DepartingDisk(join)))
         }
-        return request.accepted.then(begin(join, with: wanted, clearsDisk: clears).all)
+        return request.acceptanceEvents.appending(
+            eventsToStart(join, with: wanted, clearsDisk: clears).all)
     }
 
     /// Starts the join of a node, or the promotion of a learner that should vote.
-    func automatic(of known: NodeState) -> Verdict {
-        let (node, isMember) = (known.identity.node, cluster.isMember(known.identity.node))
+    func verdictOnAutomaticJoin(of nodeState: NodeState) -> Verdict {
+        let (node, isMember) = (nodeState.identity.node, cluster.isMember(nodeState.identity.node))
         if let refusal = JoinAdmission(situation).refusalByJoinPolicy(node) {
-            return isMember ? .settled : .staysOutside(node, refusal)
+            return isMember ? .settled : .joinRefused(node, refusal)
         }
-        let join = automaticJoin(of: known)
-        if let refusal = refusalToJoin(known, as: known.role, in: join.groups) {
-            return .staysOutside(node, refusal)
+        let join = automaticJoin(of: nodeState)
+        if let refusal = refusalToJoin(nodeState, as: nodeState.role, in: join.groups) {
+            return .joinRefused(node, refusal)
         }
         if let unusable = strategy.refusalIfViewsAreUnusable {
-            let seen = unusable.group.flatMap { evidence.group($0).view?.heard.appended }
-            return .wait(waits.wait(for: unusable, since: max(known.started, seen ?? cluster.at)))
+            let lastReportTime = unusable.group.flatMap { evidence.group($0).view?.heard.appended }
+            return .wait(
+                waitBuilder.wait(
+                    for: unusable, since: max(nodeState.started, lastReportTime ?? cluster.at)))
         }
         if let wanted = seatsIfNeeded(by: join) {
-            return automation.verdict(limiting: .act(begin(join, with: wanted)))
+            return automation.applyingMode(to: .act(eventsToStart(join, with: wanted)))
         }
         if isMember { return .settled }
-        // The node has nothing to join, because somebody has removed it from each group by hand.
-        return .staysOutside(node, .tombstoned(node, Tombstone.Reason.external.rawValue))
+        // The node has nothing to join, because somebody has removed it from each group manually.
+        return .joinRefused(node, .tombstoned(node, Tombstone.Reason.external.rawValue))
     }
 
     /// The join that automation would start.
     ///
-    /// - Parameter selection: nil for all groups, or only its own if the node is a member already.
-    func automaticJoin(of known: NodeState, to selection: GroupSelection? = nil) -> Change {
-        let node = known.identity.node
+    /// - Parameter selection: the groups to join. If nil, a new node joins all groups, and a member
+    ///   keeps its current groups.
+    func automaticJoin(of nodeState: NodeState, to selection: GroupSelection? = nil) -> Change {
+        let node = nodeState.identity.node
         let groups = selection ?? (cluster.isMember(node) ? .list(cluster.groups(of: node)) : .all)
         return Change(
-            .join, of: node, on: known.identity.store, role: known.role, because: .policy,
+            .join, of: node, on: nodeState.identity.store, role: nodeState.role, because: .policy,
             groups: groups, in: situation)
     }
 
     /// The seats of a join; nil if it has nothing to do.
     func seatsIfNeeded(by join: Change) -> [Seat]? {
         let wanted = NodeChange(allocator, join).wantedSeats
-        return strategy.isNeedless(join, wanting: wanted) ? nil : wanted
+        return strategy.isUnnecessary(join, wanting: wanted) ? nil : wanted
     }
 
-    /// Begins the same join from the current state, for the node's present disk.
-    func beginAgain(_ join: Change, _ known: NodeState) -> Events {
+    /// The events that restart a join from the current state, with the node's current disk.
+    func eventsRestartingJoin(_ join: Change, _ nodeState: NodeState) -> NonEmptyEvents {
         let earlier = NodeChange(allocator, join)
-        // The member on the old disk has to leave first. That needs a replacement.
-        if let refusal = cluster.refusalIfMemberOnOtherDisk(known.identity) {
-            return earlier.end(refusal)
+        // A group still lists the node with its former disk. End the join, because only a
+        // replacement can remove that member.
+        if let refusal = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) {
+            return earlier.eventsToEnd(refusal)
         }
-        let isSameDisk = join.store == known.identity.store
-        // The data on a removed disk is cleared only if a request since the removal has asked for this join.
-        if let tombstone = tombstones[known.identity.store], tombstone.reason != .silence,
-            !known.blank, !(isSameDisk && join.reason == .request && tombstone.at <= join.began)
+        let isSameDisk = join.store == nodeState.identity.store
+        // Rejoining would clear the data on this removed disk. Allow that only if an operator has
+        // requested the join after the removal.
+        if let tombstone = tombstones[nodeState.identity.store], tombstone.reason != .silence,
+            !nodeState.blank, !(isSameDisk && join.reason == .request && tombstone.at <= join.began)
         {
-            return earlier.end(.tombstoned(join.node, tombstone.reason.rawValue))
+            return earlier.eventsToEnd(.tombstoned(join.node, tombstone.reason.rawValue))
         }
-        var again = join.resumed
-        (again.store, again.began) = (known.identity.store, now)
+        var updated = join.resumed
+        (updated.store, updated.began) = (nodeState.identity.store, now)
         let clears = isSameDisk && seats[join.node, nil]?.step.name == .clear
-        again.wipes = clears && join.wipes
-        guard let wanted = seatsIfNeeded(by: again) else { return earlier.end(nil) }
-        return begin(again, with: wanted, clearsDisk: clears)
+        updated.wipes = clears && join.wipes
+        guard let wanted = seatsIfNeeded(by: updated) else { return earlier.eventsToEnd(nil) }
+        return eventsToStart(updated, with: wanted, clearsDisk: clears)
     }
 
-    private func refusalToJoin(_ known: NodeState, as role: Role, in selection: GroupSelection)
+    private func refusalToJoin(_ nodeState: NodeState, as role: Role, in selection: GroupSelection)
         -> Refusal?
     {
-        let (admission, node) = (JoinAdmission(situation), known.identity.node)
-        return admission.refusalIfNodeIsUnfit(known) ?? strategy.refusalToJoin(node, as: role)
-            ?? admission.refusalIfRoleHasNoPlace(role, of: node, in: selection)
+        let (admission, node) = (JoinAdmission(situation), nodeState.identity.node)
+        return admission.refusalIfNodeIsUnfit(nodeState) ?? strategy.refusalToJoin(node, as: role)
+            ?? admission.refusalIfRoleIsUnavailable(role, of: node, in: selection)
     }
 
     /// Starts a join. A disk that was removed is always cleared first.
-    private func begin(_ join: Change, with wanted: [Seat], clearsDisk: Bool = false) -> Events {
+    private func eventsToStart(_ join: Change, with wanted: [Seat], clearsDisk: Bool = false)
+        -> NonEmptyEvents
+    {
         let isToClear =
             (clearsDisk || tombstones[join.store] != nil) && !cluster.isMember(join.node)
         let blank = WantedSeats(situation).seat(forWholeNode: join.own, .blank, of: join)
-        return NodeChange(allocator, join).begin(with: (isToClear ? [blank] : []) + wanted)
+        return NodeChange(allocator, join).eventsToStart(with: (isToClear ? [blank] : []) + wanted)
     }
 }
 
 extension Verdict {
-    /// The node is not let in. The cluster lacks nothing meanwhile, so this waits for a request, not for a person.
-    static func staysOutside(_ node: NodeID, _ refusal: Refusal) -> Verdict {
+    /// The verdict that a node may not join automatically. The cluster is not harmed by that, so it
+    /// is not reported as a problem.
+    static func joinRefused(_ node: NodeID, _ refusal: Refusal) -> Verdict {
         var wait = Wait(.refusal(refusal), until: .request)
-        wait.entry = .admission(node)
+        wait.journalField = .admission(node)
         return .wait(wait)
     }
 }

@@ -6,18 +6,20 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// The intent that a node joins, leaves, is replaced or gets another role, in all its groups.
+/// The join, removal, replacement or change of role of one node, across all its groups.
 ///
-/// A node has one change at a time. Beyond the life cycle of every `Intent`, a change has three things that
-/// a move has not:
+/// A node has one change at a time. Beyond the life cycle of every `MembershipGoal`, a change
+/// differs from a replica move in three ways:
 ///
-/// - It follows the groups: if one is created meanwhile, it asks for a seat there too.
-/// - If a step fails, it *stalls*: it gives up its seats, and is planned again later (`ChangeRecovery`).
-/// - When its node has left all groups, it stops the node's servers and records the removal (`ChangeEnding`).
+/// - If a group is created meanwhile, the change asks for a seat there too.
+/// - If a step fails, it *stalls*: it is rolled back, and is planned again later
+///   (`ChangeRecovery`).
+/// - When its node has left all groups, it stops the node's servers and records the removal
+///   (`ChangeCompletion`).
 ///
-/// `ChangeTriggers` begins the changes that nobody has asked for. `Joins`, `Removals`, `Replacements` and
-/// `RoleChanges` say what each kind needs before it begins.
-package struct NodeChange: Intent, AllocatingComponent {
+/// `ChangeTriggers` begins the changes that nobody has asked for. `Joins`, `Removals`,
+/// `Replacements` and `RoleChanges` say what each kind needs before it begins.
+package struct NodeChange: MembershipGoal, ComponentWithAllocator {
     package let allocator: Allocator
     package let change: Change
 
@@ -32,72 +34,83 @@ package struct NodeChange: Intent, AllocatingComponent {
     // MARK: The life cycle
 
     package var owner: Seat.Owner { .change(node) }
-    package var wantedSeats: [Seat] { seats(onlyLate: false) }
-    package var repetition: (series: Repetition?, aim: Repetition.Aim) {
-        (nodes[node]?.repetition, Repetition.Aim(change))
+    package var wantedSeats: [Seat] { seats(onlyAdditional: false) }
+    package var attemptHistory: (series: AttemptSeries?, aim: AttemptSeries.Aim) {
+        (nodes[node]?.repetition, AttemptSeries.Aim(change))
     }
-    package var recordOfLosses: Event? {
-        change.risks.isEmpty ? nil : LastCopyGuard(situation, of: node)?.waiver(by: change)
-    }
-
-    /// The event that records its beginning.
-    package func record(proofs: [Proof]) -> Event { .change(.started(change, proofs: proofs)) }
-
-    /// A change that has failed first takes back what it has added.
-    package func waitBeforeJudging(_ own: [Seat]) -> Verdict? {
-        change.isStalled ? waits.forActiveSeats(own, where: cluster.isOpen) : nil
+    package var eventRecordingAcceptedLoss: Event? {
+        change.risks.isEmpty
+            ? nil : LastCopyGuard(situation, of: node)?.eventRecordingAcceptedLoss(by: change)
     }
 
-    /// Why the change is not needed any more, or is not tried again.
-    package func reasonToEnd(_ own: [Seat]) -> Refusal? {
-        refusalIfNeedless(own) ?? (change.isStalled ? refusalToTryAgain : nil)
+    /// The event that records the start of the change.
+    package func eventRecordingStart(proofs: [Proof]) -> Event {
+        .change(.started(change, proofs: proofs))
     }
 
-    /// What follows if the change is stalled, its node has another disk, or a step has failed.
-    package func verdictAfterFailure(_ own: [Seat]) -> Verdict? {
-        if change.isStalled { return recovery.verdictWhileStalled(own) }
-        return recovery.verdictIfOnAnotherDisk(own) ?? recovery.verdictAfterFailedStep(own)
+    /// A stalled change waits until its rollback has finished.
+    package func waitBeforeEvaluation(_ ownedSeats: [Seat]) -> Verdict? {
+        change.isStalled
+            ? waitBuilder.waitForActiveSeats(ownedSeats, where: cluster.isInProgress) : nil
     }
 
-    /// A group may appear at any time, and somebody may add a node that is leaving to a group.
-    package func lateSeats(_ own: [Seat]) -> [Seat] {
-        guard own.first?.want != .stopped else { return [] }
+    /// Why the change is no longer needed or will not be retried; nil if it should continue.
+    package func reasonToEndEarly(_ ownedSeats: [Seat]) -> Refusal? {
+        refusalIfNoLongerNeeded(ownedSeats) ?? (change.isStalled ? refusalToTryAgain : nil)
+    }
+
+    /// What to do if the change is stalled, its node has another disk, or a step has failed.
+    package func verdictAfterFailure(_ ownedSeats: [Seat]) -> Verdict? {
+        if change.isStalled { return recovery.verdictWhileStalled(ownedSeats) }
+        return recovery.verdictIfOnAnotherDisk(ownedSeats)
+            ?? recovery.verdictAfterFailedStep(ownedSeats)
+    }
+
+    /// The seats for groups that were created after the change began, or to which somebody has
+    /// since added the leaving node.
+    package func additionalSeats(_ ownedSeats: [Seat]) -> [Seat] {
+        guard ownedSeats.first?.want != .stopped else { return [] }
         let followsGroups =
-            change.kind == .join ? nodes[node]?.liveness == .up : change.kind.takesOut
-        return followsGroups ? seats(onlyLate: true) : []
+            change.kind == .join ? nodes[node]?.liveness == .up : change.kind.removesMember
+        return followsGroups ? seats(onlyAdditional: true) : []
     }
 
-    /// A wait for its seats in groups.
-    package func waitForSeats(_ own: [Seat]) -> Verdict? {
-        waits.forActiveSeats(own) { $0.group != nil && cluster.isOpen($0) }
+    /// Waits for the change's unfinished steps in groups; nil if all are done.
+    package func waitForSeats(_ ownedSeats: [Seat]) -> Verdict? {
+        waitBuilder.waitForActiveSeats(ownedSeats) { $0.group != nil && cluster.isInProgress($0) }
     }
 
-    /// What remains to be done with the node itself.
-    package func finish(_ own: [Seat]) -> Verdict {
-        ChangeEnding(self, wholeNode: own.first { $0.group == nil }).verdict
+    /// Completes the change after its work in the groups, for example by stopping the node's
+    /// servers.
+    package func verdictAfterSeatsAreDone(_ ownedSeats: [Seat]) -> Verdict {
+        ChangeCompletion(self, nodeLevelSeat: ownedSeats.first { $0.group == nil }).verdict
     }
 
-    /// The events that end the change and answer its requests. The refusal is nil if it is met.
-    package func end(_ refusal: Refusal?) -> Events {
-        Events(.change(.ended(node, refusal))).then(change.answers(refusal))
+    /// The events that end the change and answer its requests. `refusal` is nil if the change has
+    /// succeeded.
+    package func eventsToEnd(_ refusal: Refusal?) -> NonEmptyEvents {
+        NonEmptyEvents(.change(.ended(node, refusal))).appending(
+            change.eventsAnsweringRequests(refusal))
     }
 
     // MARK: Progress
 
     /// Whether the node has left a group, or a command for that is in progress.
-    var hasTakenOut: Bool { seats.hasTakenOut(node) }
+    var hasLeftAnyGroup: Bool { seats.hasLeftAnyGroup(node) }
 
-    /// Whether the node that comes in runs with another disk than the change names.
-    var isOnAnotherDisk: Bool {
-        nodes.look(change.joiner.node) { $0.identity.store != change.joiner.store } ?? false
+    /// Whether the joining node now runs with a different disk than the change was planned for.
+    var hasJoiningNodeChangedDisk: Bool {
+        nodes.look(change.joiningNode.node) { $0.identity.store != change.joiningNode.store }
+            ?? false
     }
 
-    /// Whether a group has the member that the change takes out.
-    var isMemberAgain: Bool {
-        // A member on another disk does not count if it is the successor, or if something else takes it out.
+    /// Whether any group still lists the member that this change removes.
+    var isOldMemberInAnyGroup: Bool {
+        // Ignore a member with the same name but another disk if it may be the successor, or if
+        // another change or a move will remove it.
         let countsOnlyOwnDisk =
             change.kind == .replace || tombstones[change.store] != nil
-            || !cluster.replacesLostDisksInPlace
+            || !cluster.allocation.replacesLostDisksInPlace
         return cluster.groups(of: node).contains { group in
             guard let member = groups.look(group, { $0.member(node) }) ?? nil else { return false }
             return change.isInPlace
@@ -105,88 +118,103 @@ package struct NodeChange: Intent, AllocatingComponent {
         }
     }
 
-    /// The event that removes the old disk for good, unless that was recorded before the disk was cleared.
-    var recordOfRemoval: [Event] {
+    /// The event that records the old disk as permanently removed; empty if this replacement has
+    /// already recorded that.
+    var eventsRecordingRemoval: [Event] {
         let recorded = tombstones[change.store]?.reason
         if change.isInPlace && recorded == .replaced { return [] }
-        let own = Tombstone.Reason(rawValue: change.reason.rawValue) ?? .request
-        let reason = change.kind == .replace ? .replaced : recorded ?? own
+        let reasonOfChange = Tombstone.Reason(rawValue: change.reason.rawValue) ?? .request
+        let reason = change.kind == .replace ? .replaced : recorded ?? reasonOfChange
         return [.node(.removed(node, store: change.store, reason: reason))]
     }
 
-    /// Lets another request wait for this removal or replacement. Its overrides count from now on.
-    func add(_ request: Request) -> Events {
-        var again = change
-        again.accept(request.overrides, risking: request.riskedGroups)
-        // A removal for silence ends when the node is heard. A person wants it removed in any case.
-        if again == change && change.reason != .silence {
-            return request.accepted(joiningChangeOf: node)
+    /// Attaches another request to this running removal or replacement. The request's overrides
+    /// apply from now on.
+    func eventsAttachingRequest(_ request: Request) -> NonEmptyEvents {
+        var updated = change
+        updated.accept(request.overrides, risking: request.riskedGroups)
+        // A removal because of silence is cancelled if the node returns. Turn it into a requested
+        // removal, which continues regardless.
+        if updated == change && change.reason != .silence {
+            return request.acceptanceEvents(joiningChangeOf: node)
         }
-        again.requests.append(request.id)
-        if again.reason == .silence {
-            again.reason = .request
-            again.principal = request.principal
+        updated.requests.append(request.id)
+        if updated.reason == .silence {
+            updated.reason = .request
+            updated.principal = request.principal
         }
-        return request.accepted.then(NodeChange(allocator, again).begin(with: seats.of(owner)).all)
+        return request.acceptanceEvents.appending(
+            NodeChange(allocator, updated).eventsToStart(with: seats.of(owner)).all)
     }
 
-    /// - Parameter onlyLate: whether the change is running, and wants only seats that it has not asked for yet.
-    private func seats(onlyLate: Bool) -> [Seat] {
-        guard strategy.asksForSeats(change) else { return [] }
+    /// The seats that the change needs in all its groups.
+    ///
+    /// - Parameter onlyAdditional: whether to skip the groups in which the change already has a
+    ///   seat.
+    private func seats(onlyAdditional: Bool) -> [Seat] {
+        guard strategy.requestsSeatsDirectly(change) else { return [] }
         // Only a new request adds a node to a group from which somebody has removed it.
-        let mayReturn = change.kind != .join || !change.requests.isEmpty && !onlyLate
-        let closed = mayReturn ? [] : nodes.look(node) { $0.removedFrom } ?? []
+        let mayReturn = change.kind != .join || !change.requests.isEmpty && !onlyAdditional
+        let excludedGroups = mayReturn ? [] : nodes.look(node) { $0.removedFrom } ?? []
         var names = groups.keys
         if case .list(let list) = change.groups { names = list.sorted() }
         let (owner, wanted) = (owner, WantedSeats(situation))
         return names.filter { group in
-            let isAskedFor = onlyLate && seats[node, group]?.owner == owner
-            return !isAskedFor && !closed.contains(group)
+            let isAskedFor = onlyAdditional && seats[node, group]?.owner == owner
+            return !isAskedFor && !excludedGroups.contains(group)
                 && groups.look(group, { $0.move == nil }) == true
         }.flatMap { wanted.seats(for: change, in: $0, owner: owner) }
     }
 
     // MARK: Reasons to end
 
-    private func refusalIfNeedless(_ own: [Seat]) -> Refusal? {
-        let known = nodes[node]
-        let isHeardAgain = change.reason == .silence && known?.liveness == .up
+    private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
+        let nodeState = nodes[node]
+        let isHeardAgain = change.reason == .silence && nodeState?.liveness == .up
         switch change.kind {
         case .join:
-            // Somebody has made the node a member by hand, so its disk must not be cleared.
-            if own.first?.step.name == .clear, cluster.isMember(node) { return .superseded(node) }
-            // A member whose disk has lost entries has to replace itself first.
-            if let known, let lostEntries = known.regressed,
-                cluster.isMemberOnItsDisk(known.identity)
+            // Somebody has made the node a member manually, so its disk must not be cleared.
+            if ownedSeats.first?.step.name == .clear, cluster.isMember(node) {
+                return .superseded(node)
+            }
+            // End the join if the member has lost log entries, so that it can rejoin with a cleared
+            // disk.
+            if let nodeState, let lostEntries = nodeState.regressed,
+                cluster.isMemberWithCurrentDisk(nodeState.identity)
             {
                 return lostEntries
             }
-            // Somebody has removed it from all groups by hand. Then only a request adds it again.
+            // End the join if somebody has removed the node from all groups manually. Only a
+            // request may add it again.
             guard let tombstone = tombstones[change.store], tombstone.reason == .external,
                 tombstone.at >= change.began, !cluster.isMember(node)
             else { return nil }
             return .tombstoned(node, tombstone.reason.rawValue)
         case .remove, .leave:
             let isAwaited = !change.resumed.requests.isEmpty
-            return isHeardAgain && !isAwaited && !seats.hasBegunToTakeOut(node)
+            return isHeardAgain && !isAwaited && !seats.hasBegunRemoval(node)
                 ? .inContactAgain(node) : nil
         case .replace:
-            // The new disk has lost entries, too. It needs a replacement of its own.
-            if let known, change.isInPlace, !change.isOnOldStore,
-                known.identity.store == change.joiner.store, cluster.hasLostEntries(known)
+            // The new disk has lost log entries too. End this replacement, so that another can
+            // replace that disk.
+            if let nodeState, change.isInPlace, !change.rejoinsAfterClearingDisk,
+                nodeState.identity.store == change.joiningNode.store,
+                cluster.hasLostEntries(nodeState)
             {
-                return known.regressed
+                return nodeState.regressed
             }
-            if hasTakenOut { return nil }
+            if hasLeftAnyGroup { return nil }
             if !change.isInPlace { return isHeardAgain ? .inContactAgain(node) : nil }
-            // A node that is down cannot replace itself. Its silence leads to a removal or another replacement.
-            if change.isAutomatic && known?.liveness == .down { return .nodeDown(node) }
+            // A node that is down cannot rejoin. End this change, so that the node can be removed
+            // like any silent node.
+            if change.isAutomatic && nodeState?.liveness == .down { return .nodeDown(node) }
             return cluster.isMember(node) ? nil : .superseded(node)
-        // The group has the member on its lost disk, which is replaced and not demoted.
-        case .demote where known?.identity.store == change.store:
-            return known.flatMap { cluster.refusalIfMemberOnOtherDisk($0.identity) }
-        // A node that wants to leave gets no leadership, and its leave would wait for this change.
-        case .transfer: return known?.leaving == true ? .superseded(node) : nil
+        // Do not demote a member whose disk is lost, because it has to be replaced instead.
+        case .demote where nodeState?.identity.store == change.store:
+            return nodeState.flatMap { cluster.refusalIfMemberOnOtherDisk($0.identity) }
+        // Cancel a leadership transfer to a node that wants to leave, because the transfer would
+        // delay the leave.
+        case .transfer: return nodeState?.leaving == true ? .superseded(node) : nil
         case .promote, .demote: return nil
         }
     }
@@ -196,10 +224,10 @@ package struct NodeChange: Intent, AllocatingComponent {
         guard change.kind == .replace else {
             return RequestAdmission(situation).refusalIfUnknown(node)
         }
-        if hasTakenOut { return nil }
-        let known = nodes[node]
-        if known?.liveness == .down { return .nodeDown(node) }
-        let isLeaving = change.isInPlace && known?.leaving == true
+        if hasLeftAnyGroup { return nil }
+        let nodeState = nodes[node]
+        if nodeState?.liveness == .down { return .nodeDown(node) }
+        let isLeaving = change.isInPlace && nodeState?.leaving == true
         return isLeaving || !cluster.isMember(node) ? .superseded(node) : nil
     }
 }

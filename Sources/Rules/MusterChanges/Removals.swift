@@ -7,95 +7,110 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// Rule 6.8: how a removal begins: for silence, because the node leaves, or by request.
+/// Rule 6.8: how does the removal of a node begin? The cause is silence, an announced leave, or a
+/// request.
 ///
-/// A removal begins only with a proof for each group that it takes the node out of, unless a command for the node is
-/// in progress there. So it does not take a node
-/// out of some groups and then find that another one cannot spare it. Each later step is proved again.
+/// A removal begins only if all of this is true:
 ///
-/// If a group would become too small and a spare node is there, automation replaces the node instead.
-package struct Removals: AllocatingComponent {
+/// 1. No protected group needs the node's copies (`ProtectedCopies`).
+/// 2. Each of the node's groups keeps a healthy majority and its minimum size (`QuorumProver`). So
+///    a node does not leave some groups only to find that another group cannot spare it.
+///
+/// Each later step is proved again. With replica placement, each move has its own proof instead,
+/// and the removal ends when the moves have emptied the node.
+///
+/// For example, n3 is silent in a group of three voters with a minimum of three. If a spare node is
+/// up, automation replaces n3 with it. Otherwise the removal waits, with the refusal `floor`.
+package struct Removals: ComponentWithAllocator {
     package let allocator: Allocator
 
     package init(_ allocator: Allocator) { self.allocator = allocator }
 
     /// What becomes of the pending removal of a silent node.
     package func verdict(onSilent node: NodeID) -> Verdict {
-        PendingRemovals(situation).verdictBeforeRemoval(of: node)
-            ?? automation.verdict(limiting: automatic(of: node, because: .silence))
+        PendingRemovals(situation).verdictIfRemovalIsNotDue(of: node)
+            ?? automation.applyingMode(to: verdictOnAutomaticRemoval(of: node, because: .silence))
     }
 
     /// The events of a request to remove a node.
-    package func remove(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
+    package func eventsForRemoveRequest(_ request: Request, _ node: NodeID) throws(RefusalError)
+        -> NonEmptyEvents
+    {
         let admission = RequestAdmission(situation)
-        try refuse(admission.refusalIfUnmanaged ?? admission.refusalIfUnknown(node))
+        try throwIfRefused(
+            admission.refusalIfClusterHasNoPolicy ?? admission.refusalIfUnknown(node))
         if let change = changes[node], !change.isStalled {
             if change.removesNode {
                 let overrides = change.overrides + request.overrides
-                try refuse(strategy.refusalIfTooFewNodes(without: node, overrides: overrides))
-                return NodeChange(allocator, change).add(request)
+                try throwIfRefused(
+                    strategy.refusalIfTooFewNodes(without: node, overrides: overrides))
+                return NodeChange(allocator, change).eventsAttachingRequest(request)
             }
-            if !change.kind.givesWayToRemoval { throw Obstacle(.busy(node, with: change, at: now)) }
+            if !change.kind.givesWayToRemoval {
+                throw RefusalError(.busy(node, with: change, at: now))
+            }
         } else if changes[node] == nil, let busy = admission.refusalIfBusy(node) {
-            throw Obstacle(busy)
+            throw RefusalError(busy)
         } else if !cluster.isMember(node) {
-            // An engine may keep a removed server until a person gives up the copies on it.
-            if let known = nodes[node], tombstones[known.identity.store] != nil,
-                known.inventory != nil, !request.risks.isEmpty
+            // The node is already removed, but the engine may keep its server until an operator
+            // accepts the loss of its copies. Record that acceptance.
+            if let nodeState = nodes[node], tombstones[nodeState.identity.store] != nil,
+                nodeState.inventory != nil, !request.risks.isEmpty
             {
-                return try LastCopyGuard(situation, known).giveUp(by: request)
+                return try LastCopyGuard(situation, nodeState).eventsAcceptingLoss(by: request)
             }
-            throw Obstacle(.notMember(node))
+            throw RefusalError(.notMember(node))
         }
-        return try plan(of: node, because: .request, for: request).events(orElse: .notMember(node))
+        return try planRemoval(of: node, because: .request, for: request).events(
+            orThrow: .notMember(node))
     }
 
-    /// Starts a removal that nobody has asked for, or waits for what forbids it.
+    /// Starts an automatic removal of the node, or waits if the removal is refused.
     ///
-    /// - Parameter earlier: the change that it supersedes.
-    package func automatic(
+    /// - Parameter earlier: the running change that the removal supersedes.
+    package func verdictOnAutomaticRemoval(
         of node: NodeID, because reason: Change.Reason, after earlier: Change? = nil
-    )
-        -> Verdict
-    {
-        planOrWait(for: node) { () throws(Obstacle) in
-            try plan(of: node, because: reason, after: earlier)
+    ) -> Verdict {
+        planOrWaitIfRefused(for: node) { () throws(RefusalError) in
+            try planRemoval(of: node, because: reason, after: earlier)
         }
     }
 
-    /// A plan of automation to remove or replace the node, or a recorded wait for what forbids it.
+    /// Returns the result of `plan`. If `plan` throws a refusal, returns a wait whose reason the
+    /// journal records.
     ///
-    /// - Parameter since: when it became due; nil for the node's deadline, or else its start.
-    func planOrWait(
-        for node: NodeID, since: Timestamp? = nil, _ plan: () throws(Obstacle) -> Verdict
+    /// - Parameter since: when the wait began. The default is the node's removal deadline or,
+    ///   without one, the node's start.
+    func planOrWaitIfRefused(
+        for node: NodeID, since: Timestamp? = nil, _ plan: () throws(RefusalError) -> Verdict
     ) -> Verdict {
         do {
             return try plan()
         } catch {
             let due = since ?? nodes.look(node) { $0.removal?.due ?? $0.started } ?? now
-            return waits.recorded(error, in: .removal(node), since: due)
+            return waitBuilder.recordedWait(error, in: .removal(node), since: due)
         }
     }
 
-    /// Starts the removal of a node, or its replacement instead.
+    /// Starts the removal of a node, or a replacement if a group would become too small.
     ///
     /// - Parameters:
-    ///   - request: nil for automation.
-    ///   - earlier: the change that it continues or supersedes.
-    func plan(
+    ///   - request: the operator's request; nil for an automatic removal.
+    ///   - earlier: the change that this removal retries or supersedes.
+    func planRemoval(
         of node: NodeID, because reason: Change.Reason, for request: Request? = nil,
         after earlier: Change? = nil
-    ) throws(Obstacle) -> Verdict {
-        try refuse(refusalIfVoteIsPending(inChangeOf: node))
+    ) throws(RefusalError) -> Verdict {
+        try throwIfRefused(refusalIfServerMayAddItself(inChangeOf: node))
         var removal = Change(
             reason == .leave ? .leave : .remove, of: node, on: diskToRemove(of: node),
             role: nodes[node]?.role ?? .voter, because: reason, for: request, in: situation)
         if let earlier { removal.correlation = earlier.correlation }
-        // Another attempt keeps the overrides of the request.
+        // A retry keeps the overrides of the original request.
         if let earlier, earlier.kind.isRemoval {
             (removal.overrides, removal.riskedGroups) = (earlier.overrides, earlier.riskedGroups)
         }
-        try refuse(strategy.refusalToBegin(removal: removal, for: request))
+        try throwIfRefused(strategy.refusalToBegin(removal: removal, for: request))
         let proofs = proofs(of: removal)
         var refusal = proofs.compactMap(\.refusal).first
         if refusal == nil, request != nil || reason == .leave {
@@ -103,36 +118,44 @@ package struct Removals: AllocatingComponent {
                 .refusalIfBelowMinimumVoters(after: proofs, overrides: removal.overrides)
         }
         if refusal?.code == .floor || refusal == nil && needsSuccessor(proofs),
-            let replacement = Replacements(allocator).insteadOfRemoval(of: node, because: reason)
+            let replacement = Replacements(allocator).replacementInsteadOfRemoval(
+                of: node, because: reason)
         {
             return replacement
         }
-        if let refusal { throw Obstacle(refusal, proofs) }
-        let before = (request?.accepted.all ?? []) + supersedeChange(of: node, by: removal.kind)
-        // A removal for silence that has begun goes on if the node returns. So another attempt keeps the
-        // seats that show that it has begun.
+        if let refusal { throw RefusalError(refusal, proofs) }
+        let before =
+            (request?.acceptanceEvents.all ?? [])
+            + eventsSupersedingChange(of: node, by: removal.kind)
+        // Keep the finished seats of the earlier attempt. They show that the node has left some
+        // groups, so that the removal continues even if the node returns.
         let done = seats.of(.change(node)).filter { seat in
             earlier?.reason == .silence && seat.isDone && seat.want == .out
                 && seat.group.flatMap { groups[$0]?.has(node) } == false
         }
-        let intent = NodeChange(allocator, removal)
-        return .act(intent.begin(with: done + intent.wantedSeats, proofs: proofs).after(before))
+        let nodeChange = NodeChange(allocator, removal)
+        return .act(
+            nodeChange.eventsToStart(with: done + nodeChange.wantedSeats, proofs: proofs)
+                .prepending(before))
     }
 
-    /// The events that end a change of the node which gives way to a removal or a replacement.
-    func supersedeChange(of node: NodeID, by kind: Change.Kind) -> [Event] {
+    /// The events that cancel the node's running change, such as a join, in favour of a removal or
+    /// a replacement.
+    func eventsSupersedingChange(of node: NodeID, by kind: Change.Kind) -> [Event] {
         guard let old = changes[node], old.kind.givesWayToRemoval else { return [] }
-        return [.change(.superseded(node, by: kind))] + old.answers(.superseded(node))
+        return [.change(.superseded(node, by: kind))]
+            + old.eventsAnsweringRequests(.superseded(node))
     }
 
     /// Rule 6.15: the refusal to end the change of a node while its server may make itself a voter.
-    func refusalIfVoteIsPending(inChangeOf node: NodeID) -> Refusal? {
-        let group = seats.of(.change(node)).first(where: WantedSeats(situation).awaitsVote)?.group
+    func refusalIfServerMayAddItself(inChangeOf node: NodeID) -> Refusal? {
+        let group = seats.of(.change(node)).first(
+            where: WantedSeats(situation).mayBecomeVoterByItself)?.group
         return group.flatMap { ObservedGroup(situation, $0).refusalIfChangeIsInFlight }
     }
 
-    /// The disk with which the node is a member. If the node has returned with another disk, that is the old
-    /// one. It is also known for a member that was never heard.
+    /// The disk with which the node's groups list it. If the node has restarted with a new disk,
+    /// this is the former disk.
     func diskToRemove(of node: NodeID) -> StoreID {
         let old = changes[node]
         if let old, old.kind.givesWayToRemoval { return old.store }
@@ -144,14 +167,14 @@ package struct Removals: AllocatingComponent {
         return old?.store ?? nodes[node]?.identity.store ?? Identifier(high: 0, low: 0)
     }
 
-    /// The proofs with which a removal begins. A group with a command for the node in progress needs none,
-    /// because the step after that command has its own proof.
+    /// The quorum proofs that a removal needs in order to start. Groups with a command in progress
+    /// for the node are skipped, and are proved at their next step.
     ///
-    /// The removal of a leader is proved as if it had already handed its leadership over. The step that does
-    /// so waits for a target.
+    /// For a leader, these proofs do not check that another voter can take over. The transfer step
+    /// checks that later.
     private func proofs(of removal: Change) -> [Proof] {
         let node = removal.node
-        return strategy.groupsLeft(byRemovalOf: node)
+        return strategy.groupsLeftDirectly(byRemovalOf: node)
             .filter { seats[node, $0]?.step.outstanding == nil }
             .map { group in
                 let member = ObservedGroup(situation, group, askedBy: node).view(of: node)?.member

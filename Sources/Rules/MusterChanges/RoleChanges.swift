@@ -7,85 +7,92 @@ internal import MusterState
 package import MusterVerdicts
 
 /// Rule 6.11: promotions, demotions and transfers of leadership. They happen only by request.
-package struct RoleChanges: AllocatingComponent {
+package struct RoleChanges: ComponentWithAllocator {
     package let allocator: Allocator
 
     package init(_ allocator: Allocator) { self.allocator = allocator }
 
-    /// The events of a request to give a learner the vote. It starts if that is possible in at least one group.
-    package func promote(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
-        try refuse(refusalForRoleChange(.promote, of: node))
+    /// The events for a request to promote a learner. The promotion starts if it is safe in at
+    /// least one group.
+    package func eventsStartingPromotion(_ request: Request, _ node: NodeID) throws(RefusalError)
+        -> NonEmptyEvents
+    {
+        try throwIfRefused(refusalForRoleChange(.promote, of: node))
         if let change = changes[node], change.kind == .promote, !change.isStalled {
-            return request.accepted(joiningChangeOf: node)
+            return request.acceptanceEvents(joiningChangeOf: node)
         }
-        if nodes[node]?.role == .readonly { throw Obstacle(.readonly(node)) }
-        let learnsIn = cluster.groups(of: node).filter { !cluster.isVoter(node, in: $0) }
-        if learnsIn.isEmpty { return request.completed }
-        let proofs = proofs(.promote, of: node, in: learnsIn, request)
+        if nodes[node]?.role == .readonly { throw RefusalError(.readonlyNodeCannotVote(node)) }
+        let groupsAsLearner = cluster.groups(of: node).filter { !cluster.isVoter(node, in: $0) }
+        if groupsAsLearner.isEmpty { return request.completionEvents }
+        let proofs = proofs(.promote, of: node, in: groupsAsLearner, request)
         if let refusal = proofs.first?.refusal, proofs.allSatisfy({ $0.refusal != nil }) {
-            throw Obstacle(refusal, proofs)
+            throw RefusalError(refusal, proofs)
         }
-        return begin(.promote, of: node, request, proofs)
+        return eventsToStart(.promote, of: node, request, proofs)
     }
 
-    /// The events of a request to make a voter a learner. It starts only if that is possible in all groups.
-    package func demote(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
-        try refuse(refusalForRoleChange(.demote, of: node))
+    /// The events for a request to demote a voter. The demotion starts only if it is safe in all
+    /// groups.
+    package func eventsStartingDemotion(_ request: Request, _ node: NodeID) throws(RefusalError)
+        -> NonEmptyEvents
+    {
+        try throwIfRefused(refusalForRoleChange(.demote, of: node))
         if let change = changes[node], change.kind == .demote, !change.isStalled {
-            return request.accepted(joiningChangeOf: node)
+            return request.acceptanceEvents(joiningChangeOf: node)
         }
-        let votesIn = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
-        if votesIn.isEmpty { return request.completed }
-        if let group = votesIn.first(where: { !situation.capabilities(of: $0).demote }) {
-            throw Obstacle(.unsupported(in: group, node, "demote"))
+        let groupsAsVoter = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
+        if groupsAsVoter.isEmpty { return request.completionEvents }
+        if let group = groupsAsVoter.first(where: { !situation.capabilities(of: $0).demote }) {
+            throw RefusalError(.unsupported(in: group, node, "demote"))
         }
         // A member on a lost disk is replaced, not demoted.
-        try refuse(nodes[node].flatMap { cluster.refusalIfMemberOnOtherDisk($0.identity) })
-        let proofs = proofs(.demote, of: node, in: votesIn, request)
+        try throwIfRefused(nodes[node].flatMap { cluster.refusalIfMemberOnOtherDisk($0.identity) })
+        let proofs = proofs(.demote, of: node, in: groupsAsVoter, request)
         if let refusal = proofs.compactMap(\.refusal).first
             ?? QuorumProver(situation)
             .refusalIfBelowMinimumVoters(after: proofs, overrides: request.overrides)
         {
-            throw Obstacle(refusal, proofs)
+            throw RefusalError(refusal, proofs)
         }
-        return begin(.demote, of: node, request, proofs)
+        return eventsToStart(.demote, of: node, request, proofs)
     }
 
     /// The events of a request to make a voter the leader of a group.
-    package func transfer(_ request: Request, _ group: GroupID, to node: NodeID) throws(Obstacle)
-        -> Events
+    package func eventsStartingTransfer(_ request: Request, _ group: GroupID, to node: NodeID)
+        throws(RefusalError)
+        -> NonEmptyEvents
     {
-        try refuse(
+        try throwIfRefused(
             RequestAdmission(situation).refusalIfNamesAreUnknown(in: request.action)
                 ?? refusalForRoleChange(.transfer, of: node))
         if let change = changes[node], change.kind == .transfer {
-            if seats[node, group] != nil { return request.accepted(joiningChangeOf: node) }
-            throw Obstacle(.busy(node, with: change, at: now))
+            if seats[node, group] != nil { return request.acceptanceEvents(joiningChangeOf: node) }
+            throw RefusalError(.busy(node, with: change, at: now))
         }
         if let move = groups[group]?.move {
-            throw Obstacle(.busy(move.change.node, with: move.change, group: group, at: now))
+            throw RefusalError(.busy(move.change.node, with: move.change, group: group, at: now))
         }
-        if !cluster.isVoter(node, in: group) { throw Obstacle(.notMember(in: group, node)) }
-        try refuse(LeadershipTargets(ObservedGroup(situation, group)).refusalIfUnsupported)
+        if !cluster.isVoter(node, in: group) { throw RefusalError(.notMember(in: group, node)) }
+        try throwIfRefused(LeadershipTargets(ObservedGroup(situation, group)).refusalIfUnsupported)
         let proofs = proofs(.transfer, of: node, in: [group], request)
         if let refusal = proofs.first?.refusal {
-            if refusal.code == .isLeader { return request.completed }
-            throw Obstacle(refusal, proofs)
+            if refusal.code == .isLeader { return request.completionEvents }
+            throw RefusalError(refusal, proofs)
         }
-        return begin(.transfer, of: node, request, proofs)
+        return eventsToStart(.transfer, of: node, request, proofs)
     }
 
-    /// Why a request cannot change the role of the member, without regard to its groups; nil if it can.
+    /// The checks for a change of role that do not depend on any group; nil if all of them pass.
     private func refusalForRoleChange(_ kind: Change.Kind, of node: NodeID) -> Refusal? {
         let admission = RequestAdmission(situation)
-        if let refusal = admission.refusalIfUnmanaged ?? admission.refusalIfUnknown(node) {
+        if let refusal = admission.refusalIfClusterHasNoPolicy ?? admission.refusalIfUnknown(node) {
             return refusal
         }
         if kind != .transfer, let refusal = strategy.refusalToChangeRole(of: node) {
             return refusal
         }
         if !cluster.isMember(node) { return .notMember(node) }
-        guard let owner = cluster.changeOwner(occupying: node), let change = changes[owner] else {
+        guard let owner = cluster.nodeWithChange(blocking: node), let change = changes[owner] else {
             return nil
         }
         let givesWay = change.isStalled ? change.kind.givesWayToRemoval : change.kind == kind
@@ -101,10 +108,13 @@ package struct RoleChanges: AllocatingComponent {
         }
     }
 
-    private func begin(_ kind: Change.Kind, of node: NodeID, _ request: Request, _ proofs: [Proof])
-        -> Events
+    private func eventsToStart(
+        _ kind: Change.Kind, of node: NodeID, _ request: Request, _ proofs: [Proof]
+    )
+        -> NonEmptyEvents
     {
-        // The disk of a member that was never heard is known only from its groups.
+        // If the member's agent has never reported, take the disk from the configuration of one of
+        // its groups.
         let store =
             nodes[node]?.identity.store
             ?? cluster.groups(of: node).lazy.compactMap { groups[$0]?.member(node)?.store }.first
@@ -114,6 +124,7 @@ package struct RoleChanges: AllocatingComponent {
             role: kind == .demote ? .replica : nodes[node]?.role ?? .voter,
             because: .request, for: request,
             groups: kind == .transfer ? .list(proofs.map(\.group)) : .all, in: situation)
-        return request.accepted.then(NodeChange(allocator, change).begin(proofs: proofs).all)
+        return request.acceptanceEvents.appending(
+            NodeChange(allocator, change).eventsToStart(proofs: proofs).all)
     }
 }

@@ -13,26 +13,26 @@ extension ClusterState {
         decider(evidence, at: at).decide(input)
     }
 
-    /// The events that follow from an input, with the part of the evidence that was read. That part alone gives the same
-    /// result, so a decision stores it.
+    /// The events that follow from an input, with the part of the evidence that was read. That part
+    /// alone gives the same result, so a decision stores it.
     ///
     /// - Returns: nil as evidence if nothing was read, or if there are no events.
-    package consuming func answer(
-        to input: Input, evidence: Evidence, at: Timestamp
+    package consuming func decideRecordingReads(
+        on input: Input, evidence: Evidence, at: Timestamp
     ) -> (events: [Event], read: Evidence?) {
         let decider = decider(evidence, at: at)
         let events = decider.decide(input)
-        return (events, events.isEmpty ? nil : decider.evidence.read)
+        return (events, events.isEmpty ? nil : decider.evidence.partThatWasRead)
     }
 
     consuming func decider(_ evidence: Evidence, at moment: Timestamp) -> Decider {
-        if hasOldSteps { return deciderWithDerivedSeats(evidence, at: moment) }
+        if hasLegacySteps { return deciderMigratingLegacySteps(evidence, at: moment) }
         return Decider(Situation(self, evidence: evidence, at: moment))
     }
 }
 
 extension Input {
-    /// The principal and the correlation of the decision about it.
+    /// The principal and the correlation id to record in the decision about this input.
     ///
     /// - Parameter events: the events of the decision.
     package func origin(
@@ -44,13 +44,15 @@ extension Input {
         case .request(let request): return (request.principal, correlation)
         case .wake(.liveness), .wake(.removal), .wake(.blindness), .wake(.placement): owner = nil
         case .wake(.request(let id)):
-            return state.waiting(id).map { ($0.request.principal, $0.correlation) } ?? (nil, "")
+            return state.waitingRequest(id).map { ($0.request.principal, $0.correlation) } ?? (
+                nil, ""
+            )
         case .wake(.old(let old)): owner = old.owner
         case .wake(.change(let node)): owner = .change(node)
         case .wake(.seats(let group)):
             let node = events.lazy.compactMap(\.subject.node).first
             owner = node.flatMap { state.seats[$0, group]?.owner } ?? .move(group)
         }
-        return state.record(of: owner).map { ($0.principal, $0.correlation) } ?? (nil, "")
+        return state.owningChange(of: owner).map { ($0.principal, $0.correlation) } ?? (nil, "")
     }
 }

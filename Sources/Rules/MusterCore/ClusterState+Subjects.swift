@@ -1,18 +1,19 @@
 package import MusterModel
 internal import MusterState
 
-// Which subjects a manager evaluates, and when.
+// Lists the parts of a cluster that a manager has to evaluate for pending work. Each part is a
+// `Subject`, such as the change of one node.
 
 extension ClusterState {
-    /// What to evaluate after an input or a report, in this order. After its own decisions, a manager
-    /// continues with `subjects(after:)`.
+    /// What to evaluate after an input or a report, in this order. After its own decisions, a
+    /// manager continues with `subjectsToEvaluate(after:)`.
     ///
-    /// - Parameter heard: the groups of the report; nil: evaluate everything.
-    package func subjects(heardOf heard: [GroupID]?) -> [Subject] {
-        if hasOldSteps { return [.liveness] }
-        var result: [Subject] = heard == nil ? [.liveness] : []
-        let disputed = unusualGroups { $0.disputed != nil }
-        result += disputed.filter { heard?.contains($0) ?? true }.map(Subject.seats)
+    /// - Parameter reportedGroups: the groups of the report; nil to evaluate everything.
+    package func subjectsToEvaluate(afterReportOf reportedGroups: [GroupID]?) -> [Subject] {
+        if hasLegacySteps { return [.liveness] }
+        var result: [Subject] = reportedGroups == nil ? [.liveness] : []
+        let disputed = groupsInUnusualState { $0.disputed != nil }
+        result += disputed.filter { reportedGroups?.contains($0) ?? true }.map(Subject.seats)
         let requests = waiting.map { Subject.request($0.request.id) }
         guard case .some = policy else {
             nodes.eachValue {
@@ -22,29 +23,34 @@ extension ClusterState {
         }
 
         var ofNodes: [Subject] = []
-        for (node, known) in nodes {
-            if known.removal != nil && (heard == nil || isMember(node)) {
+        for (node, nodeState) in nodes {
+            if nodeState.removal != nil && (reportedGroups == nil || isMember(node)) {
                 result.append(.removal(node))
             }
-            if changes.place(holding: node) != nil || known.hasPermit || known.missesLastCopies
-                || known.needsAddressRepair || isCandidate(known, heard)
+            if changes.place(holding: node) != nil || nodeState.hasPermit
+                || nodeState.missesLastCopies
+                || nodeState.needsAddressRepair || mayNeedChange(nodeState, reportedGroups)
             {
                 ofNodes.append(.change(node))
             }
         }
-        // A member that was never heard has no node state. It can be removed, too.
+        // Also include nodes without a `NodeState`: a member whose agent has never reported can
+        // still be removed.
         let others =
-            changes.keys + seats.of(nil).map(\.node) + (heard == nil ? proposals : []).map(\.node)
+            changes.keys + seats.of(nil).map(\.node)
+            + (reportedGroups == nil ? proposals : []).map(\.node)
         for node in others where !ofNodes.contains(.change(node)) { ofNodes.append(.change(node)) }
-        result += busyGroups(heard) + ofNodes + requests
-        if heard == nil && (isPlaced || !drains.isEmpty) { result.append(.placement) }
+        result += groupsWithPendingWork(reportedGroups) + ofNodes + requests
+        if reportedGroups == nil && (allocation.movesReplicasIndividually || !drains.isEmpty) {
+            result.append(.placement)
+        }
         return result
     }
 
-    /// The groups with a seat that is not reality yet, or with a move.
-    private func busyGroups(_ heard: [GroupID]?) -> [Subject] {
+    /// The groups that have an unfinished seat or a running move.
+    private func groupsWithPendingWork(_ reportedGroups: [GroupID]?) -> [Subject] {
         var result: [Subject] = []
-        for seat in heard.map({ $0.flatMap { seats.of($0) } }) ?? seats.all {
+        for seat in reportedGroups.map({ $0.flatMap { seats.of($0) } }) ?? seats.all {
             guard let group = seat.group, !seat.isDone || seat.owner == .move(group),
                 result.last != .seats(group)
             else { continue }
@@ -53,50 +59,59 @@ extension ClusterState {
         return result
     }
 
-    /// Whether a node without a change may start one: it is up and no member, it wants to leave, its
-    /// store was removed, or its store lost acknowledged entries. Automation promotes a member that
-    /// should vote. It adds no member to another group.
+    /// A cheap check of whether automation may have to start a change for the node, such as a join,
+    /// a promotion or a leave. `ChangeTriggers` makes the actual decision.
     ///
-    /// - Parameter heard: the groups that may need a change of it as a member; nil: all.
-    private func isCandidate(_ known: NodeState, _ heard: [GroupID]?) -> Bool {
-        guard known.liveness == .up, known.conflict == nil else { return false }
-        let identity = known.identity
-        if known.leaving || tombstones.look(identity.store, { !$0.stopped }) ?? false {
+    /// - Parameter reportedGroups: the groups in which to check the node's membership; nil for all
+    ///   groups.
+    private func mayNeedChange(_ nodeState: NodeState, _ reportedGroups: [GroupID]?) -> Bool {
+        guard nodeState.liveness == .up, nodeState.conflict == nil else { return false }
+        let identity = nodeState.identity
+        if nodeState.leaving || tombstones.look(identity.store, { !$0.stopped }) ?? false {
             return true
         }
-        if known.regressed != nil && isMember(identity.node) { return true }
-        if hasAddedItself(known) { return true }
-        return !groups.isEmpty && !isMember(identity.node) || isChangeWanted(known, heard)
+        if nodeState.regressed != nil && isMember(identity.node) { return true }
+        if hasRejoinedWithRemovedDisk(nodeState) { return true }
+        return !groups.isEmpty && !isMember(identity.node)
+            || needsPromotionOrRejoin(nodeState, reportedGroups)
     }
 
-    /// Whether the node is a member of a group with another store, or a learner that should vote.
+    /// Whether a group lists the node with a former disk, or as a learner although it should vote.
     ///
-    /// - Parameter heard: the groups that have to be considered; nil: all.
-    private func isChangeWanted(_ known: NodeState, _ heard: [GroupID]?) -> Bool {
-        let (node, store, role) = (known.identity.node, known.identity.store, known.role)
+    /// - Parameter reportedGroups: the groups to check; nil for all groups.
+    private func needsPromotionOrRejoin(_ nodeState: NodeState, _ reportedGroups: [GroupID]?)
+        -> Bool
+    {
+        let (node, store, role) = (
+            nodeState.identity.node, nodeState.identity.store, nodeState.role
+        )
         if index.isKept {
-            return role == .voter && tally(of: node).learns > 0 || isOnOtherDisk(node, than: store)
+            return role == .voter && roleCounts(of: node).learns > 0
+                || isListedWithOtherDisk(node, than: store)
         }
-        func wants(_ group: borrowing GroupState) -> Bool {
+        func needsChange(_ group: borrowing GroupState) -> Bool {
             group.member(node).map { !$0.isOn(store) || $0.role == .learner && role == .voter }
                 ?? false
         }
-        return heard?.contains { groups.look($0, wants) ?? false } ?? groups.hasValue(wants)
+        return reportedGroups?.contains { groups.look($0, needsChange) ?? false }
+            ?? groups.hasValue(needsChange)
     }
 
-    /// What to evaluate after the manager's own wake-ups have led to these events.
+    /// What to evaluate next, after the manager has decided these events.
     ///
-    /// If a cluster has only one change, and it has just started or issued a command, only the
-    /// seats and the change itself can have other verdicts. Otherwise everything is evaluated.
-    package func subjects(after events: [Event]) -> [Subject] {
-        guard !isPlaced, changes.count == 1, waiting.isEmpty else { return subjects(heardOf: nil) }
+    /// Normally that is everything. As a shortcut, if the cluster's only change has just started or
+    /// issued a command, only that change and its groups are evaluated.
+    package func subjectsToEvaluate(after events: [Event]) -> [Subject] {
+        guard !allocation.movesReplicasIndividually, changes.count == 1, waiting.isEmpty else {
+            return subjectsToEvaluate(afterReportOf: nil)
+        }
         for event in events {
             switch event {
             case .command(.issued), .change(.started), .seats(.wanted), .step(.started): continue
-            default: return subjects(heardOf: nil)
+            default: return subjectsToEvaluate(afterReportOf: nil)
             }
         }
         let others = seats.of(nil).map(\.node).filter { $0 != changes.keys[0] }
-        return busyGroups(nil) + (changes.keys + others).map(Subject.change)
+        return groupsWithPendingWork(nil) + (changes.keys + others).map(Subject.change)
     }
 }

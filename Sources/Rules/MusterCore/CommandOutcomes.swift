@@ -7,21 +7,22 @@ internal import MusterVerdicts
 
 /// Rule 5.5: what follows from an agent's report about a command?
 ///
-/// Only the first report of the process that got the command counts. A success is only noted here: the step
-/// ends when its effect is observed.
+/// Only the first report of the process that got the command counts. A success is only noted here:
+/// the step ends when its effect is observed.
 struct CommandOutcomes: RuleComponent {
     let situation: Situation
 
     init(_ situation: Situation) { self.situation = situation }
 
-    /// What the agent says.
+    /// The outcome of a command, as its agent reports it.
     enum Outcome {
         case succeeded
         case failed(CommandFailure)
         /// The agent has restarted during the command, or got no answer from its server.
         case unknown
 
-        /// An unknown outcome counts as a failure where the command is safe to repeat.
+        /// The failure to record; nil for a success. An unknown outcome becomes a retryable
+        /// failure, which callers use only for commands that are safe to repeat.
         fileprivate var failure: CommandFailure? {
             switch self {
             case .succeeded: nil
@@ -32,8 +33,8 @@ struct CommandOutcomes: RuleComponent {
     }
 
     func events(for report: CommandReport, _ outcome: Outcome) -> [Event] {
-        if let known = nodes[report.executor.node], known.addressCorrection != nil,
-            let events = AddressRepair(situation, known)
+        if let nodeState = nodes[report.executor.node], nodeState.addressCorrection != nil,
+            let events = AddressRepair(situation, nodeState)
                 .events(after: report, hasFailed: outcome.failure != nil)
         {
             return events
@@ -43,7 +44,8 @@ struct CommandOutcomes: RuleComponent {
             outstanding.command.executor == report.executor
         else { return [] }
         let reported = Event.command(.reported(report.command, seat.node, seat.group))
-        // After the deadline, only a view shows whether the change has had an effect.
+        // The command has already timed out. Only note the agent's report: the leader's next view
+        // decides whether the command took effect.
         if case .inDoubt = seat.step.phase { return [reported] }
         if case .unknown = outcome, outstanding.command.require != nil {
             return [.command(.inDoubt(report.command, seat.node, seat.group)), reported]
@@ -52,8 +54,8 @@ struct CommandOutcomes: RuleComponent {
         let lastCopies = LastCopyGuard(situation, of: seat.node)?
             .events(after: failure, of: outstanding.command)
         let attempt = Planner(situation).events(
-            after: failure, of: outstanding, on: seat, SeatTerms(of: seat, in: cluster),
-            said: report.detail)
+            after: failure, of: outstanding, on: seat, SeatOptions(of: seat, in: cluster),
+            agentMessage: report.detail)
         return (lastCopies ?? []) + attempt.all
     }
 }

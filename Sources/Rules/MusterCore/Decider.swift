@@ -10,8 +10,8 @@ internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
-/// Decides which events follow from an input. It has no rules of its own: it only says which component is asked,
-/// and in which order.
+/// Decides which events follow from an input. It has no rules of its own: it only says which
+/// component is asked, and in which order.
 ///
 /// | component | its question | module |
 /// |---|---|---|
@@ -24,21 +24,21 @@ internal import MusterVerdicts
 /// | planner | what is the next step from the observed group to the wanted one? | `MusterPlanner` |
 /// | safety | does this step or stop keep every majority and every last copy? | `MusterSafety` |
 ///
-/// An input is a fact, a request or a wake-up. A fact is only recorded. What follows from it is decided by
-/// wake-ups: after each decision the manager goes through `ClusterState.subjects`, and the first subject with
-/// something to do gives the next decision.
+/// An input is a fact, a request or a wake-up. A fact is only recorded. What follows from it is
+/// decided by wake-ups: after each decision the manager goes through `ClusterState.subjects`, and
+/// the first subject with something to do gives the next decision.
 ///
-/// For example, the fact that n4 has started gives `nodeStarted`. The wake-up for the change of n4 then begins its
-/// join, and each later wake-up for the seats of g1 takes one step.
-struct Decider: AllocatingComponent {
+/// For example, the fact that n4 has started gives `nodeStarted`. The wake-up for the change of n4
+/// then begins its join, and each later wake-up for the seats of g1 takes one step.
+struct Decider: ComponentWithAllocator {
     let allocator: Allocator
-    /// An event that the state contains already, but the journal does not; usually nil. It precedes
-    /// the events of the decision.
-    private let unrecorded: Event?
+    /// The event that migrates the state of an old release; usually nil. It is already applied in
+    /// memory, and is written to the journal with the next decision.
+    private let unrecordedEvent: Event?
 
-    init(_ situation: Situation, unrecorded: Event? = nil) {
+    init(_ situation: Situation, unrecordedEvent: Event? = nil) {
         allocator = Allocator(situation)
-        self.unrecorded = unrecorded
+        self.unrecordedEvent = unrecordedEvent
     }
 
     func decide(_ input: Input) -> [Event] {
@@ -50,66 +50,73 @@ struct Decider: AllocatingComponent {
         }
         switch input.content {
         case .fact(let fact):
-            return prependingUnrecordedEvent(events(for: fact, said: input.said ?? now))
+            return prependingUnrecordedEvent(events(for: fact, appendedAt: input.said ?? now))
         case .request(let request):
-            let answer = situation.decidingRequest(correlation: input.correlation) {
-                RequestDesk(allocator).answer(request, said: input.said)
+            let answer = situation.withRequestContext(correlation: input.correlation) {
+                RequestDispatcher(allocator).eventsAnswering(request, appendedAt: input.said)
             }
             return prependingUnrecordedEvent(answer)
-        case .wake(let subject): return decideWake(subject)
+        case .wake(let subject): return decideWakeUp(subject)
         }
     }
 
-    /// The events of the first matter of the subject that has any.
-    func decideWake(_ subject: Subject) -> [Event] {
+    /// Evaluates the subject's work items in order, and returns the events of the first item that
+    /// has any.
+    func decideWakeUp(_ subject: Subject) -> [Event] {
         var events: [Event] = []
-        judge(subject) { _, verdict in
+        evaluate(subject) { _, verdict in
             events = VerdictRecorder(situation).events(for: verdict)
             return events.isEmpty
         }
-        // A state with an unrecorded event has only this subject, so the event is recorded even alone.
-        if subject == .liveness, let unrecorded { return [unrecorded] + events }
+        // Record the migration even if nothing else happens. Until then, the manager evaluates only
+        // `.liveness`.
+        if subject == .liveness, let unrecordedEvent { return [unrecordedEvent] + events }
         return prependingUnrecordedEvent(events)
     }
 
     private func prependingUnrecordedEvent(_ events: [Event]) -> [Event] {
-        guard let unrecorded, !events.isEmpty else { return events }
-        return [unrecorded] + events
+        guard let unrecordedEvent, !events.isEmpty else { return events }
+        return [unrecordedEvent] + events
     }
 
     // MARK: Facts
 
-    /// - Parameter said: when the fact was appended. It may be decided much later.
-    private func events(for fact: Fact, said: Timestamp) -> [Event] {
-        let (ofNodes, ofGroups) = (NodeReports(situation), GroupReports(situation))
+    /// The events that record a fact.
+    ///
+    /// - Parameter appendedAt: when the fact was appended to the log, which may be long before now.
+    private func events(for fact: Fact, appendedAt: Timestamp) -> [Event] {
+        let (nodeReports, groupReports) = (NodeReports(situation), GroupReports(situation))
         let outcomes = CommandOutcomes(situation)
         switch fact {
-        case .nodeUp(let up): return ofNodes.events(for: up, said: said)
+        case .nodeUp(let up): return nodeReports.events(for: up, appendedAt: appendedAt)
         case .nodeGroups(let identity, let version, let listed):
-            return ofNodes.events(for: listed, of: identity, version: version)
-        case .nodeStopping(let identity): return ofNodes.events(forStopOf: identity)
+            return nodeReports.events(for: listed, of: identity, version: version)
+        case .nodeStopping(let identity): return nodeReports.events(forStopOf: identity)
         case .nodeLeaving(let identity, let reason):
-            return ofNodes.events(forLeaveOf: identity, reason: reason)
+            return nodeReports.events(forLeaveOf: identity, reason: reason)
         case .nodeReportedDown(let opinion):
             return NodeLiveness(situation).events(forReportedDown: opinion)
         case .nodeReportedUp(let opinion):
             return NodeLiveness(situation).events(forReportedUp: opinion)
         case .groupObserved(let report):
-            var events = ofGroups.events(for: report, said: said)
-            events.insert(contentsOf: ofNodes.newProblems(in: report, said: said), at: 0)
-            events += ofNodes.newSizes(in: report)
-            events += ofNodes.newInventory(in: report)
+            var events = groupReports.events(for: report, appendedAt: appendedAt)
+            events.insert(
+                contentsOf: nodeReports.eventsForChangedProblems(
+                    in: report, appendedAt: appendedAt), at: 0)
+            events += nodeReports.eventsForChangedSizes(in: report)
+            events += nodeReports.eventsForChangedInventory(in: report)
             return events
-        case .groupDeleted(let identity, let group, let stated):
-            return ofGroups.events(forDeletionOf: group, stated, by: identity, said: said)
+        case .groupDeleted(let identity, let group, let reported):
+            return groupReports.events(
+                forDeletionOf: group, reported, by: identity, appendedAt: appendedAt)
         case .syncStarted(let identity, let group, let source):
-            return ofNodes.events(
+            return nodeReports.events(
                 forCopyOf: group, to: identity, .syncing(source: source, since: now))
         case .synced(let identity, let group, let index):
-            return ofNodes.events(forCopyOf: group, to: identity, .synced(index))
+            return nodeReports.events(forCopyOf: group, to: identity, .synced(index))
         case .syncFailed(let identity, let group, let reason, _):
-            let attempts = ofNodes.copyAttempts(of: group, to: identity.node)
-            return ofNodes.events(
+            let attempts = nodeReports.copyAttempts(of: group, to: identity.node)
+            return nodeReports.events(
                 forCopyOf: group, to: identity, .failed(reason, attempts: attempts))
         case .commandSucceeded(let report): return outcomes.events(for: report, .succeeded)
         case .commandFailed(let report, let failure):
@@ -120,89 +127,101 @@ struct Decider: AllocatingComponent {
 
     // MARK: Wake-ups
 
-    /// Gives the verdicts on all matters of a subject, in their order.
-    func judge(_ subject: Subject, _ listen: VerdictListener) {
+    /// Passes the verdict on each work item of the subject to `listener`, in order.
+    func evaluate(_ subject: Subject, _ listener: VerdictListener) {
         switch subject {
-        case .liveness: _ = listen(.liveness, Supervision(situation).verdict)
-        case .blindness(let why): _ = listen(.liveness, BlindnessGuard(situation).verdict(on: why))
+        case .liveness: _ = listener(.liveness, PeriodicChecks(situation).verdict)
+        case .blindness(let why):
+            _ = listener(.liveness, BlindnessGuard(situation).verdict(on: why))
         case .removal(let node):
-            _ = listen(.removal(node), unlessTooEarly(Removals(allocator).verdict(onSilent: node)))
-        case .change(let node): judgeNode(node) { listen($0, unlessTooEarly($1)) }
-        case .seats(let group): judgeGroup(group, listen)
-        case .placement: MoveScheduler(allocator).judge(listen)
+            _ = listener(
+                .removal(node), delayingPrematureChange(Removals(allocator).verdict(onSilent: node))
+            )
+        case .change(let node): evaluateNode(node) { listener($0, delayingPrematureChange($1)) }
+        case .seats(let group): evaluateGroup(group, listener)
+        case .placement: MoveScheduler(allocator).evaluate(listener)
         case .request(let id):
-            let verdict = cluster.waiting(id).map(RequestDesk(allocator).verdict(on:))
-            _ = listen(.request(id), verdict ?? .settled)
-        // An audit repeats the wake-ups of earlier releases.
-        case .old(let old): judgeGroup(old.group, onlySeatsOf: old.node.map { .change($0) }, listen)
+            let verdict = cluster.waitingRequest(id).map(RequestDispatcher(allocator).verdict(on:))
+            _ = listener(.request(id), verdict ?? .settled)
+        // Only old releases had this subject. It occurs when an audit replays their decisions.
+        case .old(let old):
+            evaluateGroup(old.group, onlySeatsOf: old.node.map { .change($0) }, listener)
         }
     }
 
-    /// Judges the last copies of a node, its address, its permits, its proposals, its change, and at last what
-    /// is wanted of its servers and its disk.
-    private func judgeNode(_ node: NodeID, _ listen: VerdictListener) {
-        if let events = correction(of: node) {
-            _ = listen(.change(node), .act(events))
+    /// Evaluates a node in this order: missing last copies, its address, its permits, its
+    /// proposals, its change, and the stop of its servers or the clearing of its disk.
+    private func evaluateNode(_ node: NodeID, _ listener: VerdictListener) {
+        if let events = eventsCorrectingCopiesOrAddress(of: node) {
+            _ = listener(.change(node), .act(events))
             return
         }
         let permitted = nodes.look(node) { $0.hasPermit } == true ? nodes[node] : nil
-        guard listen(.hold(node), permitted.map { PermitWatch(situation, $0).verdict } ?? .settled),
-            situation.isManaged,
-            listen(.proposals(node), OpenProposals(allocator).verdict(onProposalsFor: node))
+        guard
+            listener(
+                .hold(node), permitted.map { PermitProgress(situation, $0).verdict } ?? .settled),
+            situation.hasPolicy,
+            listener(.proposals(node), OpenProposals(allocator).verdict(onProposalsFor: node))
         else { return }
         let change = changes[node]
         // Rule 6.10: a leave supersedes a join, a promotion or a demotion.
         if nodes.look(node, { $0.leaving && $0.liveness == .up }) == true, let change,
             change.kind.givesWayToRemoval,
-            !listen(
+            !listener(
                 .removal(node),
-                Removals(allocator).automatic(of: node, because: .leave, after: change))
+                Removals(allocator).verdictOnAutomaticRemoval(
+                    of: node, because: .leave, after: change))
         {
             return
         }
         let verdict =
             change.map { NodeChange(allocator, $0).verdict }
             ?? ChangeTriggers(allocator).verdict(on: node)
-        guard listen(.change(node), verdict), let seat = seats[node, nil], cluster.isWorkedOn(seat)
+        guard listener(.change(node), verdict), let seat = seats[node, nil],
+            cluster.needsPlanning(seat)
         else { return }
-        _ = listen(
-            Matter(seat), Planner(situation).verdict(on: seat, SeatTerms(of: seat, in: cluster)))
+        _ = listener(
+            WorkItem(seat), Planner(situation).verdict(on: seat, SeatOptions(of: seat, in: cluster))
+        )
     }
 
-    /// The events that strike out last copies which were found elsewhere, or correct the address of the node.
-    private func correction(of node: NodeID) -> Events? {
+    /// The events that record that missing last copies were found on another node, or that correct
+    /// the node's address.
+    private func eventsCorrectingCopiesOrAddress(of node: NodeID) -> NonEmptyEvents? {
         if nodes.look(node, { $0.missesLastCopies }) == true,
-            let found = LastCopyGuard(situation, of: node)?.copiesFoundElsewhere
+            let event = LastCopyGuard(situation, of: node)?.eventIfCopiesFoundElsewhere
         {
-            return Events(found)
+            return NonEmptyEvents(event)
         }
-        guard nodes.look(node, { $0.needsAddressRepair }) == true, let known = nodes[node] else {
-            return nil
-        }
-        return Events(AddressRepair(situation, known).events)
+        guard nodes.look(node, { $0.needsAddressRepair }) == true, let nodeState = nodes[node]
+        else { return nil }
+        return NonEmptyEvents(AddressRepair(situation, nodeState).eventsOfAutomaticRepair)
     }
 
-    /// Judges a group: its dispute, its move, and then its seats.
+    /// Evaluates a group in this order: conflicting reports about its members, its move, and its
+    /// seats.
     ///
-    /// - Parameter owner: the change whose seats count; nil for all.
-    private func judgeGroup(
-        _ group: GroupID, onlySeatsOf owner: Seat.Owner? = nil, _ listen: VerdictListener
+    /// - Parameter owner: if not nil, only the seats of this change are evaluated.
+    private func evaluateGroup(
+        _ group: GroupID, onlySeatsOf owner: Seat.Owner? = nil, _ listener: VerdictListener
     ) {
         let move = groups.look(group) { $0.move } ?? nil
-        guard listen(.dispute(group), GroupReports(situation).verdict(onDisputeIn: group)),
-            listen(
+        guard listener(.dispute(group), GroupReports(situation).verdict(onDisputeIn: group)),
+            listener(
                 .move(group), move.map { ReplicaMove(allocator, $0, in: group).verdict } ?? .settled
             )
         else { return }
         let working = seats.of(group).filter { seat in
-            cluster.isWorkedOn(seat) && (owner == nil || seat.owner == owner)
-                && (seat.owner != .move(group) || allocator.hasTurn(group))
+            cluster.needsPlanning(seat) && (owner == nil || seat.owner == owner)
+                && (seat.owner != .move(group) || allocator.mayProceedWithMove(group))
         }
-        Planner(situation).judge(working.map { ($0, SeatTerms(of: $0, in: cluster)) }, listen)
+        Planner(situation).evaluate(
+            working.map { ($0, SeatOptions(of: $0, in: cluster)) }, listener)
     }
 
-    /// The verdict, or a wait if it begins a change that would end at once or has failed too often.
-    private func unlessTooEarly(_ verdict: Verdict) -> Verdict {
+    /// Returns `verdict`, unless it starts a change that would be cancelled at once or is backing
+    /// off after failures. In that case it returns a wait.
+    private func delayingPrematureChange(_ verdict: Verdict) -> Verdict {
         guard case .act(let events) = verdict else { return verdict }
         for case .change(.started(let change, _)) in events.all {
             let wanted = events.all.flatMap { event -> [Seat] in

@@ -2,10 +2,10 @@ internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-/// The only place where a verdict becomes events or a timer.
+/// Turns a verdict into journal events or a wake-up.
 ///
-/// An action is recorded as it is. The reason of a wait is recorded once, and again when it changes. So the
-/// journal tells why nothing happened, and still comes to rest.
+/// The reason of a wait is recorded only when it changes. So the journal explains each delay, but
+/// does not grow during it.
 struct VerdictRecorder: RuleComponent {
     let situation: Situation
 
@@ -17,45 +17,50 @@ struct VerdictRecorder: RuleComponent {
         case .settled: return []
         case .act(let events): return events.all
         case .wait(let wait):
-            if case .time(let moment) = wait.until { situation.wake(at: moment) }
-            return newReason(of: wait)
+            if case .time(let moment) = wait.until { situation.scheduleWakeUp(at: moment) }
+            return eventsRecordingNewReason(of: wait)
         }
     }
 
-    private func newReason(of wait: Wait) -> [Event] {
-        guard let entry = wait.entry, let refusal = wait.refusal else { return [] }
-        switch entry {
+    private func eventsRecordingNewReason(of wait: Wait) -> [Event] {
+        guard let journalField = wait.journalField, let refusal = wait.refusal else { return [] }
+        switch journalField {
         case .step(let node, let group):
             guard let step = seats[node, group]?.step,
-                isNews(refusal, after: step.blocked, since: step.since, anyGroup: true)
+                shouldRecord(refusal, after: step.blocked, since: step.since, anyGroup: true)
             else { return [] }
             return [.step(.blocked(node, group, refusal, proof: wait.proofs.first))]
         case .removal(let node):
-            guard let known = nodes[node] else { return [] }
+            guard let nodeState = nodes[node] else { return [] }
             let blocked = Event.removal(.blocked(node, refusal, proofs: wait.proofs))
-            if let removal = known.removal {
-                return isNews(refusal, after: removal.blocked, since: removal.due) ? [blocked] : []
+            if let removal = nodeState.removal {
+                return shouldRecord(refusal, after: removal.blocked, since: removal.due)
+                    ? [blocked] : []
             }
-            if !isNews(refusal, after: known.refused, since: known.started) { return [] }
-            // A node that is up has no pending removal, so the reason is kept with the node. If it is
-            // leaving, a second event carries the proofs.
-            let refused = Event.node(.refused(node, store: known.identity.store, refusal: refusal))
-            return known.leaving ? [refused, blocked] : [refused]
+            if !shouldRecord(refusal, after: nodeState.refused, since: nodeState.started) {
+                return []
+            }
+            // The node has no pending removal in which to store the refusal, so store it in the
+            // node's state. For a leaving node, a second event records the proofs.
+            let refused = Event.node(
+                .refused(node, store: nodeState.identity.store, refusal: refusal))
+            return nodeState.leaving ? [refused, blocked] : [refused]
         case .admission(let node):
-            guard let known = nodes[node], known.refused != refusal else { return [] }
-            return [.node(.joinRefused(node, store: known.identity.store, refusal))]
+            guard let nodeState = nodes[node], nodeState.refused != refusal else { return [] }
+            return [.node(.joinRefused(node, store: nodeState.identity.store, refusal))]
         }
     }
 
-    /// Whether a reason differs from the recorded one. If views come late again and again, that reason would
-    /// alternate with another one for ever. So it is news only until the wait is overdue.
-    private func isNews(
+    /// Whether a refusal differs from the recorded refusal, and should be recorded. Once the wait
+    /// is overdue, refusals about late reports are skipped, because they could alternate with
+    /// another refusal forever.
+    private func shouldRecord(
         _ refusal: Refusal, after recorded: Refusal?, since: Timestamp, anyGroup: Bool = false
     ) -> Bool {
         if refusal.isSaid(by: recorded, anyGroup: anyGroup) {
             return DeliberateBug.reasonRecordedAgain.isOn
         }
-        let isLate = refusal.code.mayEndWithLaterView && !refusal.code.isOnlyChangeInFlight
-        return recorded == nil || !isLate || now < waits.overdue(since)
+        let isLate = refusal.code.mayClearWithNextReport && !refusal.code.isCausedByChangeInFlight
+        return recorded == nil || !isLate || now < waitBuilder.overdueTime(since)
     }
 }

@@ -4,7 +4,7 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// Which seats does a change want in one group? This is all that the kinds of change differ in for a group.
+/// Translates a change into seats: the roles that it wants nodes to have in one group.
 ///
 /// | change | seats |
 /// |---|---|
@@ -21,8 +21,9 @@ package struct WantedSeats: RuleComponent {
     /// The seats that a change wants in one group; empty if it has nothing to do there.
     package func seats(for change: Change, in group: GroupID, owner: Seat.Owner) -> [Seat] {
         let earlier = seats[change.node, group]
-        // A replacement that is tried again still has to fill the places that it has emptied.
-        let isAgain =
+        // A retried replacement still has to add its successor to the groups that the old member
+        // has already left.
+        let isRetry =
             change.kind == .replace && owner == .change(change.node)
             && changes[change.node]?.began == change.began
             && earlier?.owner == owner && earlier?.hasLeft == true
@@ -33,26 +34,28 @@ package struct WantedSeats: RuleComponent {
         case .remove, .leave: if !isMember && !hasCommand { return [] }
         case .promote, .demote: if groups[group]?.has(change.node) != true { return [] }
         case .replace:
-            if !isMember && !isAgain && memberOnLostDisk(of: change, in: group) == nil { return [] }
+            if !isMember && !isRetry && memberOnLostDisk(of: change, in: group) == nil { return [] }
         }
-        let wanted = allSeats(
-            of: change, in: group, after: isAgain ? earlier?.step : nil, owner: owner)
-        return isAgain || !wanted.allSatisfy(\.isDone) ? wanted : []
+        let wanted = seatsIncludingFinished(
+            of: change, in: group, after: isRetry ? earlier?.step : nil, owner: owner)
+        return isRetry || !wanted.allSatisfy(\.isDone) ? wanted : []
     }
 
-    /// The seats of a change in a group, each with its first step, also if they are reality already.
+    /// The seats of a change in a group, each with its first step, including seats that need no
+    /// work.
     ///
-    /// - Parameter earlier: a step with which the old member of a replacement may have left.
-    package func allSeats(
+    /// - Parameter earlier: the old member's step in an earlier attempt at this replacement, if
+    ///   any.
+    package func seatsIncludingFinished(
         of change: Change, in group: GroupID, after earlier: Step?, owner: Seat.Owner
     ) -> [Seat] {
-        func seat(_ who: Change.Newcomer, _ want: Seat.Want, instead: NodeID? = nil) -> Seat {
+        func seat(_ disk: Change.NodeOnDisk, _ want: Seat.Want, instead: NodeID? = nil) -> Seat {
             var step = Step(name: .done, since: now)
-            step.added = seats[who.node, group].map { $0.who == who && $0.step.added } ?? false
-            if who.node == change.node, let earlier {
+            step.added = seats[disk.node, group].map { $0.who == disk && $0.step.added } ?? false
+            if disk.node == change.node, let earlier {
                 (step.removed, step.voter) = (earlier.removed, earlier.voter)
             }
-            let seat = Seat(who, in: group, want, instead: instead, owner: owner, step: step)
+            let seat = Seat(disk, in: group, want, instead: instead, owner: owner, step: step)
             return withFirstStep(seat, in: group, isPromotion: change.kind == .promote)
         }
         switch change.kind {
@@ -63,14 +66,16 @@ package struct WantedSeats: RuleComponent {
         case .transfer: return [seat(change.own, .leader)]
         case .replace: break
         }
-        let (new, state) = (change.joiner, groups[group] ?? GroupState())
-        // Rules 1.4 and 1.5: a node with useless data leaves. It comes in again when its disk is cleared.
-        if change.isOnOldStore {
+        let (new, state) = (change.joiningNode, groups[group] ?? GroupState())
+        // Rules 1.4 and 1.5: a node with unusable data first leaves the group. It rejoins after its
+        // disk has been cleared.
+        if change.rejoinsAfterClearingDisk {
             let member = memberOnLostDisk(of: change, in: group) ?? change.own
             return [seat(member, .out, instead: change.node)]
         }
         let lacksVoter = state.voters.count < Int(state.desired)
-        // Rule 1.8: a replica that replaces its own disk stays a learner.
+        // Rule 1.8: a node that is meant to be a learner stays a learner when it rejoins with a new
+        // disk.
         let votes =
             state.member(change.node)?.role == .voter || earlier?.voter == true
             || lacksVoter && (!change.isInPlace || change.role == .voter)
@@ -81,66 +86,67 @@ package struct WantedSeats: RuleComponent {
         return [seat(change.own, .out, instead: new.node), successor]
     }
 
-    /// A seat that is about the whole node: its servers are to be stopped, or its disk is to be blank.
+    /// A seat that belongs to no group, and stops the node's servers or clears its disk.
     ///
-    /// - Parameter change: nil if the seat outlives its change.
-    package func seat(forWholeNode who: Change.Newcomer, _ want: Seat.Want, of change: Change?)
+    /// - Parameter change: the owner of the seat; nil if the work should continue after the change
+    ///   has ended.
+    package func seat(forWholeNode disk: Change.NodeOnDisk, _ want: Seat.Want, of change: Change?)
         -> Seat
     {
         let step = Step(name: want == .blank ? .clear : .stop, since: now)
-        return Seat(who, in: nil, want, owner: change.map { .change($0.node) }, step: step)
+        return Seat(disk, in: nil, want, owner: change.map { .change($0.node) }, step: step)
     }
 
-    /// Rule 6.6: the seats that take the members without data out again which were added for these seats.
-    package func seatsThatTakeBack(_ own: [Seat]) -> [Seat] {
-        let hasOldMemberLeft = own.contains { $0.want == .out && $0.hasLeft }
-        return own.compactMap { seat in
+    /// Rule 6.6: the seats that undo a failed change, by removing the members that it added and
+    /// that are not yet working voters.
+    package func seatsUndoingAdditions(_ ownedSeats: [Seat]) -> [Seat] {
+        let hasOldMemberLeft = ownedSeats.contains { $0.want == .out && $0.hasLeft }
+        return ownedSeats.compactMap { seat in
             guard seat.want.isEntry, let group = seat.group else { return nil }
             let member = groups[group]?.member(seat.node)
             let isLearner = member?.role == .learner && member?.isOn(seat.store) == true
-            // If the group needs a successor and its disk is lost, the useless learner has to make room for
-            // the new disk, whoever has added it.
+            // If the old member is gone and the successor has lost its disk, remove the successor's
+            // learner even if Muster did not add it. The successor could not rejoin otherwise.
             let isLost = hasOldMemberLeft && nodes[seat.node]?.identity.store != seat.store
-            let isUseless =
+            let votesWithoutData =
                 seat.step.name == .catchUp
-                && ObservedGroup(situation, group, askedBy: seat.node).isUselessVoter(seat)
-            guard isLearner || isUseless || seat.step.hasCommand, seat.step.added || isLost else {
-                return nil
-            }
-            var given = seat
-            given.want = .givenUp
-            given.step = Step(name: .takeBack, since: now)
-            (given.step.added, given.step.removed) = (seat.step.added, seat.step.removed)
-            given.step.voter = seat.step.voter
-            return given
+                && ObservedGroup(situation, group, askedBy: seat.node).isSuccessorVotingWithoutData(
+                    seat)
+            guard isLearner || votesWithoutData || seat.step.hasCommand, seat.step.added || isLost
+            else { return nil }
+            var rollback = seat
+            rollback.want = .givenUp
+            rollback.step = Step(name: .takeBack, since: now)
+            (rollback.step.added, rollback.step.removed) = (seat.step.added, seat.step.removed)
+            rollback.step.voter = seat.step.voter
+            return rollback
         }
     }
 
-    /// Rule 6.15: whether the seat has started a server that may become a voter at any moment. Other changes
-    /// and permits learn that only from the seat, so its intent may not end.
-    package func awaitsVote(_ seat: Seat) -> Bool {
+    /// Rule 6.15: whether Muster has started a server for this seat that may add itself as a voter
+    /// at any moment. The change must not end then, because only its seat tells the safety checks
+    /// about that server.
+    package func mayBecomeVoterByItself(_ seat: Seat) -> Bool {
         guard let group = seat.group, seat.step.name == .learner || seat.step.hasCommand else {
             return false
         }
         return situation.capabilities(of: group, for: seat.node).votesOnStart
             && nodes.look(seat.node) { $0.liveness == .up && $0.identity.store == seat.store }
                 == true
-            && ObservedGroup(situation, group).isAddingItself(seat)
+            && ObservedGroup(situation, group).mayAddItselfAsVoter(seat)
     }
 
-    /// The proof with which the replacement of a voter begins in a group. The only voter of a group
-    /// leaves when its successor votes. So the successor's first step is proved instead of the removal.
+    /// The proof that is needed to start replacing a voter. Normally it proves the removal of the
+    /// old member. If that member is the only voter, it proves the successor's first step instead.
     package func proveReplacement(
         _ change: Change, in group: GroupID, overrides: [Request.Override]
-    )
-        -> Proof
-    {
+    ) -> Proof {
         var (operation, subject) = (Proof.Change.replaceVoter, change.node)
         if policy.votersMax > 1, groups[group]?.voters == [change.node], !change.isInPlace,
             let step = seats(for: change, in: group, owner: .change(change.node)).last?.step.name,
             step.isEntry
         {
-            subject = change.joiner.node
+            subject = change.joiningNode.node
             let hasLearners = situation.capabilities(of: group, for: subject).learnersMax > 0
             operation = step != .learner ? .start : hasLearners ? .addLearner : .addVoter
         }
@@ -151,26 +157,28 @@ package struct WantedSeats: RuleComponent {
     private func withFirstStep(_ new: Seat, in group: GroupID, isPromotion: Bool) -> Seat {
         var seat = new
         let before = seats[seat.node, group]?.step
-        seat.step.name = SeatPlan(seat, ObservedGroup(situation, group, askedBy: seat.node)).next
-        // A learner that is promoted by request runs already.
+        seat.step.name =
+            SeatPlan(seat, ObservedGroup(situation, group, askedBy: seat.node)).nextStep
+        // A requested promotion skips the earlier steps, because the learner is already running.
         if isPromotion && !seat.isDone { seat.step.name = .promote }
-        // A new voter that has not caught up in time is waited for again.
+        // If an earlier attempt added this voter but it has not caught up, continue with `catchUp`.
         if seat.isDone, seat.want == .voter, seat.step.added, cluster.isVoter(seat.node, in: group),
             before?.name == .catchUp
         {
             seat.step.name = .catchUp
         }
-        // A command in progress stays with the seat, whatever is wanted now.
+        // Keep a step whose command is in progress, because the command's outcome still has to be
+        // tracked.
         if let before, before.hasCommand { seat.step = before }
         return seat
     }
 
-    /// For a replacement in place: the node's member on another disk than its present one; nil if the group
-    /// has no such member.
-    private func memberOnLostDisk(of change: Change, in group: GroupID) -> Change.Newcomer? {
+    /// For a node that rejoins with a new disk: the member that the group still lists with the
+    /// former disk; nil if there is none.
+    private func memberOnLostDisk(of change: Change, in group: GroupID) -> Change.NodeOnDisk? {
         guard change.isInPlace, let store = groups[group]?.member(change.node)?.store,
-            store != change.joiner.store
+            store != change.joiningNode.store
         else { return nil }
-        return Change.Newcomer(node: change.node, store: store)
+        return Change.NodeOnDisk(node: change.node, store: store)
     }
 }

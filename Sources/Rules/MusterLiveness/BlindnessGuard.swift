@@ -2,9 +2,10 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// Rules 3.3, 3.6 and 3.7: is it the manager that does not hear, and not the nodes that are silent?
+/// Rules 3.3, 3.6 and 3.7: are heartbeats missing because the manager is cut off, and not because
+/// nodes have failed?
 ///
-/// | sign | result |
+/// | symptom | result |
 /// |---|---|
 /// | no node at all was heard for a while | a *gap*: all pending removals start again in full |
 /// | half of the members, and at least two, are silent | removals are *frozen* |
@@ -12,53 +13,66 @@ package import MusterVerdicts
 ///
 /// ```
 ///              half are silent           fewer are silent        a lease later
-///  normal ─────────────────────► frozen ◄───────────────► calm ────────────────► normal
+///  normal ─────────────────────► frozen ◄───────────► recovering ──────────────► normal
 /// ```
 ///
-/// When removals may go on, each pending one gets its full delay again.
+/// When removals may go on, each pending removal gets its full delay again.
+///
+/// For example, a switch fails, and the manager hears only two of five members. No node is removed
+/// until at least three members have been sending heartbeats for a lease.
 package struct BlindnessGuard: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    private var deadlines: RemovalDeadlines { RemovalDeadlines(situation) }
+    private var removalDeadlines: RemovalDeadlines { RemovalDeadlines(situation) }
 
-    /// The events that record a new gap in the heartbeats; nil if there is none.
-    package var newGap: Events? {
-        guard let gap = evidence.gap, gap.to > cluster.gapHandled else { return nil }
-        return Events(.cluster(.timeGap(from: gap.from, to: gap.to, why: .silence)))
-            .then(deadlines.restartAll(because: .gap) { $0.since < gap.to })
+    /// The events that record a new period without any heartbeats, and restart the removal delays.
+    /// Nil if there was no such period.
+    package var eventsForNewHeartbeatGap: NonEmptyEvents? {
+        guard let gap = evidence.latestHeartbeatGap, gap.to > cluster.gapHandled else { return nil }
+        return NonEmptyEvents(.cluster(.timeGap(from: gap.from, to: gap.to, why: .silence)))
+            .appending(
+                removalDeadlines.eventsRestartingAllDelays(because: .gap) { $0.since < gap.to })
     }
 
-    /// The events that freeze removals, or lead out of a freeze; nil if nothing changes.
-    package var changeOfFreeze: Events? {
+    /// The events that suspend removals when half of the members are silent, and resume them when
+    /// enough members are back. Nil if nothing changes.
+    package var eventsIfFreezeChanges: NonEmptyEvents? {
         var members = 0
         var silent: [NodeID] = []
-        nodes.eachValue { known in
-            if !cluster.countsForBlindness(known, at: now) { return }
+        nodes.eachValue { nodeState in
+            if !cluster.isExpectedToSendHeartbeats(nodeState, at: now) { return }
             members += 1
-            let heard = known.lastHeard(evidence)
-            if now - max(heard, evidence.gap?.to ?? heard) > policy.lease {
-                silent.append(known.identity.node)
+            let heard = nodeState.lastHeard(evidence)
+            if now - max(heard, evidence.latestHeartbeatGap?.to ?? heard) > policy.lease {
+                silent.append(nodeState.identity.node)
             }
         }
         if silent.count >= 2 && silent.count * 2 >= members {
             let isFrozen = cluster.freeze.map { $0.calmSince == nil } ?? false
-            return isFrozen ? nil : Events(.cluster(.frozen(silent: silent)))
+            return isFrozen ? nil : NonEmptyEvents(.cluster(.frozen(silent: silent)))
         }
         guard let freeze = cluster.freeze else { return nil }
-        guard let calm = freeze.calmSince else { return Events(.cluster(.calmed)) }
-        if !situation.hasCome(calm + policy.lease) { return nil }
-        return Events(.cluster(.thawed)).then(deadlines.restartAll(because: .thaw))
+        guard let heardAgainSince = freeze.calmSince else {
+            return NonEmptyEvents(.cluster(.calmed))
+        }
+        if !situation.hasReached(heardAgainSince + policy.lease) { return nil }
+        return NonEmptyEvents(.cluster(.thawed)).appending(
+            removalDeadlines.eventsRestartingAllDelays(because: .thaw))
     }
 
-    /// What follows if the manager reports that it may be blind, or with nil that it is not any more.
+    /// Suspends removals when the manager reports that it may be missing heartbeats, and resumes
+    /// them when `blindness` is nil again.
     package func verdict(on blindness: Blindness?) -> Verdict {
-        guard situation.isManaged else { return .settled }
+        guard situation.hasPolicy else { return .settled }
         if let blindness {
-            return cluster.blind == nil ? .act(Events(.cluster(.blinded(blindness)))) : .settled
+            return cluster.blind == nil
+                ? .act(NonEmptyEvents(.cluster(.blinded(blindness)))) : .settled
         }
         if cluster.blind == nil { return .settled }
-        return .act(Events(.cluster(.sighted)).then(deadlines.restartAll(because: .thaw)))
+        return .act(
+            NonEmptyEvents(.cluster(.sighted)).appending(
+                removalDeadlines.eventsRestartingAllDelays(because: .thaw)))
     }
 }

@@ -12,104 +12,116 @@ package import MusterVerdicts
 ///                        a heartbeat
 /// ```
 ///
-/// Silence is measured in the log's time, and only while the manager could have heard the node. So it
-/// never counts from before a gap in all heartbeats, or from before a restore of the log.
+/// Silence is measured in the log's time, and only while the manager could have heard the node. So
+/// it never counts from before a gap in all heartbeats, or from before a restore of the log.
 ///
 /// Being down removes nobody. `PendingRemovals` says what else is needed.
+///
+/// For example, the lease is 10 seconds, and the last heartbeat of n4 came at 10:00:00. n4 is
+/// suspect after 10:00:10, and down after 10:00:30.
 package struct NodeLiveness: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// What the heartbeats mean for one node.
+    /// A change of a node's liveness, with the events that record it.
     package enum Transition {
-        /// Its recorded liveness is right, and its removal is scheduled if it should be.
+        /// Nothing has to be recorded for the node.
         case none
-        /// It has become suspect or down.
-        case fellSilent(Events)
-        /// It is heard again.
-        case returned(Events)
-        /// It is down, and lacked the deadline for its removal.
-        case scheduled(Events)
+        /// The node has become suspect or down.
+        case fellSilent(NonEmptyEvents)
+        /// The node sends heartbeats again.
+        case returned(NonEmptyEvents)
+        /// The node was already down, and now gets a deadline for its removal.
+        case removalScheduled(NonEmptyEvents)
     }
 
     /// Whether the node is up, and was heard recently enough to stay so.
-    package func staysUp(_ known: borrowing NodeState) -> Bool {
-        known.liveness == .up && !situation.hasPassed(silentSince(known) + suspectAfter)
+    package func staysUp(_ nodeState: borrowing NodeState) -> Bool {
+        nodeState.liveness == .up
+            && !situation.hasPassed(silentSince(nodeState) + silenceBeforeSuspicion)
     }
 
     /// The change of the node's liveness that is due now.
-    package func transition(of known: NodeState) -> Transition {
-        let (node, heard) = (known.identity.node, known.lastHeard(evidence))
-        let silent = silentSince(known)
-        switch known.liveness {
+    package func transition(of nodeState: NodeState) -> Transition {
+        let (node, heard) = (nodeState.identity.node, nodeState.lastHeard(evidence))
+        let silent = silentSince(nodeState)
+        switch nodeState.liveness {
         case .unknown: return .none
         case .up:
-            guard situation.hasPassed(silent + suspectAfter) else { return .none }
-            return .fellSilent(Events(.node(.suspected(node, lastHeard: heard, by: nil))))
+            guard situation.hasPassed(silent + silenceBeforeSuspicion) else { return .none }
+            return .fellSilent(NonEmptyEvents(.node(.suspected(node, lastHeard: heard, by: nil))))
         case .suspect where situation.hasPassed(silent + policy.lease * Policy.downLeases):
-            return .fellSilent(Events(.node(.down(node, lastHeard: heard))).then(schedule(known)))
+            return .fellSilent(
+                NonEmptyEvents(.node(.down(node, lastHeard: heard))).appending(
+                    eventsSchedulingRemoval(nodeState)))
         case .suspect, .down:
-            if now - heard <= policy.lease, heard > known.livenessSince {
+            if now - heard <= policy.lease, heard > nodeState.livenessSince {
                 let cancelled: [Event] =
-                    known.removal == nil ? [] : [.removal(.cancelled(node, why: .heard))]
-                return .returned(Events(.node(.returned(node))).then(cancelled))
+                    nodeState.removal == nil ? [] : [.removal(.cancelled(node, why: .heard))]
+                return .returned(NonEmptyEvents(.node(.returned(node))).appending(cancelled))
             }
-            guard known.liveness == .down, let deadline = Events(schedule(known)) else {
-                return .none
-            }
-            return .scheduled(deadline)
+            guard nodeState.liveness == .down,
+                let deadline = NonEmptyEvents(eventsSchedulingRemoval(nodeState))
+            else { return .none }
+            return .removalScheduled(deadline)
         }
     }
 
     // MARK: What other nodes say
 
-    /// Rule 2.7: the events if another node reports this one as down. That only makes it suspect sooner,
-    /// and only if its own heartbeats are late.
+    /// Rule 2.7: handles a report by one node that another node is down. The reported node becomes
+    /// suspect early, but only if its own heartbeats are late too.
     package func events(forReportedDown opinion: NodeOpinion) -> [Event] {
-        guard let known = nodes[opinion.node], known.liveness == .up, situation.isManaged else {
-            return []
-        }
-        let heard = evidence.node(opinion.node)?.heard.appended ?? known.started
+        guard let nodeState = nodes[opinion.node], nodeState.liveness == .up, situation.hasPolicy
+        else { return [] }
+        let heard = evidence.node(opinion.node)?.heard.appended ?? nodeState.started
         if now - heard <= policy.heartbeatInterval * 2 { return [] }
         return [.node(.suspected(opinion.node, lastHeard: heard, by: opinion.observer))]
-            + AcknowledgedEntries(situation).note(of: known, inGroupsWith: [opinion.node])
+            + AcknowledgedEntries(situation).eventsRecordingIndexes(
+                of: nodeState, inGroupsWith: [opinion.node])
     }
 
-    /// Rule 2.7: the events if another node reports this one as up. Its silence counts from this moment, and
-    /// a pending removal starts again in full. The node does not become up, so no automation starts.
+    /// Rule 2.7: handles a report by one node that a silent node is up. The silent node's timeouts
+    /// and removal delay restart, but only its own heartbeat can mark it as up.
     package func events(forReportedUp opinion: NodeOpinion) -> [Event] {
         let node = opinion.node
-        guard situation.isManaged, let known = nodes[node], known.liveness != .unknown,
-            now - known.lastSignOfLife(evidence) > policy.heartbeatInterval * 2
+        guard situation.hasPolicy, let nodeState = nodes[node], nodeState.liveness != .unknown,
+            now - nodeState.lastSignOfLife(evidence) > policy.heartbeatInterval * 2
         else { return [] }
         return [.node(.seenUp(node, by: opinion.observer))]
-            + RemovalDeadlines(situation).restart(of: node, because: .evidence)
+            + RemovalDeadlines(situation).eventsRestartingDelay(of: node, because: .evidence)
     }
 
     // MARK: Silence
 
-    private var suspectAfter: Duration { policy.lease * Policy.suspectLeases }
+    private var silenceBeforeSuspicion: Duration { policy.lease * Policy.suspectLeases }
 
-    /// The start of a node's silence. It is not before the last gap or restore. If no node was heard
-    /// since removals were frozen, it is not before the freeze either, because the log's clock may have jumped.
-    private func silentSince(_ known: borrowing NodeState) -> Timestamp {
-        let heard = known.lastSignOfLife(evidence)
-        let from = max(heard, evidence.gap?.to ?? heard, cluster.restoredAt ?? heard)
-        guard let freeze = cluster.freeze, let newest = evidence.newest,
+    /// The time from which the node's silence is measured. That is its last sign of life, or the
+    /// end of the last gap in all heartbeats, or the last restore of the log, whichever is latest.
+    ///
+    /// If no node was heard since removals were frozen, silence counts from the freeze, because the
+    /// log's clock may have jumped.
+    private func silentSince(_ nodeState: borrowing NodeState) -> Timestamp {
+        let heard = nodeState.lastSignOfLife(evidence)
+        let from = max(heard, evidence.latestHeartbeatGap?.to ?? heard, cluster.restoredAt ?? heard)
+        guard let freeze = cluster.freeze, let newest = evidence.newestHeartbeat,
             newest.appended <= freeze.since
         else { return from }
         return max(from, freeze.since)
     }
 
-    /// Rule 6.7: each member that is down has a deadline, unless a person has cancelled its removal.
-    private func schedule(_ known: NodeState) -> [Event] {
-        let node = known.identity.node
-        guard situation.isManaged, known.removal == nil, !known.staysByRequest,
-            cluster.isMember(node), !PendingRemovals(situation).hasChangeThatEndsFirst(node)
+    /// Rule 6.7: the event that schedules the removal of a member that is down. Empty if the
+    /// removal is already scheduled, was cancelled by an operator, or has to wait for another
+    /// change.
+    private func eventsSchedulingRemoval(_ nodeState: NodeState) -> [Event] {
+        let node = nodeState.identity.node
+        guard situation.hasPolicy, nodeState.removal == nil, !nodeState.staysByRequest,
+            cluster.isMember(node), !PendingRemovals(situation).hasChangeBlockingRemoval(node)
         else { return [] }
         return [
-            .removal(.scheduled(node, store: known.identity.store, due: now + policy.removalDelay))
+            .removal(
+                .scheduled(node, store: nodeState.identity.store, due: now + policy.removalDelay))
         ]
     }
 }

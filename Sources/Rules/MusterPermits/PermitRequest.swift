@@ -5,109 +5,128 @@ internal import MusterSafety
 internal import MusterState
 package import MusterVerdicts
 
-/// The answer to a request that asks for a permit, or is about one (rules 7.11 and 7.13).
+/// Rules 7.11 and 7.13: grants, extends, finishes and releases permits. A permit allows its owner
+/// to stop a node.
 package struct PermitRequest: RuleComponent {
     package let situation: Situation
     private let request: Request
-    private let known: NodeState
+    private let nodeState: NodeState
 
     /// - Throws: the refusal if the node is unknown.
-    package init(_ situation: Situation, _ request: Request, about node: NodeID) throws(Obstacle) {
-        guard let known = situation.cluster.nodes[node] else { throw Obstacle(.unknownNode(node)) }
+    package init(_ situation: Situation, _ request: Request, about node: NodeID)
+        throws(RefusalError)
+    {
+        guard let nodeState = situation.cluster.nodes[node] else {
+            throw RefusalError(.unknownNode(node))
+        }
         self.situation = situation
         self.request = request
-        self.known = known
+        self.nodeState = nodeState
     }
 
-    private var node: NodeID { known.identity.node }
-    private var permits: [Permit] { known.permits?.all ?? [] }
+    private var node: NodeID { nodeState.identity.node }
+    private var permits: [Permit] { nodeState.permits?.all ?? [] }
 
-    /// Grants a permit. Each request has its own proof, and is about a stop that is still to come.
-    package func grant(until ending: Permit.Ending, for length: Duration) throws(Obstacle)
+    /// Grants a permit to stop the node. The stop is proved safe again for each request, even if
+    /// the node has other permits.
+    package func eventsGrantingPermit(until ending: Permit.Ending, for length: Duration)
+        throws(RefusalError)
         -> [Event]
     {
         var permit = Permit(
-            id: request.id, interval: try Holds(situation).interval(of: length, for: request),
+            id: request.id,
+            interval: try MaintenanceHolds(situation).validatedInterval(of: length, for: request),
             ending: ending)
         (permit.granted, permit.sender) = (cluster.head.sequence.next, request.sender)
-        let earlier = ending == .back ? permits.first(where: isRepeated) : nil
+        let earlier = ending == .back ? permits.first(where: isRenewalOf) : nil
         if earlier == nil, permits.count >= Permits.countMax {
-            try refuse(automation.refusalIfHeld(node))
+            try throwIfRefused(automation.refusalIfHeld(node))
         }
         permit.interval.until = max(permit.interval.until, earlier?.interval.until ?? .zero)
-        let grant = try StopProof(situation, request, known).grant(permit)
-        return (earlier?.end(on: node, .renewed) ?? []) + [.node(.stopAllowed(node, grant: grant))]
-            + transfers
+        let grant = try StopProof(situation, request, nodeState).grantIfSafe(permit)
+        return (earlier?.eventsToEnd(on: node, .renewed) ?? []) + [
+            .node(.stopAllowed(node, grant: grant))
+        ]
+            + eventsTransferringLeaderships
     }
 
-    /// Whether the request only asks again for the stop that this permit allows. Programs repeat a
-    /// request whose answer they have lost, and then stop the node once. Only the session tells two
-    /// programs with one name apart, so a request without one never renews.
-    private func isRepeated(_ permit: Permit) -> Bool {
+    /// Whether the request repeats the one for which this unused permit was granted, for example
+    /// because the answer was lost. Both must come from the same session, since two programs may
+    /// share a name.
+    private func isRenewalOf(_ permit: Permit) -> Bool {
         permit.awaitsStop && permit.lastStop == nil && request.sender?.session != nil
             && permit.interval.principal == request.principal
             && permit.interval.reason == request.reason && permit.sender == request.sender
     }
 
-    /// Notes that the owner has finished. The request is answered when the permit ends.
-    package func finish(settling: Duration, needsBoot: Bool) throws(Obstacle) -> Events {
-        var permit = try ownPermit()
+    /// Records that the permit's owner has finished working on the node. The request completes when
+    /// the node is healthy again and the permit ends.
+    package func eventsFinishingPermit(settling: Duration, needsBoot: Bool) throws(RefusalError)
+        -> NonEmptyEvents
+    {
+        var permit = try permitOfRequester()
         if settling < .zero || settling > Interval.lengthMax {
-            throw Obstacle(.outOfRange(settling.milliseconds, Interval.lengthMax))
+            throw RefusalError(.outOfRange(settling.milliseconds, Interval.lengthMax))
         }
-        if needsBoot && permit.machineStart == nil { throw Obstacle(.bootUnknown(node)) }
+        if needsBoot && permit.machineStart == nil { throw RefusalError(.bootUnknown(node)) }
         permit.finish = Permit.Finish(
             requests: (permit.finish?.requests ?? []) + [request.id], at: now,
             settling: settling, needsBoot: needsBoot)
-        return request.accepted.then([.node(.permitChanged(node, permit, why: .finished))])
+        return request.acceptanceEvents.appending([
+            .node(.permitChanged(node, permit, why: .finished))
+        ])
     }
 
-    /// Puts the expiry of the owner's permit off, up to the longest time that a permit can last.
-    package func extend(by delay: Duration) throws(Obstacle) -> [Event] {
-        var permit = try ownPermit()
+    /// Postpones the expiry of the requester's permit, up to the maximum length of a permit.
+    package func eventsExtendingPermit(by delay: Duration) throws(RefusalError) -> [Event] {
+        var permit = try permitOfRequester()
         let latest = permit.interval.since + Interval.lengthMax
         permit.interval.until = min(permit.interval.until + max(.zero, delay), latest)
         return [.node(.permitChanged(node, permit, why: .extended))]
     }
 
-    /// Ends the permit that the request names, whoever owns it, or takes the request for it back. A permit
-    /// that has ended needs nothing.
-    func release(_ id: RequestID) throws(Obstacle) -> [Event] {
-        if let waiting = cluster.waiting(id), waiting.request.action.asksForPermit,
-            waiting.request.action.node == node
+    /// Ends the permit with this id, whoever owns it. If the permit has not been granted yet, its
+    /// request is cancelled. If it has already ended, nothing happens.
+    func eventsReleasingPermit(_ id: RequestID) throws(RefusalError) -> [Event] {
+        if let waitingRequest = cluster.waitingRequest(id),
+            waitingRequest.request.action.asksForPermit,
+            waitingRequest.request.action.node == node
         {
-            return waiting.refused(.supersededBy(node, request.id.text)).all
+            return waitingRequest.rejectionEvents(.supersededBy(node, request.id.text)).all
         }
-        guard let permit = known.permits?[id] else {
+        guard let permit = nodeState.permits?[id] else {
             let isKnownRequest = cluster.requests.contains { $0.id == id }
             if isKnownRequest { return [] }
-            throw Obstacle(.noPermit(node, id.text))
+            throw RefusalError(.noPermit(node, id.text))
         }
-        return permit.end(on: node, .request)
-            + RemovalDeadlines(situation).restart(of: node, because: .released)
+        return permit.eventsToEnd(on: node, .request)
+            + RemovalDeadlines(situation).eventsRestartingDelay(of: node, because: .released)
     }
 
-    /// The permit that the request names, or else the only one of its principal.
-    private func ownPermit() throws(Obstacle) -> Permit {
-        let meant = permits.filter {
+    /// The permit that the request names or, if it names none, the requester's only permit for this
+    /// node.
+    private func permitOfRequester() throws(RefusalError) -> Permit {
+        let matching = permits.filter {
             now < $0.interval.until && $0.id == request.permit ?? $0.id
         }
-        let own = meant.filter { $0.interval.principal == request.principal }
-        if own.count > 1 {
-            let ids = own.map(\.id.text).joined(separator: ", ")
-            throw Obstacle(.severalPermits(node, own.count, ids))
+        let permitsOfRequester = matching.filter { $0.interval.principal == request.principal }
+        if permitsOfRequester.count > 1 {
+            let ids = permitsOfRequester.map(\.id.text).joined(separator: ", ")
+            throw RefusalError(.severalPermits(node, permitsOfRequester.count, ids))
         }
-        if let permit = own.first { return permit }
-        guard let other = meant.first else { throw Obstacle(.noPermit(node, request.permit?.text)) }
-        throw Obstacle(.anothersPermit(node, 1, other.interval.principal.text))
+        if let permit = permitsOfRequester.first { return permit }
+        guard let other = matching.first else {
+            throw RefusalError(.noPermit(node, request.permit?.text))
+        }
+        throw RefusalError(.anothersPermit(node, 1, other.interval.principal.text))
     }
 
     /// Starts the transfers of the node's leaderships, as far as they are possible now.
-    private var transfers: [Event] {
-        guard situation.isManaged, !cluster.isPaused(at: now),
+    private var eventsTransferringLeaderships: [Event] {
+        guard situation.hasPolicy, !cluster.isPaused(at: now),
             [policy.join, policy.promotion, policy.removal, policy.replacement].contains(.act)
         else { return [] }
-        var shares = SortedMap<NodeID, [GroupID]>()
+        var groupsByTarget = SortedMap<NodeID, [GroupID]>()
         for group in cluster.groups(of: node) where cluster.groups[group]?.move == nil {
             let observed = ObservedGroup(situation, group, askedBy: node)
             let isUnderWay = observed.wantedSeats.contains {
@@ -116,22 +135,24 @@ package struct PermitRequest: RuleComponent {
             guard observed.leader?.node == node, !isUnderWay else { continue }
             let target = LeadershipTargets(observed).candidates(insteadOf: node)
                 .filter {
-                    cluster.changeOwner(occupying: $0) == nil && cluster.nodes[$0]?.leaving == false
+                    cluster.nodeWithChange(blocking: $0) == nil
+                        && cluster.nodes[$0]?.leaving == false
                 }
-                .min { shares[$0]?.count ?? 0 < shares[$1]?.count ?? 0 }
-            if let target { shares.update(target, default: []) { $0.append(group) } }
+                .min { groupsByTarget[$0]?.count ?? 0 < groupsByTarget[$1]?.count ?? 0 }
+            if let target { groupsByTarget.update(target, default: []) { $0.append(group) } }
         }
-        return shares.flatMap { target, share -> [Event] in
+        return groupsByTarget.flatMap { target, groupsOfTarget -> [Event] in
             guard let other = cluster.nodes[target] else { return [] }
             var change = Change(
                 .transfer, of: target, on: other.identity.store, role: other.role,
-                because: .request, groups: .list(share), in: situation)
-            // The permit stands whatever becomes of them, so its request does not wait.
+                because: .request, groups: .list(groupsOfTarget), in: situation)
+            // Do not attach the request to the transfer, because the permit is valid even if the
+            // transfer fails.
             change.principal = request.principal
-            let wanted = share.flatMap {
+            let wanted = groupsOfTarget.flatMap {
                 WantedSeats(situation).seats(for: change, in: $0, owner: .change(target))
             }
-            return [.change(.started(change, proofs: []))] + change.ask(for: wanted)
+            return [.change(.started(change, proofs: []))] + change.eventsRequestingSeats(wanted)
         }
     }
 }

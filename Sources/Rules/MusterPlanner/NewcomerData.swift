@@ -2,33 +2,36 @@ internal import MusterModel
 internal import MusterSafety
 internal import MusterVerdicts
 
-/// Rule 6.3: can a newcomer catch up from the data that it has, or does it need a copy?
-struct NewcomerData: StepRule {
-    let work: SeatWork
+/// Rule 6.3: can a joining node catch up from the leader's log, or does it first need a copy of the
+/// data?
+struct NewcomerData: PlannerComponent {
+    let context: SeatContext
 
-    init(_ work: SeatWork) { self.work = work }
+    init(_ context: SeatContext) { self.context = context }
 
-    /// The last entry of the group on the node's disk; nil if there is none.
-    var lastEntry: LogIndex? {
-        guard let group, let known = nodes[node] else { return nil }
-        let listed = known.listed(group)?.applied
-        guard case .synced(let index)? = known.sync[group] else { return listed }
+    /// The index of the group's last log entry on the node's disk; nil if the node has no data of
+    /// the group.
+    var lastLogIndex: LogIndex? {
+        guard let group, let nodeState = nodes[node] else { return nil }
+        let listed = nodeState.listed(group)?.applied
+        guard case .synced(let index)? = nodeState.sync[group] else { return listed }
         return listed.map { max($0, index) } ?? index
     }
 
     /// Whether the leader's log continues where the node's data ends.
-    var reachesLeadersLog: Bool {
-        guard let index = lastEntry else { return false }
-        guard let first = observed.observation?.view.firstIndex else { return true }
+    var canCatchUpFromLeaderLog: Bool {
+        guard let index = lastLogIndex else { return false }
+        guard let first = observedGroup.latestLeaderReport?.view.firstIndex else { return true }
         return index.next >= first
     }
 
-    /// Whether the node needs no copy. A node that votes at once gets no second chance. So the oldest tenth
-    /// of the leader's log does not count for it, because that may be compacted in a moment.
-    var isSufficient: Bool {
-        guard capabilities.learnersMax == 0, let index = lastEntry,
-            let view = observed.observation?.view, let first = view.firstIndex
-        else { return reachesLeadersLog }
+    /// Whether the node can join without a new copy of the data. If the engine has no learners, the
+    /// node votes at once, so its data must also be newer than the oldest tenth of the leader's
+    /// log, which may be compacted soon.
+    var needsNoSnapshot: Bool {
+        guard capabilities.learnersMax == 0, let index = lastLogIndex,
+            let view = observedGroup.latestLeaderReport?.view, let first = view.firstIndex
+        else { return canCatchUpFromLeaderLog }
         let margin = view.commit.value.saturating(minus: first.value) / 10
         return index.next.value >= first.value + margin
     }

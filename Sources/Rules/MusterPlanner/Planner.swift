@@ -4,88 +4,107 @@ package import MusterVerdicts
 
 /// Rule 6.2: what is the next step from the observed group to the wanted one?
 ///
-/// A *seat* is a wish about one node in one group: it should vote, be a learner, lead, or be out. The planner
-/// does not know why a seat is wanted. It gets the seat and its `SeatTerms`, and nothing else of its owner.
+/// A *seat* says what is wanted of one node in one group: the node should vote, be a learner, lead,
+/// or be out. The planner does not know why a seat is wanted. It gets the seat and its
+/// `SeatOptions`, and nothing else of the change that owns the seat.
 ///
 /// ```
 ///  coming in:   clear ─► seed ─► start ─► learner ─► catchUp ─► promote
 ///  going out:   transfer ─► remove ─► stop
 /// ```
 ///
-/// `SeatPlan` finds the step from the present members, and `StepMachine` carries it out. Three things always hold:
+/// `SeatPlan` finds the step from the present members, and `StepMachine` carries it out. Three
+/// things always hold:
 ///
-/// - A step that changes the members needs a proof, and a group has only one such command at a time.
-/// - The seats of a group are judged in a fixed order: what makes the group stronger comes first.
+/// - A step that changes the members needs a proof, and a group has only one such command at a
+///   time.
+/// - The seats of a group are evaluated in a fixed order: what makes the group stronger comes
+///   first.
 /// - A seat that cannot take its step says why, and keeps no other seat waiting.
 ///
-/// For example, n4 replaces n3 while the dead n2 is removed. If n4 has caught up, its promotion is tried first.
-/// If that is refused, the dead n2 leaves. The healthy n3 leaves last.
+/// For example, n4 replaces n3 while the dead n2 is removed. If n4 has caught up, its promotion is
+/// tried first. If that is refused, the dead n2 leaves. The healthy n3 leaves last.
 package struct Planner: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// Gives the verdicts on these seats of one group, in their order.
-    package func judge(_ wanted: [(seat: Seat, terms: SeatTerms)], _ listen: VerdictListener) {
-        let ordered = wanted.map { SeatWork(situation, $0.seat, $0.terms) }.sorted(by: goesFirst)
-        for work in ordered where !listen(Matter(work.seat), StepMachine(work).verdict) { return }
+    /// Evaluates the seats of one group in order of priority, and passes each verdict to
+    /// `listener`.
+    package func evaluate(
+        _ wanted: [(seat: Seat, options: SeatOptions)], _ listener: VerdictListener
+    ) {
+        let ordered = wanted.map { SeatContext(situation, $0.seat, $0.options) }.sorted(
+            by: hasHigherPriority)
+        for context in ordered where !listener(WorkItem(context.seat), StepMachine(context).verdict)
+        {
+            return
+        }
     }
 
     /// The verdict on one seat.
-    package func verdict(on seat: Seat, _ terms: SeatTerms) -> Verdict {
-        StepMachine(SeatWork(situation, seat, terms)).verdict
+    package func verdict(on seat: Seat, _ options: SeatOptions) -> Verdict {
+        StepMachine(SeatContext(situation, seat, options)).verdict
     }
 
     /// The events if the agent reports that the seat's command has failed without an effect.
     ///
-    /// - Parameter said: the agent's own words.
+    /// - Parameter agentMessage: the agent's description of the failure.
     package func events(
-        after failure: CommandFailure, of outstanding: Outstanding, on seat: Seat,
-        _ terms: SeatTerms, said: String
-    ) -> Events {
-        CommandWatch(SeatWork(situation, seat, terms), outstanding).failed(failure, said: said)
+        after failure: CommandFailure, of issuedCommand: IssuedCommand, on seat: Seat,
+        _ options: SeatOptions, agentMessage: String
+    ) -> NonEmptyEvents {
+        PendingCommand(SeatContext(situation, seat, options), issuedCommand).eventsAfterFailure(
+            failure, agentMessage: agentMessage)
     }
 
-    // MARK: The order
+    // MARK: The order of seats
 
-    /// What makes the group stronger comes first, and what makes it weaker last.
-    private enum Rank: Comparable {
+    /// The order in which steps are tried. Steps that strengthen the group come first, and steps
+    /// that weaken it come last.
+    private enum StepPriority: Comparable {
         case commandInProgress
-        /// The step needs no change of the group.
-        case onNode
+        /// The step changes no members, for example the start of a server.
+        case localToNode
         case promotion
-        /// A member leaves that the group does not rely on.
-        case uselessMember
+        /// The removal of a member that does not count towards the healthy majority.
+        case removalOfUnhealthyMember
         case newLearner
-        /// A voter leaves whose successor votes already. The group may be able to spare only one voter.
-        case succeededVoter
-        case healthyVoter
+        /// The removal of a voter whose successor already votes. It precedes the removal of other
+        /// healthy voters, because the group may be able to spare only one.
+        case removalOfReplacedVoter
+        case removalOfHealthyVoter
     }
 
-    /// A decision stores the evidence that it reads, so the health of members is read only where it
-    /// decides the order.
-    private func goesFirst(_ one: SeatWork, _ other: SeatWork) -> Bool {
-        if isUrgent(one) != isUrgent(other) { return isUrgent(one) }
-        return (rank(one), one.terms.began, one.seat.node)
-            < (rank(other), other.terms.began, other.seat.node)
+    /// Orders two seats. The health of members is read only if the order depends on it, because a
+    /// decision has to store all evidence that it reads.
+    private func hasHigherPriority(_ one: SeatContext, _ other: SeatContext) -> Bool {
+        if precedesAllRemovals(one) != precedesAllRemovals(other) {
+            return precedesAllRemovals(one)
+        }
+        return (priority(one), one.options.changeStartTime, one.seat.node)
+            < (priority(other), other.options.changeStartTime, other.seat.node)
     }
 
-    private func isUrgent(_ work: SeatWork) -> Bool {
-        let step = work.seat.step
+    private func precedesAllRemovals(_ context: SeatContext) -> Bool {
+        let step = context.seat.step
         let weakens = step.name == .transfer || step.name == .remove || step.name == .demote
-        return step.hasCommand || !weakens && rank(work) < .uselessMember
+        return step.hasCommand || !weakens && priority(context) < .removalOfUnhealthyMember
     }
 
-    private func rank(_ work: SeatWork) -> Rank {
-        if work.seat.step.hasCommand { return .commandInProgress }
-        switch work.seat.step.name {
-        case .clear, .seed, .start, .catchUp, .stop, .done: return .onNode
+    private func priority(_ context: SeatContext) -> StepPriority {
+        if context.seat.step.hasCommand { return .commandInProgress }
+        switch context.seat.step.name {
+        case .clear, .seed, .start, .catchUp, .stop, .done: return .localToNode
         case .promote: return .promotion
-        case .takeBack: return .uselessMember
+        case .takeBack: return .removalOfUnhealthyMember
         case .learner: return .newLearner
         case .transfer, .remove, .demote:
-            if !work.observed.healthyVoters.contains(work.seat.node) { return .uselessMember }
-            return work.observed.isVoter(work.seat.instead) ? .succeededVoter : .healthyVoter
+            if !context.observedGroup.healthyVoters.contains(context.seat.node) {
+                return .removalOfUnhealthyMember
+            }
+            return context.observedGroup.isVoter(context.seat.instead)
+                ? .removalOfReplacedVoter : .removalOfHealthyVoter
         }
     }
 }

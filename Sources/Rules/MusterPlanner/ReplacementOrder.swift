@@ -3,93 +3,106 @@ internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
-/// Rule 6.12: which of the two seats of a replacement goes first, and can the successor still come?
+/// Rule 6.12: in a replacement, does the successor join first, or does the old member leave first?
 ///
-/// The successor gets its vote first if it can, so that the group never has fewer voters. The old member leaves
-/// first if it is dead or silent, if the engine or the address allows no other order, or if the group could not
-/// grow safely.
-struct ReplacementOrder: StepRule {
-    let work: SeatWork
+/// Normally the successor is promoted first, so that the group never has fewer voters. The old
+/// member leaves first if it is unhealthy or silent, if both nodes have the same address, or if the
+/// group cannot safely grow.
+///
+/// For example, n4 replaces the dead n3 in a group of three. n3 is removed before n4 is promoted,
+/// because four voters would need a majority of three.
+struct ReplacementOrder: PlannerComponent {
+    let context: SeatContext
 
-    init(_ work: SeatWork) { self.work = work }
+    init(_ context: SeatContext) { self.context = context }
 
-    /// The other seat of the replacement, if that one has to take its step first; nil otherwise.
+    /// A replacement has one seat for the old member and one for the successor. This is the other
+    /// seat if the current seat has to wait for it; nil otherwise.
     var seatThatGoesFirst: Seat? {
         guard let name = seat.instead, name != node, let other = seats[name, group],
             other.owner == seat.owner, !other.isDone
         else { return nil }
         if seat.want == .out && other.step.hasFailed { return other }
         let (old, new) = seat.want == .out ? (seat, other) : (other, seat)
-        guard old.want == .out, new.want.isEntry, observed.isVoter(old.node) else { return nil }
+        guard old.want == .out, new.want.isEntry, observedGroup.isVoter(old.node) else {
+            return nil
+        }
         let first = successorGoesFirst(new, insteadOf: old) ? new : old
         return first == seat ? nil : other
     }
 
     private func successorGoesFirst(_ new: Seat, insteadOf old: Seat) -> Bool {
         // The only voter cannot leave first, however unhealthy it is.
-        if observed.voters == [old.node] { return true }
-        // Rule 6.15: no member leaves while a server adds itself, so the two seats would wait for each other.
-        if observed.isAddingItself(new) { return true }
-        let capabilities = observed.capabilities(for: new.node)
-        var isOldHealthy: Bool { observed.healthyVoters.contains(old.node) }
-        if observed.view(of: new.node) == nil {
+        if observedGroup.voters == [old.node] { return true }
+        // Rule 6.15: no member may be removed while a server is adding itself. Letting the old
+        // member go first would deadlock.
+        if observedGroup.mayAddItselfAsVoter(new) { return true }
+        let capabilities = observedGroup.capabilities(for: new.node)
+        var isOldHealthy: Bool { observedGroup.healthyVoters.contains(old.node) }
+        if observedGroup.view(of: new.node) == nil {
             let needsAllVoters = capabilities.addNeedsAllVoters && !isOldHealthy
             if needsAllVoters || nodes.shareAddress(old.node, new.node) { return false }
         }
-        // The step `promote` also occurs on an engine without learners, if somebody has added one by hand.
+        // Even an engine that normally has no learners can need a promotion, if somebody has added
+        // a learner manually.
         let getsItsVoteNext =
             new.step.name == .promote || new.step.name == .learner && capabilities.learnersMax == 0
             || new.step.name == .start && capabilities.votesOnStart
         if !getsItsVoteNext { return true }
-        if terms.oldMemberLeavesFirst || !isOldHealthy { return false }
-        let quorum = Quorum(voters: observed.voters.count, healthy: observed.healthyVoters.count)
-        return quorum.canGrow && quorum.voters < Int(policy.votersMax)
+        if options.oldMemberLeavesFirst || !isOldHealthy { return false }
+        let quorum = VoterCounts(
+            voters: observedGroup.voters.count, healthy: observedGroup.healthyVoters.count)
+        return quorum.canSafelyAddVoter && quorum.voters < Int(policy.votersMax)
     }
 
-    /// The refusal if the successor was down for too long, has lost acknowledged entries, or has lost its
-    /// vote again. Then another node can take its place.
+    /// The refusal if the successor has been down for too long, has lost log entries, or has lost
+    /// its vote again. The replacement can then choose another successor.
     var refusalIfSuccessorIsLost: Refusal? {
         guard seat.want != .givenUp, let other = seat.instead,
             let successor = nodes[seat.want == .out ? other : node]
         else { return nil }
         let name = successor.identity.node
         if name != node {
-            // While the successor still has a step, it is that step which fails.
+            // If the successor's own steps are unfinished, they report the failure, so the old
+            // member's step does not.
             guard seats[name, group]?.isDone ?? true else { return nil }
             if cluster.isVoter(node, in: group) && !cluster.isVoter(name, in: group) {
                 return .notMember(in: group, name)
             }
         }
-        if !terms.isReplacedInPlace, tombstones[successor.identity.store] == nil,
+        if !options.isReplacedInPlace, tombstones[successor.identity.store] == nil,
             let lostEntries = successor.regressed
         {
             return lostEntries
         }
         let isDownForTooLong =
             successor.liveness == .down
-            && situation.hasCome(successor.livenessSince + policy.catchUpTimeout)
+            && situation.hasReached(successor.livenessSince + policy.catchUpTimeout)
         return isDownForTooLong ? .nodeDown(in: group, name) : nil
     }
 
-    /// Why the old member may not leave this group yet; nil if it may. Its successor must be up, and
-    /// able to start. If the successor is a member already, it must have caught up.
+    /// Why the old member may not leave this group yet; nil if it may. Its successor must be up,
+    /// and able to start. If the successor is a member already, it must have caught up.
     var refusalIfSuccessorIsNotReady: Refusal? {
         guard let name = seat.instead else { return nil }
-        guard let known = nodes[name], known.identity.store == terms.successorStore,
-            known.conflict == nil, situation.isHeard(name)
+        guard let nodeState = nodes[name], nodeState.identity.store == options.successorStore,
+            nodeState.conflict == nil, situation.hasRecentHeartbeat(name)
         else { return .nodeDown(in: group, name) }
         if name == node { return nil }
-        if let refusal = ChangeConditions(observed).refusalIfCannotStart(name, insteadOf: node) {
-            return refusal
-        }
-        // A voter that works does not leave before its successor can be promoted.
-        if !observed.isDead(node),
-            let refusal = automation.refusalIfHeld(name) ?? automation.refusalIfDamped(name),
-            !(refusal.override.map(terms.overrides.contains) ?? false)
+        if let refusal = ChangeConditions(observedGroup).refusalIfCannotStart(name, insteadOf: node)
         {
             return refusal
         }
-        let isReady = observed.view(of: name) == nil || observed.healthyVoters.contains(name)
-        return isReady ? nil : observed.refusalIfNotCaughtUp(name)
+        // Keep a live member while its successor is held for maintenance or flapping, because such
+        // a successor cannot be promoted.
+        if !observedGroup.isDead(node),
+            let refusal = automation.refusalIfHeld(name) ?? automation.refusalIfFlapping(name),
+            !(refusal.override.map(options.overrides.contains) ?? false)
+        {
+            return refusal
+        }
+        let isReady =
+            observedGroup.view(of: name) == nil || observedGroup.healthyVoters.contains(name)
+        return isReady ? nil : observedGroup.refusalIfNotCaughtUp(name)
     }
 }

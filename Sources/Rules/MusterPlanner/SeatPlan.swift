@@ -3,40 +3,50 @@ package import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
-/// The next step of a seat: the first difference between what is wanted and the group's members. How
-/// they came about makes no difference, so changes that are superseded, given up, tried again or made
-/// by hand need no special rules.
+/// Computes a node's next step by comparing its wanted role with the group's current members. The
+/// comparison ignores how the group got there, so retries, cancellations and manual changes need no
+/// special rules.
+///
+/// For example, n4 should vote. If it is a running learner, the next step is `catchUp`. If an
+/// operator has already made it a voter, nothing is left to do.
 package struct SeatPlan {
     private let seat: Seat
     /// Whether the effect of the seat's step was observed.
     private let isStepDone: Bool
     private let group: ObservedGroup
 
-    /// - Parameter seat: a new one has the step `done`.
+    /// - Parameter seat: the seat to plan for. A new seat has `done` as a placeholder for its step.
     package init(_ seat: Seat, _ group: ObservedGroup, isStepDone: Bool = false) {
         self.seat = seat
         self.group = group
         self.isStepDone = isStepDone
     }
 
-    /// The next step; `done` if the seat is reality.
-    package var next: Step.Name {
-        let member = group.recorded.member(seat.node)
+    /// The next step; `done` if the node already has the wanted role.
+    package var nextStep: Step.Name {
+        let member = group.recordedState.member(seat.node)
         let role = member?.isOn(seat.store) == true ? member?.role : nil
         switch seat.want {
-        case .stopped: return isPast(.stop) ? .done : .stop
-        case .blank: return isPast(.clear) ? .done : .clear
-        case .leader: return isPast(.transfer) ? .done : .transfer
+        case .stopped: return hasCompleted(.stop) ? .done : .stop
+        case .blank: return hasCompleted(.clear) ? .done : .clear
+        case .leader: return hasCompleted(.transfer) ? .done : .transfer
         case .givenUp:
-            let isUseless = seat.step.name == .takeBack && group.isUselessVoter(seat)
-            return role == .learner || isUseless ? .takeBack : .done
-        case .demoted: return member?.role != .voter ? .done : exit == .transfer ? exit : .demote
-        // A leader with a successor leads until its turn has come.
-        case .out: return role == nil ? .done : seat.isDone && seat.instead != nil ? .remove : exit
+            let votesWithoutData =
+                seat.step.name == .takeBack && group.isSuccessorVotingWithoutData(seat)
+            return role == .learner || votesWithoutData ? .takeBack : .done
+        case .demoted:
+            return member?.role != .voter
+                ? .done : firstStepToLeave == .transfer ? firstStepToLeave : .demote
+        // A member that is being replaced starts with `remove`, not `transfer`, so that a leader
+        // keeps leading until its successor is ready.
+        case .out:
+            return role == nil
+                ? .done : seat.isDone && seat.instead != nil ? .remove : firstStepToLeave
         case .voter, .voterOrLearner:
-            if member == nil || role != nil { return entry(as: role) }
-            // Only a replacement removes the member on a lost disk.
-            return seat.instead == seat.node ? exit : .done
+            if member == nil || role != nil { return nextStepToJoin(as: role) }
+            // The group still lists the node with a former disk. Only a replacement may remove that
+            // member.
+            return seat.instead == seat.node ? firstStepToLeave : .done
         }
     }
 
@@ -44,44 +54,49 @@ package struct SeatPlan {
         group.capabilities(for: seat.node)
     }
 
-    /// A leader hands its leadership over before it leaves, unless its removal does that.
-    private var exit: Step.Name {
+    /// `transfer` if the node leads and the engine cannot remove a leader directly; otherwise
+    /// `remove`.
+    private var firstStepToLeave: Step.Name {
         group.leader?.node == seat.node && !capabilities.removesLeader ? .transfer : .remove
     }
 
-    /// Rules 6.3 and 6.4.
+    /// Rules 6.3 and 6.4: the next step that brings the node into the group.
     ///
-    /// - Parameter role: its present one; nil if it is no member.
-    private func entry(as role: MemberRole?) -> Step.Name {
+    /// - Parameter role: the node's current role in the group; nil if it is not a member.
+    private func nextStepToJoin(as role: MemberRole?) -> Step.Name {
         let capabilities = capabilities
-        // A server that runs for other groups needs no start for this one.
-        let runs =
-            isPast(.start) || capabilities.sharesServer && group.cluster.isServing(seat.who)
+        // If the node has one server for all groups and that server is running, no start is needed.
+        let isServerRunning =
+            hasCompleted(.start)
+            || capabilities.sharesServer && group.cluster.hasRunningServer(seat.who)
         guard let role else {
-            if capabilities.startsAfterAdd || runs { return .learner }
-            return capabilities.seed == .external && !isPast(.seed) ? .seed : .start
+            if capabilities.startsAfterAdd || isServerRunning { return .learner }
+            return capabilities.seed == .external && !hasCompleted(.seed) ? .seed : .start
         }
         let hasRole = role == .voter || seat.want == .voterOrLearner
         if seat.isDone && seat.instead == nil && hasRole { return .done }
-        // The server of a member that was added by hand may not run yet.
-        if !runs { return .start }
-        if isPast(.catchUp) { return hasRole ? .done : .promote }
-        // Rule 6.3: the vote of a member that this seat has added does not show that it has the data.
+        // The server of a member that was added manually may not run yet.
+        if !isServerRunning { return .start }
+        if hasCompleted(.catchUp) { return hasRole ? .done : .promote }
+        // Rule 6.3: a node that Muster has added directly as a voter still has to catch up.
         return role == .voter && !seat.step.added ? .done : .catchUp
     }
 
-    /// Whether a step is over. If the current step does not tell, the observed state of the node does.
-    private func isPast(_ name: Step.Name) -> Bool {
+    /// Whether the step `name` is already complete. That follows from the order of the steps or,
+    /// for `start`, from a report that the server runs.
+    private func hasCompleted(_ name: Step.Name) -> Bool {
         if seat.step.name == name { return isStepDone }
         if !name.isEntry { return false }
         let order: [Step.Name] =
             capabilities.startsAfterAdd
             ? [.learner, .start, .catchUp, .promote]
             : [.seed, .start, .learner, .catchUp, .promote]
-        if let place = order.firstIndex(of: name), let here = order.firstIndex(of: seat.step.name) {
-            return place < here
+        if let position = order.firstIndex(of: name),
+            let here = order.firstIndex(of: seat.step.name)
+        {
+            return position < here
         }
-        return name == .start && group.recorded.has(seat.node, on: seat.store)
+        return name == .start && group.recordedState.has(seat.node, on: seat.store)
             && group.isRunning(seat.node)
     }
 }

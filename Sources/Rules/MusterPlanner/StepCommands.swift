@@ -4,105 +4,115 @@ internal import MusterState
 internal import MusterVerdicts
 
 /// Makes the command of a step, together with the proofs that allow it.
-struct StepCommands: StepRule {
-    let work: SeatWork
+struct StepCommands: PlannerComponent {
+    let context: SeatContext
 
-    init(_ work: SeatWork) { self.work = work }
+    init(_ context: SeatContext) { self.context = context }
 
-    /// What a person has accepted for the disks of this node. A replacement accepts nothing for its successor.
-    var risksOfNode: AcceptedRisks {
-        terms.departureOfOwner.node == node ? terms.departureOfOwner.risks : AcceptedRisks()
+    /// The data losses that an operator has accepted for this node. Losses accepted for a replaced
+    /// member do not apply to its successor.
+    var risksAcceptedForNode: AcceptedRisks {
+        options.diskOfOwningChange.node == node ? options.diskOfOwningChange.risks : AcceptedRisks()
     }
 
     /// The proof of a change of the seat's group.
     ///
     /// - Throws: the refusal if the change is not allowed now.
-    func prove(_ change: Proof.Change, of subject: NodeID) throws(Obstacle) -> Proof {
+    func prove(_ change: Proof.Change, of subject: NodeID) throws(RefusalError) -> Proof {
         let proof = QuorumProver(situation).prove(
-            change, of: subject, in: observed.id, askedBy: node, overrides: terms.overrides)
-        if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
+            change, of: subject, in: observedGroup.id, askedBy: node, overrides: options.overrides)
+        if let refusal = proof.refusal { throw RefusalError(refusal, [proof]) }
         return proof
     }
 
     /// Proves a change of the members, and issues its command to the leader's agent.
-    func changeMembers(_ change: Proof.Change, _ action: Command.Action) throws(Obstacle) -> Verdict
+    func issueMembershipChange(_ change: Proof.Change, _ action: Command.Action)
+        throws(RefusalError) -> Verdict
     {
-        try forLeader(action, within: policy.changeLimit, prove(change, of: node))
+        try issueToLeader(action, within: policy.changeLimit, prove(change, of: node))
     }
 
-    /// Issues a command to the leader's agent. That agent carries it out only while the group is as in the proof.
-    func forLeader(_ action: Command.Action, within limit: Duration, _ proof: Proof)
-        throws(Obstacle) -> Verdict
+    /// Issues a command to the leader's agent. The agent executes it only if the leader, the term
+    /// and the configuration are still those of the proof.
+    func issueToLeader(_ action: Command.Action, within limit: Duration, _ proof: Proof)
+        throws(RefusalError) -> Verdict
     {
-        guard let leader = observed.leader, let seen = observed.observation else {
-            throw Obstacle(.noLeader(in: group, nil), [proof])
-        }
-        // The leader of a group of one cannot be in contact with the second voter before it is added.
+        guard let leader = observedGroup.leader, let leaderReport = observedGroup.latestLeaderReport
+        else { throw RefusalError(.noLeader(in: group, nil), [proof]) }
+        // When a group of one adds its second voter, require only one active voter, because the
+        // leader cannot reach the new voter before it is added.
         let isSecond = proof.change == .addVoter && proof.voters.count == 1
         let require = Command.Require(
-            leader: leader.node, term: seen.term, version: seen.view.version,
+            leader: leader.node, term: leaderReport.term, version: leaderReport.view.version,
             activeAfterMin: isSecond ? 1 : proof.neededAfter)
-        let command = command(action, for: leader, within: limit, require)
-        return .act(Events(.command(.issued(command, proofs: [proof]))))
+        let command = makeCommand(action, for: leader, within: limit, require)
+        return .act(NonEmptyEvents(.command(.issued(command, proofs: [proof]))))
     }
 
     /// Issues a command to the node's own agent.
-    func forNode(_ action: Command.Action, within limit: Duration, _ proofs: [Proof])
-        throws(Obstacle) -> Verdict
+    func issueToNode(_ action: Command.Action, within limit: Duration, _ proofs: [Proof])
+        throws(RefusalError) -> Verdict
     {
-        guard let known = nodes[node], known.identity.store == store, situation.isHeard(node),
-            !known.stopAnnounced, cluster.refusalIfForeignData(known) == nil, known.conflict == nil
-        else { throw Obstacle(.nodeDown(in: group, node)) }
-        let command = command(action, for: known.identity, within: limit)
-        return .act(Events(.command(.issued(command, proofs: proofs))))
+        guard let nodeState = nodes[node], nodeState.identity.store == store,
+            situation.hasRecentHeartbeat(node),
+            !nodeState.stopAnnounced, cluster.refusalIfForeignData(nodeState) == nil,
+            nodeState.conflict == nil
+        else { throw RefusalError(.nodeDown(in: group, node)) }
+        let command = makeCommand(action, for: nodeState.identity, within: limit)
+        return .act(NonEmptyEvents(.command(.issued(command, proofs: proofs))))
     }
 
-    /// Issues a command that affects all groups of the node to its own agent. Each group needs a proof.
-    func forWholeNode(_ change: Proof.Change, _ action: Command.Action) throws(Obstacle) -> Verdict
+    /// Issues a command that affects all groups of the node to its own agent. Each group needs a
+    /// proof.
+    func issueForAllGroups(_ change: Proof.Change, _ action: Command.Action) throws(RefusalError)
+        -> Verdict
     {
-        let departure = terms.departureOfOwner.of(node, on: store)
-        try refuse(ProtectedCopies(situation).refusalOfCommand(for: departure))
+        let departingDisk = options.diskOfOwningChange.withDisk(node, on: store)
+        try throwIfRefused(ProtectedCopies(situation).refusalToIssueCommand(for: departingDisk))
         let proofs = groupsOfNode.map {
             QuorumProver(situation)
-                .prove(change, of: node, in: $0, askedBy: node, overrides: terms.overrides)
+                .prove(change, of: node, in: $0, askedBy: node, overrides: options.overrides)
         }
         for proof in proofs {
-            if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
+            if let refusal = proof.refusal { throw RefusalError(refusal, [proof]) }
         }
-        return try forNode(action, within: policy.startLimit, proofs)
+        return try issueToNode(action, within: policy.startLimit, proofs)
     }
 
-    func command(
+    func makeCommand(
         _ action: Command.Action, for executor: NodeIdentity, within limit: Duration,
         _ require: Command.Require? = nil
     ) -> Command {
         var command = Command(
             action: action, group: group, node: node, store: store, executor: executor,
             require: require, notAfter: now + limit, attempt: step.attempt)
-        command.wipes = action == .prepareNode && terms.wipesDisk
+        command.wipes = action == .prepareNode && options.wipesDisk
         let givenUp = nodes.look(node) { $0.lastCopies?.risks } ?? nil
         if [.stopMember, .prepareNode, .removeMember].contains(action) {
-            command.risks = terms.departureOfOwner.risks.joined(with: givenUp ?? AcceptedRisks())
-            // Rule 4.12: the last copies on an earlier disk are given up only by their names.
+            command.risks = options.diskOfOwningChange.risks.joined(
+                with: givenUp ?? AcceptedRisks())
+            // Rule 4.12: the blanket override does not apply to a former disk. An operator has to
+            // name each group whose last copy may be lost.
             if nodes.look(node, { $0.identity.store != store }) == true {
                 command.risks.overridesProtection = false
             }
         } else if case .startMember = action {
-            // A start on a new disk may make the engine forget what the earlier disk had.
-            command.risks = risksOfNode.joined(with: givenUp ?? AcceptedRisks())
+            // Pass the accepted losses along, because starting on a new disk may make the engine
+            // drop the copies on the former disk.
+            command.risks = risksAcceptedForNode.joined(with: givenUp ?? AcceptedRisks())
         }
         command.incarnation = group.flatMap { groups[$0]?.incarnation }
         return command
     }
 
-    /// The groups that have the node, had it when the change began, or may have it. There may be
-    /// thousands of others.
+    /// The groups of which the node is, was or may be a member. Only these need a proof, out of
+    /// possibly thousands.
     private var groupsOfNode: [GroupID] {
-        let known = nodes[node]
+        let nodeState = nodes[node]
         return groups.keys.enumerated().compactMap { index, name in
-            let isOwn = groups.look(at: index) { $0.configuration == nil || $0.has(node) }
-            let wasOwn = seats[node, name].map { !$0.want.isEntry || $0.step.added } ?? false
-            return isOwn || wasOwn || known?.listed(name) != nil ? name : nil
+            let mayBeMember = groups.look(at: index) { $0.configuration == nil || $0.has(node) }
+            let wasMember = seats[node, name].map { !$0.want.isEntry || $0.step.added } ?? false
+            return mayBeMember || wasMember || nodeState?.listed(name) != nil ? name : nil
         }
     }
 }

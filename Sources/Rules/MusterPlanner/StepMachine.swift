@@ -15,138 +15,154 @@ internal import MusterVerdicts
 ///         a view shows that it can have no effect any more
 /// ```
 ///
-/// A step *fails* if its attempts are used up or it cannot succeed any more. The owner of the seat decides
-/// what follows then.
-struct StepMachine: StepRule {
-    let work: SeatWork
+/// A step *fails* if its attempts are used up or it cannot succeed any more. The owner of the seat
+/// decides what follows then.
+struct StepMachine: PlannerComponent {
+    let context: SeatContext
 
-    init(_ work: SeatWork) { self.work = work }
+    init(_ context: SeatContext) { self.context = context }
 
     /// What the step does next.
     var verdict: Verdict {
         switch step.phase {
-        case .ready: ready()
-        case .issued(let outstanding): CommandWatch(work, outstanding).whileIssued
-        case .inDoubt(let outstanding): CommandWatch(work, outstanding).whileInDoubt
+        case .ready: verdictWhileReady()
+        case .issued(let issuedCommand): PendingCommand(context, issuedCommand).verdictWhileIssued
+        case .inDoubt(let issuedCommand):
+            PendingCommand(context, issuedCommand).verdictWhileOutcomeIsUnknown
         case .failed: .settled
         }
     }
 
-    private func ready() -> Verdict {
-        // The disk is cleared, or its server stopped, before the node enters a group.
+    private func verdictWhileReady() -> Verdict {
+        // If the node's disk is being cleared or its server stopped, that has to finish before the
+        // node joins a group.
         let isEntering = seat.want.isEntry && step.name.isEntry
-        if isEntering, let wholeNode = seats[node, nil], !wholeNode.isDone {
-            return waits.forSeat(wholeNode)
+        if isEntering, let nodeLevelSeat = seats[node, nil], !nodeLevelSeat.isDone {
+            return waitBuilder.waitForSeat(nodeLevelSeat)
         }
-        let (replacement, effect) = (ReplacementOrder(work), StepEffect(work))
-        if let refusal = replacement.refusalIfSuccessorIsLost { return .act(fail(refusal)) }
+        let (replacement, effect) = (ReplacementOrder(context), StepEffect(context))
+        if let refusal = replacement.refusalIfSuccessorIsLost {
+            return .act(eventsFailingStep(refusal))
+        }
         if seat.want == .out, let first = replacement.seatThatGoesFirst {
-            // If the step was blocked when it had its turn, begin it again to drop that reason.
-            return step.blocked == nil ? waits.forSeat(first) : begin(step.name)
+            // If the step has a recorded reason for being blocked, restart the step to clear that
+            // outdated reason.
+            return step.blocked == nil ? waitBuilder.waitForSeat(first) : switchToStep(step.name)
         }
-        if let other = changeToPlannedStep { return other }
-        if effect.isObserved(since: nil) { return .act(effect.finishStep()) }
-        if let refusal = refusalIfWishForLeaderLapsed ?? refusalIfRemovedMeanwhile {
-            return .act(fail(refusal))
+        if let other = verdictIfOtherStepIsNeeded { return other }
+        if effect.isObserved(since: nil) { return .act(effect.eventsFinishingStep()) }
+        if let refusal = refusalIfTransferExpired ?? refusalIfRemovedMeanwhile {
+            return .act(eventsFailingStep(refusal))
         }
-        // The node has another disk now, so the owner will ask for other seats.
+        // The node has restarted with another disk. Wait for the owning change to plan again for
+        // that disk.
         if step.name.isEntry, nodes.look(node, { $0.identity.store != store }) == true {
-            return .wait(waits.wait(for: .nodeReplaced(in: group, node), since: step.since))
+            return .wait(waitBuilder.wait(for: .nodeReplaced(in: group, node), since: step.since))
         }
         if now < step.notBefore {
             return .wait(Wait(.attempt(step.attempt), until: .time(step.notBefore)))
         }
-        if let refusal = refusalIfHeldOrPaused { return blocked(by: Obstacle(refusal)) }
+        if let refusal = refusalIfHeldOrPaused {
+            return verdictWhileBlocked(by: RefusalError(refusal))
+        }
         if let first = replacement.seatThatGoesFirst {
-            // The old member does not leave before the server of its successor runs.
-            return mayStartAgain && hasServerEnded ? begin(.start) : waits.forSeat(first)
+            // The old member waits for the successor's server, so restart that server if it has
+            // stopped.
+            return mayRestartServer && hasServerStopped
+                ? switchToStep(.start) : waitBuilder.waitForSeat(first)
         }
         do {
-            return try attempt()
+            return try attemptStep()
         } catch {
             let needsServer = error.refusal.code == .notHealthy || error.refusal.code == .notSeeded
-            // An agent that watched the wrong server never reports the exit of the right one. So the server is also
-            // started again after `catchUpTimeout`.
+            // Also restart the server after a timeout. An agent that was watching the wrong server
+            // would never report the stop.
             let starts =
-                needsServer && mayStartAgain
-                && (hasServerEnded || situation.hasCome(restartDeadline))
-            return starts ? begin(.start) : blocked(by: error)
+                needsServer && mayRestartServer
+                && (hasServerStopped || situation.hasReached(restartDeadline))
+            return starts ? switchToStep(.start) : verdictWhileBlocked(by: error)
         }
     }
 
-    /// The next command of the step, or what the step does instead.
-    private func attempt() throws(Obstacle) -> Verdict {
-        let (entry, exit) = (EntrySteps(work), ExitSteps(work))
-        try refuse(entry.refusalIfNewcomerIsInvalid)
+    /// Tries to carry out the current step, usually by issuing its command.
+    private func attemptStep() throws(RefusalError) -> Verdict {
+        let (entry, exit) = (JoinSteps(context), LeaveSteps(context))
+        try throwIfRefused(entry.refusalIfNewcomerIsInvalid)
         switch step.name {
-        case .clear: return try StepCommands(work).forWholeNode(.prepare, .prepareNode)
+        case .clear: return try StepCommands(context).issueForAllGroups(.prepare, .prepareNode)
         case .seed: return try entry.copyData()
         case .start: return try entry.startServer()
         case .learner: return try entry.addMember()
         case .catchUp: return try entry.catchUp()
         case .promote: return try entry.promote()
         case .transfer: return try exit.transferLeadership()
-        case .demote: return try StepCommands(work).changeMembers(.demote, .demoteMember)
+        case .demote: return try StepCommands(context).issueMembershipChange(.demote, .demoteMember)
         case .remove: return try exit.removeMember()
-        case .takeBack: return try exit.takeBackNewcomer()
+        case .takeBack: return try exit.rollBackNewcomer()
         case .stop: return try exit.stopServer()
         case .done: return .settled
         }
     }
 
-    /// A wait for an obstacle. A learner that makes progress is not overdue, however long it needs.
-    private func blocked(by obstacle: Obstacle) -> Verdict {
-        let isAsBefore = step.blocked?.code.remedy == obstacle.refusal.code.remedy
+    /// Waits because the step was refused. While a learner catches up, the timeout counts from its
+    /// last progress.
+    private func verdictWhileBlocked(by refused: RefusalError) -> Verdict {
+        let isAsBefore = step.blocked?.code.remedy == refused.refusal.code.remedy
         let before = isAsBefore ? step.blockedSince : nil
-        let since = step.name == .catchUp ? lastProgress : before ?? now
-        return waits.recorded(obstacle, in: .step(node, group), since: since, of: seat)
+        let since = step.name == .catchUp ? lastProgressTime : before ?? now
+        return waitBuilder.recordedWait(refused, in: .step(node, group), since: since, of: seat)
     }
 
-    /// Changes to the step that the members need now; nil if the current step leads there.
-    private var changeToPlannedStep: Verdict? {
-        let next = SeatPlan(seat, observed).next
+    /// Switches to another step if the group's members have changed so that the current step no
+    /// longer fits; nil otherwise.
+    private var verdictIfOtherStepIsNeeded: Verdict? {
+        let next = SeatPlan(seat, observedGroup).nextStep
         if step.name.leads(to: next) { return nil }
         let isDone = next == .done || step.name == .remove && next.isEntry
-        return isDone ? .act(StepEffect(work).finishStep()) : begin(next)
+        return isDone ? .act(StepEffect(context).eventsFinishingStep()) : switchToStep(next)
     }
 
-    /// Rule 7.7: no command is issued while the node is held, or while automation is paused. The server of a
-    /// node that has left is stopped nevertheless.
+    /// Rule 7.7: no command is issued while the node is held, or while automation is paused. The
+    /// server of a node that has left is stopped nevertheless.
     private var refusalIfHeldOrPaused: Refusal? {
         if step.name == .stop { return nil }
-        if cluster.isHeld(node, at: now) && terms.overrides.contains(.held) { return nil }
+        if cluster.isHeld(node, at: now) && options.overrides.contains(.held) { return nil }
         let refusal = automation.refusalIfHeldOrPaused(node)
-        return refusal?.code == .paused && !terms.obeysPause ? nil : refusal
+        return refusal?.code == .paused && !options.waitsWhileAutomationIsPaused ? nil : refusal
     }
 
-    /// A wish for a leader expires quickly, so that nobody is surprised by a late transfer.
-    private var refusalIfWishForLeaderLapsed: Refusal? {
-        guard seat.want == .leader, situation.hasCome(terms.began + Policy.transferRequestMax)
-        else {
-            return nil
-        }
+    /// The refusal if a leadership transfer has not happened in time. It expires so that it cannot
+    /// surprise an operator much later.
+    private var refusalIfTransferExpired: Refusal? {
+        guard seat.want == .leader,
+            situation.hasReached(options.changeStartTime + Policy.transferRequestMax)
+        else { return nil }
         return .lapsed(in: group, node, Policy.transferRequestMax)
     }
 
-    /// The refusal if somebody has removed the member while it was on its way to a vote.
+    /// The refusal if somebody has removed the joining member before its promotion.
     private var refusalIfRemovedMeanwhile: Refusal? {
         let shouldBeMember =
             step.name == .catchUp || step.name == .promote
             || step.name == .start && capabilities.startsAfterAdd
-        return shouldBeMember && !observed.recorded.has(node) ? .notMember(in: group, node) : nil
+        return shouldBeMember && !observedGroup.recordedState.has(node)
+            ? .notMember(in: group, node) : nil
     }
 
-    /// Whether the node waits for its vote with a server that this seat has started.
-    private var mayStartAgain: Bool {
+    /// Whether the joining node is past its `start` step and its agent is reachable, so that its
+    /// server can be started again.
+    private var mayRestartServer: Bool {
         let isStarted =
             step.name == .learner
-            ? !capabilities.startsAfterAdd : step.name == .promote && terms.bringsNewcomer
-        return isStarted && situation.isHeard(node)
+            ? !capabilities.startsAfterAdd : step.name == .promote && options.addsNewMember
+        return isStarted && situation.hasRecentHeartbeat(node)
     }
 
     /// Whether the node's own agent has said during this step that its server does not run.
-    private var hasServerEnded: Bool {
-        observed.reports.own(node).map { $0.state == .stopped && $0.heard.appended > step.since }
+    private var hasServerStopped: Bool {
+        observedGroup.reports.selfReport(node).map {
+            $0.state == .stopped && $0.heard.appended > step.since
+        }
             ?? false
     }
 }

@@ -5,8 +5,9 @@ package import MusterVerdicts
 
 /// Section 1 of the rules: what does a fact about a node change in the state?
 ///
-/// A node has a name, a disk (its *store*), and the number of its present start. A fact counts only if it
-/// comes from the current start on the current disk. So facts may be repeated or come late without harm.
+/// A node has a name, a disk (its *store*), and the number of its present start. A fact counts only
+/// if it comes from the current start on the current disk. So facts may be repeated or come late
+/// without harm.
 ///
 /// | an announcement comes from | result |
 /// |---|---|
@@ -14,6 +15,9 @@ package import MusterVerdicts
 /// | a later start on the same disk | the node has restarted |
 /// | another disk, while the known one is silent | the node has a new disk |
 /// | another disk or process, while the known one is heard | a conflict: two use the same name |
+///
+/// For example, n2 announces its start number 7, and a delayed announcement of start 6 arrives
+/// afterwards. Only start 7 is recorded.
 package struct NodeReports: RuleComponent {
     package let situation: Situation
 
@@ -23,65 +27,80 @@ package struct NodeReports: RuleComponent {
 
     /// The events that follow from the announcement of a node.
     ///
-    /// - Parameter said: when the announcement was appended. It may be decided much later.
-    package func events(for up: NodeUp, said: Timestamp) -> [Event] {
+    /// - Parameter appendedAt: when the announcement was appended. It may be decided much later.
+    package func events(for up: NodeUp, appendedAt: Timestamp) -> [Event] {
         let node = up.identity.node
-        guard let known = nodes[node] else { return start(up, replacing: nil, said: said) }
-        if known.identity.store == up.identity.store {
-            if up.identity.start > known.identity.start {
-                return start(up, replacing: nil, said: said)
+        guard let nodeState = nodes[node] else {
+            return eventsForStart(up, replacing: nil, appendedAt: appendedAt)
+        }
+        if nodeState.identity.store == up.identity.store {
+            if up.identity.start > nodeState.identity.start {
+                return eventsForStart(up, replacing: nil, appendedAt: appendedAt)
             }
-            if up.identity.start < known.identity.start { return [] }
-            if up.boot != known.boot { return IdentityConflicts.record(known, with: up.boot) }
-            if up.groupsVersion <= known.groupsVersion { return [] }
+            if up.identity.start < nodeState.identity.start { return [] }
+            if up.boot != nodeState.boot {
+                return IdentityConflicts.eventsRecordingConflict(nodeState, with: up.boot)
+            }
+            if up.groupsVersion <= nodeState.groupsVersion { return [] }
             return [.node(.groupsChanged(node, version: up.groupsVersion, groups: up.groups))]
         }
-        if isOnReplacedDisk(up.identity, said: said) { return [] }
+        if isOnReplacedDisk(up.identity, appendedAt: appendedAt) { return [] }
         let heard = evidence.node(node).flatMap {
-            $0.identity.store == known.identity.store ? $0.heard.appended : nil
+            $0.identity.store == nodeState.identity.store ? $0.heard.appended : nil
         }
-        // An announcement counts as a heartbeat. Compare append times: both announcements may have
-        // waited for the same manager.
-        let isAnnounced = said >= known.started && said - known.started <= policy.lease
-        if isAnnounced || heard.map({ now - $0 <= policy.lease }) ?? false, !known.stopAnnounced,
+        // The recorded disk is in use if it sent a heartbeat or was announced within the last
+        // lease. Compare the append times of the two announcements, because the manager may read
+        // both late.
+        let isAnnounced =
+            appendedAt >= nodeState.started && appendedAt - nodeState.started <= policy.lease
+        if isAnnounced || heard.map({ now - $0 <= policy.lease }) ?? false,
+            !nodeState.stopAnnounced,
             seats[node, nil]?.step.name != .clear
         {
-            return IdentityConflicts.record(known, with: up.identity.store)
+            return IdentityConflicts.eventsRecordingConflict(nodeState, with: up.identity.store)
         }
-        return start(up, replacing: known.identity.store, said: said)
+        return eventsForStart(up, replacing: nodeState.identity.store, appendedAt: appendedAt)
     }
 
     /// The event if the agent says that it stops.
     package func events(forStopOf identity: NodeIdentity) -> [Event] {
-        guard let known = nodes.current(identity), !known.stopAnnounced else { return [] }
+        guard let nodeState = nodes.stateIfCurrent(identity), !nodeState.stopAnnounced else {
+            return []
+        }
         return [.node(.stopAnnounced(identity.node))]
     }
 
-    /// The event if the node says that it leaves the cluster for good.
+    /// The event if the node says that it leaves the cluster permanently.
     package func events(forLeaveOf identity: NodeIdentity, reason: String) -> [Event] {
-        guard let known = nodes.current(identity), !known.leaving else { return [] }
+        guard let nodeState = nodes.stateIfCurrent(identity), !nodeState.leaving else { return [] }
         return [.node(.leaveAnnounced(identity.node, reason: reason))]
     }
 
-    /// Whether the disk was replaced, or is being replaced and has already left a group. Muster accepts such a disk
-    /// again only if it is announced after the node went down on its present disk.
-    private func isOnReplacedDisk(_ identity: NodeIdentity, said: Timestamp) -> Bool {
-        let known = nodes[identity.node]
-        let isAlone = known.map { $0.liveness == .down && said > $0.livenessSince } ?? false
-        if tombstones[identity.store]?.reason == .replaced { return !isAlone }
+    /// Whether to ignore an announcement because its disk was replaced, or is being replaced and
+    /// has left a group. Such a disk is accepted again only after the node has gone down on its new
+    /// disk.
+    private func isOnReplacedDisk(_ identity: NodeIdentity, appendedAt: Timestamp) -> Bool {
+        let nodeState = nodes[identity.node]
+        let isPresentDiskDown =
+            nodeState.map { $0.liveness == .down && appendedAt > $0.livenessSince } ?? false
+        if tombstones[identity.store]?.reason == .replaced { return !isPresentDiskDown }
         guard let change = changes[identity.node], change.kind == .replace, change.isInPlace,
             change.store == identity.store
         else { return false }
-        return !isAlone && seats.of(.change(change.node)).contains(where: \.step.removed)
+        return !isPresentDiskDown && seats.of(.change(change.node)).contains(where: \.step.removed)
     }
 
-    /// - Parameter replaced: the disk that the node had before; nil if it is the same.
-    private func start(_ up: NodeUp, replacing replaced: StoreID?, said: Timestamp) -> [Event] {
+    /// The events that record the start of a node, and any problem with its data.
+    ///
+    /// - Parameter replaced: the node's previous disk; nil if the disk has not changed.
+    private func eventsForStart(_ up: NodeUp, replacing replaced: StoreID?, appendedAt: Timestamp)
+        -> [Event]
+    {
         let node = up.identity.node
         var up = up
-        up.role = cluster.roleBeforeSilence(of: node) ?? up.role
+        up.role = cluster.roleBeforeRemovalForSilence(of: node) ?? up.role
         var events: [Event] = [.node(.started(up, replaced: replaced))]
-        if let known = nodes[node], known.removal != nil {
+        if let nodeState = nodes[node], nodeState.removal != nil {
             events.append(.removal(.cancelled(node, why: .heard)))
         }
         if replaced != nil {
@@ -90,27 +109,28 @@ package struct NodeReports: RuleComponent {
         }
         if !up.problems.isEmpty {
             let before = replaced == nil ? nodes[node]?.problems ?? [] : []
-            let problems = up.problems.limited.begun(at: min(said, now), after: before)
+            let problems = up.problems.limited.begun(at: min(appendedAt, now), after: before)
             events.append(.node(.problemsChanged(node, problems)))
         }
         let foreign = cluster.refusalIfForeignData(NodeState(up, at: now))
-        let stated = up.groups + cluster.announced(by: up.identity, version: up.groupsVersion)
+        let reported =
+            up.groups + cluster.pendingGroupList(of: up.identity, version: up.groupsVersion)
         let sameDisk = replaced == nil ? nodes[node] : nil
         let lostEntries = sameDisk.flatMap {
-            cluster.refusalIfEntriesAreLost(up.identity, stated, $0, said: said)
+            cluster.refusalIfEntriesAreLost(up.identity, reported, $0, appendedAt: appendedAt)
         }
         if let refusal = foreign ?? cluster.refusalIfMemberOnOtherDisk(up.identity) ?? lostEntries {
             events.append(.node(.refused(node, store: up.identity.store, refusal: refusal)))
-        } else if cluster.engine == nil, let own = up.engine, !up.blank {
-            events.append(.cluster(.identified(own)))
+        } else if cluster.engine == nil, let dataIdentity = up.engine, !up.blank {
+            events.append(.cluster(.identified(dataIdentity)))
         }
         return events
     }
 
     // MARK: The groups of a node
 
-    /// The event for a part of a long list of groups. The part belongs to the node's last announcement, or
-    /// to one that follows. Entries that the state already has are left out.
+    /// A node with many groups sends their list in parts. This returns the event that records one
+    /// part, without the entries that the state already has.
     package func events(for listed: ListedGroups, of identity: NodeIdentity, version: UInt64)
         -> [Event]
     {
@@ -119,35 +139,40 @@ package struct NodeReports: RuleComponent {
         {
             return []
         }
-        var known = cluster.announced(by: identity, version: version)
+        var pendingList = cluster.pendingGroupList(of: identity, version: version)
         if let node = nodes[identity.node], node.identity.store == identity.store {
             if identity.start < node.identity.start { return [] }
             if identity == node.identity {
                 if version < node.groupsVersion { return [] }
-                if version == node.groupsVersion { known = node.groups }
+                if version == node.groupsVersion { pendingList = node.groups }
             }
         }
-        var news = listed
-        news.groups = zip(listed.groups, listed.entries).compactMap { entry, group in
-            known.entry(entry.group) == group ? nil : entry
+        var unrecorded = listed
+        unrecorded.groups = zip(listed.groups, listed.entries).compactMap { listedGroup, group in
+            pendingList.entry(listedGroup.group) == group ? nil : listedGroup
         }
-        news.gone.removeAll { known.entry($0) == nil }
-        if news.groups.isEmpty && news.gone.isEmpty { return [] }
-        return [.node(.groupsAdded(identity, version: version, news))]
+        unrecorded.gone.removeAll { pendingList.entry($0) == nil }
+        if unrecorded.groups.isEmpty && unrecorded.gone.isEmpty { return [] }
+        return [.node(.groupsAdded(identity, version: version, unrecorded))]
     }
 
-    /// The event if the copy of a group's data to the node has begun or succeeded.
+    /// The event that records a new status of the copy of a group's data to the node; empty if the
+    /// status is unchanged.
     package func events(forCopyOf group: GroupID, to identity: NodeIdentity, _ status: SyncStatus)
         -> [Event]
     {
-        guard let known = nodes.current(identity), known.sync[group] != status else { return [] }
-        if case .syncing(let source, _) = status, case .syncing(source, _)? = known.sync[group] {
+        guard let nodeState = nodes.stateIfCurrent(identity), nodeState.sync[group] != status else {
+            return []
+        }
+        if case .syncing(let source, _) = status, case .syncing(source, _)? = nodeState.sync[group]
+        {
             return []
         }
         return [.node(.syncChanged(identity.node, group, status))]
     }
 
-    /// How often the group's data was copied to the node, including an attempt that has just failed.
+    /// How often the group's data was copied to the node, including an attempt that has just
+    /// failed.
     package func copyAttempts(of group: GroupID, to node: NodeID) -> UInt32 {
         if let step = cluster.step(node, group), step.name == .seed { return step.attempt }
         if case .failed(_, let before)? = nodes[node]?.sync[group] { return before &+ 1 }
@@ -156,55 +181,63 @@ package struct NodeReports: RuleComponent {
 
     // MARK: What a report says about its own node
 
-    /// The event if the agent's list of problems differs from the known one. A later start may report
-    /// its problems before its announcement.
-    package func newProblems(in report: GroupsReport, said: Timestamp) -> [Event] {
+    /// The event that records the problems which an agent reports, if they have changed. A
+    /// restarted agent's report is accepted even before its announcement has arrived.
+    package func eventsForChangedProblems(in report: GroupsReport, appendedAt: Timestamp) -> [Event]
+    {
         let (node, store) = (report.observer.node, report.observer.store)
-        guard let problems = report.problems?.limited, let known = nodes[node],
-            known.identity.store == store, known.identity.start <= report.observer.start,
-            !problems.areSame(as: known.problems)
+        guard let problems = report.problems?.limited, let nodeState = nodes[node],
+            nodeState.identity.store == store, nodeState.identity.start <= report.observer.start,
+            !problems.areSame(as: nodeState.problems)
         else { return [] }
         return [
-            .node(.problemsChanged(node, problems.begun(at: min(said, now), after: known.problems)))
+            .node(
+                .problemsChanged(
+                    node, problems.begun(at: min(appendedAt, now), after: nodeState.problems)))
         ]
     }
 
-    /// Rule 8.8: the events for the space of the disk and the sizes of groups. Only larger changes are recorded.
-    package func newSizes(in report: GroupsReport) -> [Event] {
-        guard report.space != nil || !report.sizes.isEmpty, cluster.listens(to: report.observer),
-            let known = nodes.current(report.observer)
+    /// Rule 8.8: the events that record the node's free disk space and the sizes of its groups.
+    /// Small changes are not recorded.
+    package func eventsForChangedSizes(in report: GroupsReport) -> [Event] {
+        guard report.space != nil || !report.sizes.isEmpty,
+            cluster.acceptsReports(from: report.observer),
+            let nodeState = nodes.stateIfCurrent(report.observer)
         else { return [] }
         let node = report.observer.node
         var events: [Event] = []
-        if let stated = report.space {
-            let space = stated.isPossible ? stated : nil
-            let isNews =
-                if let space, let old = known.space { space.isNews(after: old) } else {
-                    space != known.space
+        if let reported = report.space {
+            let space = reported.isPossible ? reported : nil
+            let hasChanged =
+                if let space, let old = nodeState.space { space.isNews(after: old) } else {
+                    space != nodeState.space
                 }
-            if isNews { events.append(.node(.spaceObserved(node, space))) }
+            if hasChanged { events.append(.node(.spaceObserved(node, space))) }
         }
         for var size in report.sizes {
             if size.bytes > DiskSpace.bytesMax { size.bytes = 0 }
-            let isNews = groups.look(size.group) {
+            let hasChanged = groups.look(size.group) {
                 $0.leader == node && size.isNews(after: $0.bytes)
             }
-            if isNews == true { events.append(.group(.sizeObserved(size.group, size.bytes))) }
+            if hasChanged == true { events.append(.group(.sizeObserved(size.group, size.bytes))) }
         }
         return events
     }
 
     /// Rule 1.12: the event if the engine's ids of the node, or its protected groups, have changed.
-    package func newInventory(in report: GroupsReport) -> [Event] {
-        guard var stated = report.inventory, cluster.listens(to: report.observer),
-            let known = nodes.current(report.observer)
+    package func eventsForChangedInventory(in report: GroupsReport) -> [Event] {
+        guard var reported = report.inventory, cluster.acceptsReports(from: report.observer),
+            let nodeState = nodes.stateIfCurrent(report.observer)
         else { return [] }
-        let (before, store) = (cluster.inventory(of: known) ?? Inventory(), known.identity.store)
-        // If two disks of the node have the same id, it means the earlier disk until that has left its groups.
-        // So the earlier disks come first.
-        stated.ids =
+        let (before, store) = (
+            cluster.inventory(of: nodeState) ?? Inventory(), nodeState.identity.store
+        )
+        // The engine may use one id for the node's old and new disk. List old disks first, so that
+        // a lookup finds the old disk until it has left its groups.
+        reported.ids =
             before.ids.filter { $0.store != store }
-            + stated.ids.filter { $0.store == store }.prefix(1)
-        return stated == before ? [] : [.node(.inventoryChanged(known.identity.node, stated))]
+            + reported.ids.filter { $0.store == store }.prefix(1)
+        return reported == before
+            ? [] : [.node(.inventoryChanged(nodeState.identity.node, reported))]
     }
 }

@@ -3,27 +3,29 @@ internal import MusterState
 
 /// Rules 3.8, 7.7 and 7.8: may automation act on this node, or only propose or report?
 ///
-/// The policy gives each kind of automation a mode. A hold of the node, or a pause of the cluster, lowers
-/// every mode to `observe`. Requests of people do not depend on modes.
+/// The policy gives each kind of automation a mode. A hold of the node, or a pause of the cluster,
+/// lowers every mode to `observe`. Requests of operators do not depend on modes.
 ///
-/// For example, the mode of removals is `propose`, and n4 has been silent for the whole delay. The rules
-/// plan its removal as usual. `verdict(limiting:)` finds the start of a removal in that plan, and records a
-/// proposal instead. The proposal is recorded once; after that the removal waits for a request.
+/// For example, the mode of removals is `propose`, and n4 has been silent for the whole delay. The
+/// rules plan its removal as usual. `applyingMode(to:)` finds the start of a removal in that plan,
+/// and records a proposal instead. The proposal is recorded once; after that the removal waits for
+/// a request.
 package struct Automation: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// What this kind of automation may do with the node now.
+    /// Whether automation of the kind `rule` may now act on the node, only propose a change, or
+    /// only observe.
     package func mode(_ rule: Rule, of node: NodeID) -> Policy.Mode {
-        guard situation.isManaged else { return .observe }
+        guard situation.hasPolicy else { return .observe }
         if cluster.isPaused(at: now) || cluster.isHeld(node, at: now) { return .observe }
         return policy.mode(rule)
     }
 
-    /// The plan itself if the mode allows the change that it starts. Otherwise the change is only proposed
-    /// or reported.
-    package func verdict(limiting plan: Verdict) -> Verdict {
+    /// Returns `plan` unchanged if automation is allowed to start the change in it. Otherwise
+    /// returns a verdict that only proposes or reports that change.
+    package func applyingMode(to plan: Verdict) -> Verdict {
         guard case .act(let events) = plan else { return plan }
         for case .change(.started(let change, let proofs)) in events.all {
             let node = change.node
@@ -34,10 +36,12 @@ package struct Automation: RuleComponent {
                 action = .add(node: node, role: change.role, groups: change.groups, wipe: nil)
             case .remove: (rule, action) = (.removal, .remove(node: node))
             case .replace:
-                (rule, action) = (.replacement, .replace(node: node, with: change.joiner.node))
+                (rule, action) = (.replacement, .replace(node: node, with: change.joiningNode.node))
             case .leave, .promote, .demote, .transfer: continue
             }
-            if mode(rule, of: node) != .act { return propose(rule, node, action, proofs: proofs) }
+            if mode(rule, of: node) != .act {
+                return proposeOrReport(rule, node, action, proofs: proofs)
+            }
         }
         return plan
     }
@@ -45,48 +49,53 @@ package struct Automation: RuleComponent {
     // MARK: Proposals
 
     /// The open proposal of this kind for the node; nil if there is none.
-    package func proposal(_ rule: Rule, _ node: NodeID) -> Proposal? {
+    package func openProposal(_ rule: Rule, _ node: NodeID) -> Proposal? {
         cluster.proposals.first { $0.rule == rule && $0.node == node }
     }
 
-    /// Reports or proposes a change once, and then waits for a request.
-    package func propose(
+    /// Records once that automation would make this change. After that, the verdict waits for an
+    /// operator to request the change.
+    package func proposeOrReport(
         _ rule: Rule, _ node: NodeID, _ action: Request.Action, proofs: [Proof]
     ) -> Verdict {
         let withheld = refusalToPropose(rule, node)
         guard isNewProposal(rule, node, action, withheld) else {
-            let halted = refusalIfHeldOrPaused(node).map { waits.wait(for: $0, since: now) }
-            return .wait(halted ?? Wait(.mode(rule), until: .request))
+            let holdOrPause = refusalIfHeldOrPaused(node).map {
+                waitBuilder.wait(for: $0, since: now)
+            }
+            return .wait(holdOrPause ?? Wait(.mode(rule), until: .request))
         }
         let event: ProposalEvent =
             withheld.map { .withheld(rule, node, action, $0, proofs: proofs) }
             ?? .proposed(rule, node, action, proofs: proofs)
-        return .act(Events(.proposal(event)))
+        return .act(NonEmptyEvents(.proposal(event)))
     }
 
-    /// Whether the journal lacks that proposal, and the state has room for it.
+    /// Whether the proposal has to be recorded: it differs from the recorded proposal, or none is
+    /// recorded and the list of proposals is not full.
     private func isNewProposal(
         _ rule: Rule, _ node: NodeID, _ action: Request.Action, _ withheld: Refusal?
     ) -> Bool {
-        guard let old = proposal(rule, node) else {
+        guard let existing = openProposal(rule, node) else {
             return cluster.proposals.count < Proposal.countMax
         }
-        if old.action != action { return true }
+        if existing.action != action { return true }
         // A proposal stays open while automation is paused or the node is held.
-        if old.withheld == nil { return withheld?.code == .observing }
-        return old.withheld?.code != withheld?.code
+        if existing.withheld == nil { return withheld?.code == .observing }
+        return existing.withheld?.code != withheld?.code
     }
 
-    /// Why a change is only reported; nil if it is proposed.
+    /// Why automation may only report a change of the node; nil if it may propose the change for
+    /// approval.
     private func refusalToPropose(_ rule: Rule, _ node: NodeID) -> Refusal? {
         if let refusal = refusalIfHeldOrPaused(node) { return refusal }
-        if situation.isManaged && policy.mode(rule) == .propose { return nil }
+        if situation.hasPolicy && policy.mode(rule) == .propose { return nil }
         return .observing(node, rule.rawValue)
     }
 
-    // MARK: Holds, pauses and damping
+    // MARK: Holds, pauses and flapping
 
-    /// The hold that the node has now; nil if it has none.
+    /// The node's current maintenance hold; nil if the node is not held.
     package func currentHold(of node: NodeID) -> Interval? {
         nodes[node]?.hold.flatMap { now < $0.until ? $0 : nil }
     }
@@ -107,9 +116,13 @@ package struct Automation: RuleComponent {
         refusalIfHeld(node) ?? refusalIfPaused
     }
 
-    /// The refusal if the node has come and gone so often that nothing relies on it for a while.
-    package func refusalIfDamped(_ node: NodeID) -> Refusal? {
-        guard let flaps = nodes[node]?.flaps, let calm = flaps.calm(after: now) else { return nil }
-        return .damped(node, flaps.points(at: now), (calm - now))
+    /// The refusal if the node is flapping: it has gone down and come back so often that Muster
+    /// does not rely on it for a while.
+    package func refusalIfFlapping(_ node: NodeID) -> Refusal? {
+        guard let flaps = nodes[node]?.flaps, let dampingEnd = flaps.endOfFlapping(after: now)
+        else {
+            return nil
+        }
+        return .damped(node, flaps.points(at: now), (dampingEnd - now))
     }
 }

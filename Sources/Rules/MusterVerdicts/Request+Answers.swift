@@ -4,32 +4,36 @@ package import MusterModel
 
 extension Request {
     /// The answer if the request has had its whole effect.
-    package var completed: Events { Events(.request(.completed(id, nil))) }
+    package var completionEvents: NonEmptyEvents { NonEmptyEvents(.request(.completed(id, nil))) }
 
-    /// The answer if the request starts a change, and waits for its end.
-    package var accepted: Events { Events(.request(.accepted(id, nil))) }
+    /// The answer to a request that starts a change. The request is completed later, when the
+    /// change ends.
+    package var acceptanceEvents: NonEmptyEvents { NonEmptyEvents(.request(.accepted(id, nil))) }
 
     /// The answer if the node already has the change that the request asks for.
-    package func accepted(joiningChangeOf node: NodeID) -> Events {
-        Events(.request(.accepted(id, node)))
+    package func acceptanceEvents(joiningChangeOf node: NodeID) -> NonEmptyEvents {
+        NonEmptyEvents(.request(.accepted(id, node)))
     }
 }
 
 extension WaitingRequest {
-    /// The event that ends the wait for evidence.
-    package var ended: Event { .request(.waitEnded(request.id, request.action.node)) }
+    /// The event that takes this request off the list of waiting requests.
+    package var waitEndedEvent: Event { .request(.waitEnded(request.id, request.action.node)) }
 
-    /// The events that end the wait with a refusal.
-    package func refused(_ refusal: Refusal, proofs: [Proof] = []) -> Events {
-        Events(ended).then([.request(.rejected(request.id, refusal, proofs: proofs))])
+    /// The events that take this request off the list of waiting requests, and reject it.
+    package func rejectionEvents(_ refusal: Refusal, proofs: [Proof] = []) -> NonEmptyEvents {
+        NonEmptyEvents(waitEndedEvent).appending([
+            .request(.rejected(request.id, refusal, proofs: proofs))
+        ])
     }
 }
 
 extension Change {
-    /// The answers to all requests that wait for the change. A stalled change has answered them already.
+    /// The events that complete all requests which wait for this change. Empty for a stalled
+    /// change, because its requests were answered when it stalled.
     ///
     /// - Parameter refusal: why the change has failed; nil if it has succeeded.
-    package func answers(_ refusal: Refusal?) -> [Event] {
+    package func eventsAnsweringRequests(_ refusal: Refusal?) -> [Event] {
         isStalled ? [] : requests.map { .request(.completed($0, refusal)) }
     }
 }

@@ -1,12 +1,13 @@
 package import MusterModel
 package import MusterState
 
-/// A type with rules. It has no state of its own beside the situation, so it is made where it is needed.
+/// A type that implements some of the rules. It holds no mutable state, so callers create an
+/// instance wherever they need one.
 ///
-/// The protocol only gives short names to the parts of the situation. Which other components one may
-/// use follows from the imports of its module, which `Package.swift` limits.
+/// The protocol only provides shorthands for the parts of the `Situation`. `Package.swift` limits
+/// which components can call each other.
 package protocol RuleComponent {
-    /// What the rules look at.
+    /// The cluster state, the evidence and the time that the rules read.
     var situation: Situation { get }
 }
 
@@ -20,11 +21,11 @@ extension RuleComponent {
     package var evidence: EvidenceReader { situation.evidence }
     package var policy: Policy { _read { yield situation.policy } }
     package var now: Timestamp { situation.now }
-    package var waits: Waits { Waits(situation) }
+    package var waitBuilder: WaitBuilder { WaitBuilder(situation) }
     package var automation: Automation { Automation(situation) }
 
     /// Throws the refusal, if there is one.
-    package func refuse(_ refusal: Refusal?) throws(Obstacle) {
-        if let refusal { throw Obstacle(refusal) }
+    package func throwIfRefused(_ refusal: Refusal?) throws(RefusalError) {
+        if let refusal { throw RefusalError(refusal) }
     }
 }

@@ -1,44 +1,48 @@
 package import MusterModel
 package import MusterState
 
-/// Everything that a rule may look at: the state of a cluster, the evidence and the time.
+/// Everything that a rule may look at: the state of a cluster, the evidence (recent heartbeats and
+/// reports of agents) and the time.
 ///
 /// Rules are functions of a situation. They change neither the state nor the evidence, so the same
-/// situation gives the same decision in every process. That lets `muster verify` repeat each decision.
+/// situation gives the same decision in every process. That lets `muster verify` repeat each
+/// decision.
 ///
 /// A situation remembers two things about the rules that use it:
 ///
 /// - The part of the evidence that they have read. A decision stores that part.
-/// - The earliest future moment that they have asked about. The manager evaluates the cluster again at
-///   that moment, so no rule sets a timer.
+/// - The earliest future moment that they have asked about. The manager evaluates the cluster again
+///   at that moment, so no rule sets a timer.
 ///
-/// For example, a rule asks at 10:00:07 whether a lease is over that ends at 10:00:10. The answer is
-/// no, and `due` becomes 10:00:10.
+/// For example, a rule asks at 10:00:07 whether a lease is over that ends at 10:00:10. The answer
+/// is no, and `nextWakeUp` becomes 10:00:10.
 package final class Situation {
     package let cluster: ClusterState
     package let evidence: EvidenceReader
     /// Whether the cluster has a policy. Without one, Muster only observes it.
-    package let isManaged: Bool
+    package let hasPolicy: Bool
     /// The policy of the cluster, or the default policy if it has none.
     package let policy: Policy
-    /// The time of the decision, in the log's time.
+    /// The time of the decision, by the clock of the event log.
     package let now: Timestamp
-    /// The correlation of the request that is being decided; empty for other inputs.
+    /// The correlation id of the request that is being decided; empty for other inputs.
     package private(set) var correlation = ""
-    /// Whether the request that is being decided was not sent, so that no agent can be asked about it.
+    /// Whether the current request is a dry run. Agents never see a dry run, so the rules cannot
+    /// wait for their answers.
     package private(set) var isDryRun = false
-    /// The earliest moment that the rules have waited for so far; nil if there is none.
-    package private(set) var due: Timestamp?
-    /// The seats that have a command to copy the data of a group.
-    package private(set) lazy var copyingSeats = cluster.seats.all.filter {
+    /// The earliest future time at which a rule wants to be evaluated again; nil if no rule has
+    /// named one.
+    package private(set) var nextWakeUp: Timestamp?
+    /// The seats for which a command to copy a group's data is in progress.
+    package private(set) lazy var seatsCopyingData = cluster.seats.all.filter {
         if case .syncGroup? = $0.step.outstanding?.command.action { true } else { false }
     }
 
     package init(_ cluster: consuming ClusterState, evidence: Evidence, at now: Timestamp) {
-        if let own = cluster.policy {
-            (isManaged, policy) = (true, own)
+        if let configured = cluster.policy {
+            (hasPolicy, policy) = (true, configured)
         } else {
-            (isManaged, policy) = (false, Policy())
+            (hasPolicy, policy) = (false, Policy())
         }
         self.cluster = cluster
         self.evidence = EvidenceReader(evidence)
@@ -47,26 +51,30 @@ package final class Situation {
 
     // MARK: The clock
 
-    /// Whether the moment has come. If it has not, the manager evaluates the cluster again then.
-    package func hasCome(_ moment: Timestamp) -> Bool {
-        wake(at: moment)
+    /// Whether the current time is at or after `moment`. If not, this schedules a wake-up for
+    /// `moment`.
+    package func hasReached(_ moment: Timestamp) -> Bool {
+        scheduleWakeUp(at: moment)
         return now >= moment
     }
 
-    /// Whether the moment has passed. If it has not, the manager evaluates the cluster again just after it.
-    package func hasPassed(_ moment: Timestamp) -> Bool { hasCome(moment + .milliseconds(1)) }
+    /// Whether the current time is after `moment`. If not, this schedules a wake-up just after
+    /// `moment`.
+    package func hasPassed(_ moment: Timestamp) -> Bool { hasReached(moment + .milliseconds(1)) }
 
     /// Makes the manager evaluate the cluster again at a future moment.
-    package func wake(at moment: Timestamp) {
-        if moment > now { due = min(due ?? moment, moment) }
+    package func scheduleWakeUp(at moment: Timestamp) {
+        if moment > now { nextWakeUp = min(nextWakeUp ?? moment, moment) }
     }
 
     // MARK: Requests
 
-    /// Runs the rules for one request. Other matters may be judged in the same situation before and after.
+    /// Runs `body` with the correlation id and the dry-run flag of one request, and then restores
+    /// their previous values.
     ///
-    /// - Parameter correlation: what the changes that it starts record; nil keeps the present value.
-    package func decidingRequest<Result, Failure>(
+    /// - Parameter correlation: the id to store in changes that the request starts; nil keeps the
+    ///   current id.
+    package func withRequestContext<Result, Failure>(
         correlation: String? = nil, isDryRun: Bool = false, _ body: () throws(Failure) -> Result
     ) throws(Failure) -> Result {
         let before = (self.correlation, self.isDryRun)
@@ -77,40 +85,44 @@ package final class Situation {
 
     // MARK: Engines and agents
 
-    /// The capabilities of the group's engine. The leader's agent is asked first, then those of the
-    /// members, and then that of the newcomer.
+    /// What the group's Raft engine supports. The value comes from the leader's agent if that has
+    /// reported it, otherwise from another member's agent, and otherwise from the agent of
+    /// `newcomer`.
     package func capabilities(of group: GroupID, for newcomer: NodeID? = nil) -> Capabilities {
-        func reported(by node: NodeID) -> Capabilities? {
+        func reportedCapabilities(by node: NodeID) -> Capabilities? {
             cluster.nodes.look(node) { $0.groups }?.entry(group)?.capabilities
         }
-        let known = cluster.groups[group]
-        if let leader = known?.leader, let found = reported(by: leader) { return found }
-        for member in known?.configuration?.members ?? [] {
-            if let found = reported(by: member.node) { return found }
+        let groupState = cluster.groups[group]
+        if let leader = groupState?.leader, let capabilities = reportedCapabilities(by: leader) {
+            return capabilities
         }
-        return newcomer.flatMap(reported) ?? Capabilities()
+        for member in groupState?.configuration?.members ?? [] {
+            if let capabilities = reportedCapabilities(by: member.node) { return capabilities }
+        }
+        return newcomer.flatMap(reportedCapabilities) ?? Capabilities()
     }
 
-    /// The maximum number of learners of the group: the lower limit of engine and policy.
-    package func learnerSlots(of group: GroupID, for newcomer: NodeID?) -> Int {
+    /// How many learners the group may have: the engine's limit or the policy's limit, whichever is
+    /// lower.
+    package func maximumLearners(of group: GroupID, for newcomer: NodeID?) -> Int {
         Int(min(policy.learnersMax, capabilities(of: group, for: newcomer).learnersMax))
     }
 
-    /// Whether the current start of the node was heard within the lease.
-    package func isHeard(_ node: NodeID) -> Bool {
-        guard let known = cluster.nodes.look(node, { $0.identity }) else { return false }
-        return evidence.look(node) {
-            $0.identity.store == known.store && $0.identity.start >= known.start
+    /// Whether the node's current process has sent a heartbeat within the last lease period.
+    package func hasRecentHeartbeat(_ node: NodeID) -> Bool {
+        guard let identity = cluster.nodes.look(node, { $0.identity }) else { return false }
+        return evidence.withNodeEvidence(node) {
+            $0.identity.store == identity.store && $0.identity.start >= identity.start
                 && now - $0.heard.appended <= policy.lease
         } ?? false
     }
 
     /// Whether the agent of the node can receive the command to stop the servers on this disk.
-    package func canReceiveStop(_ who: Change.Newcomer) -> Bool {
-        guard let known = cluster.nodes[who.node], known.identity.store == who.store,
-            let heard = evidence.node(who.node), heard.identity == known.identity,
-            !known.stopAnnounced
+    package func canReceiveStopCommand(_ disk: Change.NodeOnDisk) -> Bool {
+        guard let nodeState = cluster.nodes[disk.node], nodeState.identity.store == disk.store,
+            let heard = evidence.node(disk.node), heard.identity == nodeState.identity,
+            !nodeState.stopAnnounced
         else { return false }
-        return now - heard.heard.appended <= (isManaged ? policy.lease : .zero)
+        return now - heard.heard.appended <= (hasPolicy ? policy.lease : .zero)
     }
 }

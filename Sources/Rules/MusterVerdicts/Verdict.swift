@@ -1,29 +1,31 @@
 package import MusterModel
 
-/// The answer of the rules about one matter. A rule that does nothing has to say whether nothing is
-/// needed, or what it waits for.
+/// What the rules decide about one work item: nothing is needed, events are to be recorded, or the
+/// item has to wait for a stated reason.
 package enum Verdict: Sendable {
-    /// Everything is as it is wanted.
+    /// Nothing has to be done.
     case settled
-    case act(Events)
+    case act(NonEmptyEvents)
     indirect case wait(Wait)
 
-    /// What it waits for; nil if it does not wait.
+    /// The reason and the end of the wait; nil if the verdict is not `.wait`.
     package var wait: Wait? { if case .wait(let wait) = self { wait } else { nil } }
 
-    /// Acts if there are events, and is settled otherwise.
-    package static func settled(unless events: [Event]) -> Verdict {
-        Events(events).map(Verdict.act) ?? .settled
+    /// Returns `.act` with the events, or `.settled` if `events` is empty.
+    package static func actOrSettle(with events: [Event]) -> Verdict {
+        NonEmptyEvents(events).map(Verdict.act) ?? .settled
     }
 
-    /// The events, for a request. A request does not wait to begin, so any other verdict refuses it.
+    /// Returns the events of an `.act` verdict, and throws forevery other verdict. Requests use
+    /// this, because a request that cannot start now is refused.
     ///
-    /// - Parameter refusal: the reason if the verdict names none.
-    package func events(orElse refusal: Refusal) throws(Obstacle) -> Events {
+    /// - Parameter refusal: the refusal to throw if the verdict does not contain one.
+    package func events(orThrow refusal: Refusal) throws(RefusalError) -> NonEmptyEvents {
         if case .act(let events) = self { return events }
-        throw Obstacle(wait?.refusal ?? refusal, wait?.proofs ?? [])
+        throw RefusalError(wait?.refusal ?? refusal, wait?.proofs ?? [])
     }
 }
 
-/// Receives the verdicts of a subject in their order, and returns whether it wants the next one.
-package typealias VerdictListener = (Matter, Verdict) -> Bool
+/// A callback that receives the verdict on each work item in turn. It returns false to stop the
+/// evaluation.
+package typealias VerdictListener = (WorkItem, Verdict) -> Bool

@@ -1,50 +1,50 @@
 package import MusterModel
 
-/// Why a matter makes no progress now, and what ends that.
+/// Why a work item makes no progress now, and what will let it continue.
 package struct Wait: Sendable {
     package let reason: Reason
-    package let until: Wake
-    /// Where the journal keeps the reason; nil if the state already shows it.
-    package var entry: Entry?
-    /// The proofs that the journal keeps with the reason.
+    package let until: EndCondition
+    /// The field in which the journal records the reason; nil if the reason need not be recorded.
+    package var journalField: JournalField?
+    /// The quorum proofs to record together with the reason.
     package var proofs: [Proof] = []
 
-    package init(_ reason: Reason, until: Wake) {
+    package init(_ reason: Reason, until: EndCondition) {
         self.reason = reason
         self.until = until
     }
 
-    /// Why it waits.
+    /// Why a work item waits.
     package indirect enum Reason: Sendable {
         /// A rule forbids the next step.
         case refusal(Refusal)
         /// The command has no reported outcome, or its effect is not observed yet.
-        case command(Outstanding)
+        case command(IssuedCommand)
         /// Nobody knows whether the command has had an effect.
-        case doubt(Outstanding)
-        /// A command has failed, and this attempt is next.
+        case unknownOutcome(IssuedCommand)
+        /// A command has failed and will be retried. The value is the number of the next attempt.
         case attempt(UInt32)
-        /// The change has failed, and is tried again.
+        /// The change has failed, and will be retried after a delay.
         case stalled(Refusal)
-        /// It has begun so often without success that it pauses.
-        case repeated(Repetition)
+        /// The change or move has failed repeatedly, and is backing off.
+        case repeated(AttemptSeries)
         case removalDelay
         /// The leader has not reported since the last step.
         case view(GroupID)
-        /// This seat comes first, and perhaps others.
+        /// The work on this seat has to finish first. Other seats may have to finish as well.
         case seat(Seat)
-        /// So many copies may be in progress at the same time, and are.
-        case turn(limit: UInt32)
-        /// The same for the copies to one node.
-        case turnOnNode(NodeID, limit: Int)
-        /// Only this node could take the replica, and it has failed to take others.
-        case distrust(NodeID, Distrust)
+        /// The cluster has reached its limit of concurrent replica copies.
+        case copyLimit(limit: UInt32)
+        /// The target node has reached its limit of concurrent replica copies.
+        case copyLimitOfNode(NodeID, limit: Int)
+        /// Only this node could take the replica, but earlier copies to the node have failed.
+        case targetHasFailures(NodeID, PlacementFailures)
         /// The replicas of the node move to other nodes first.
         case replicas(NodeID)
         /// No node can take a replica of the group.
         case noTarget(GroupID)
         /// The last move of the group has failed.
-        case setback(Setback)
+        case failedMove(FailedMove)
         /// Automation may only report or propose this kind of change.
         case mode(Rule)
         /// No leader has reported the members of these groups.
@@ -56,20 +56,21 @@ package struct Wait: Sendable {
     }
 
     /// What ends a wait.
-    package enum Wake: Sendable {
+    package enum EndCondition: Sendable {
         case time(Timestamp)
-        /// A report. If it has not come by that time, a person has to look.
+        /// A report from an agent ends the wait. If none has come by `overdueAt`, an operator has
+        /// to investigate.
         case evidence(overdueAt: Timestamp)
-        /// The progress of any of these matters.
-        case others([Matter])
-        /// Something is wrong that only a person can put right.
+        /// The wait can end when any of these work items makes progress.
+        case others([WorkItem])
+        /// Something is wrong that only an operator can put right.
         case person
-        /// Nothing is wrong. It happens if somebody asks for it.
+        /// Nothing is wrong, but the work starts only if an operator requests it.
         case request
     }
 
-    /// A place of the state that keeps the last recorded reason.
-    package enum Entry: Sendable {
+    /// A field of the state in which the journal records why a work item is blocked.
+    package enum JournalField: Sendable {
         case step(NodeID, GroupID?)
         /// The removal or replacement of the node that automation wants to begin.
         case removal(NodeID)
@@ -77,14 +78,14 @@ package struct Wait: Sendable {
         case admission(NodeID)
     }
 
-    /// The refusal that it waits for; nil if it has another reason.
+    /// The refusal that causes the wait; nil if the wait has another kind of reason.
     package var refusal: Refusal? {
         if case .refusal(let refusal) = reason { refusal } else { nil }
     }
 
-    /// Whether it only waits for another seat.
-    package var isForSeat: Bool { if case .seat = reason { true } else { false } }
+    /// Whether the reason of the wait is unfinished work on a seat.
+    package var isWaitingForSeat: Bool { if case .seat = reason { true } else { false } }
 
-    /// The refusal, if it is the kind of obstacle that the journal records.
-    package var obstacle: Refusal? { entry == nil ? nil : refusal }
+    /// The refusal that causes the wait, if the journal records it; nil otherwise.
+    package var recordedRefusal: Refusal? { journalField == nil ? nil : refusal }
 }

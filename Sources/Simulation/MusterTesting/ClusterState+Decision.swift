@@ -9,7 +9,7 @@ extension ClusterState {
     package func decision(
         about input: Input, _ cause: Decision.Cause, evidence: Evidence, at time: Timestamp
     ) -> Decision? {
-        let (events, usedEvidence) = answer(to: input, evidence: evidence, at: time)
+        let (events, usedEvidence) = decideRecordingReads(on: input, evidence: evidence, at: time)
         if events.isEmpty { return nil }
         let origin = input.origin(of: events, in: self)
         return Decision(

@@ -33,7 +33,7 @@ import Testing
         let request = VotingGroup.request(.remove(node: member))
         func refusal(after seconds: Int) -> Refusal.Code? {
             RequestAdmission(voting.situation(after: seconds))
-                .refusalAtArrival(of: request, said: VotingGroup.now)?.code
+                .refusalAtArrival(of: request, appendedAt: VotingGroup.now)?.code
         }
         #expect(refusal(after: 60) == nil)
         #expect(refusal(after: 61) == .expired)

@@ -24,8 +24,10 @@ import Testing
 
     @Test func `a removal leaves the groups itself, unless replicas are placed`() {
         #expect(
-            allocator(replicas: 0).strategy.groupsLeft(byRemovalOf: member) == [VotingGroup.group])
-        #expect(allocator(replicas: 3).strategy.groupsLeft(byRemovalOf: member).isEmpty)
+            allocator(replicas: 0).strategy.groupsLeftDirectly(byRemovalOf: member) == [
+                VotingGroup.group
+            ])
+        #expect(allocator(replicas: 3).strategy.groupsLeftDirectly(byRemovalOf: member).isEmpty)
     }
 
     @Test func `a placed node cannot go while no other one can take its replica`() {
@@ -41,7 +43,7 @@ import Testing
             state.nodes.update(member) { $0.drained = VotingGroup.now }
         }
         var first: Event?
-        MoveScheduler(allocator).judge { _, verdict in
+        MoveScheduler(allocator).evaluate { _, verdict in
             first = verdict.events.first
             return first == nil
         }

@@ -41,8 +41,8 @@ import Testing
     func `only a person's removal makes a group smaller`(reason: Change.Reason, shrinks: Bool) {
         var state = voting.state
         state.changes[node] = removal(because: reason, in: voting.situation())
-        let terms = SeatTerms(of: VotingGroup.seat(node, .out, at: .remove), in: state)
+        let terms = SeatOptions(of: VotingGroup.seat(node, .out, at: .remove), in: state)
         #expect(terms.stepsThatShrinkGroup.contains(.remove) == shrinks)
-        #expect(terms.needsSilence == !shrinks)
+        #expect(terms.removesOnlyWhileSilent == !shrinks)
     }
 }

@@ -12,7 +12,7 @@ import Testing
         let (known, lease) = (try #require(voting.state.nodes[node]), voting.state.lease)
         let early = voting.situation(after: 1)
         #expect(NodeLiveness(early).staysUp(known))
-        #expect(early.due == VotingGroup.now + lease + .milliseconds(1))
+        #expect(early.nextWakeUp == VotingGroup.now + lease + .milliseconds(1))
         let late = voting.situation(after: Int(lease.components.seconds) + 1)
         guard case .fellSilent(let events) = NodeLiveness(late).transition(of: known) else {
             Issue.record("it is not suspected")
@@ -24,7 +24,7 @@ import Testing
     @Test(arguments: [(0b0111, false), (0b0011, true)])
     func `removals are frozen when half of the members are silent`(heard: Int, isFrozen: Bool) {
         let situation = VotingGroup(count: 4, healthy: heard, desired: 4).situation()
-        #expect((BlindnessGuard(situation).changeOfFreeze != nil) == isFrozen)
+        #expect((BlindnessGuard(situation).eventsIfFreezeChanges != nil) == isFrozen)
     }
 
     @Test(arguments: [(0b111, Refusal.Code.stillInContact), (0b011, .evidenceTooShort)])
@@ -36,7 +36,7 @@ import Testing
                 .removal(scheduled),
                 id: CommandID(sequence: state.head.sequence, index: 0, prefix: 0))
         }
-        let verdict = PendingRemovals(situation).verdictBeforeRemoval(of: node)
+        let verdict = PendingRemovals(situation).verdictIfRemovalIsNotDue(of: node)
         #expect(verdict?.wait?.refusal?.code == reason)
     }
 }

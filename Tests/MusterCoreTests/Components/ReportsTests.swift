@@ -10,7 +10,7 @@ import Testing
 
     private func events(for view: GroupReport) -> [Event] {
         let report = GroupsReport(observer: VotingGroup.identity(voters[0]), groups: [view])
-        return GroupReports(situation).events(for: report, said: VotingGroup.now)
+        return GroupReports(situation).events(for: report, appendedAt: VotingGroup.now)
     }
 
     @Test func `a view that the state has, or an older one, changes nothing`() {

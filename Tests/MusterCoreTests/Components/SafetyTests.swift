@@ -22,7 +22,7 @@ import Testing
     func `one of five may stop while three others are healthy`(healthy: Int, mayStop: Bool) {
         let situation = VotingGroup(count: 5, healthy: healthy, desired: 5).situation()
         let conditions = StopConditions(ObservedGroup(situation, VotingGroup.group))
-        let refusal = conditions.refusalToStop(VotingGroup.name(1), evenIfNeeded: false)
+        let refusal = conditions.refusalToStop(VotingGroup.name(1), allowIfAlreadyDown: false)
         #expect((refusal == nil) == mayStop)
     }
 
@@ -30,7 +30,7 @@ import Testing
         let situation = VotingGroup(count: 3, healthy: 0b111, desired: 3).situation(after: 600)
         let group = ObservedGroup(situation, VotingGroup.group)
         #expect(group.refusalIfViewIsUnusable?.code == .stale)
-        #expect(GroupOperation(group).condition == .unknown)
+        #expect(GroupAvailability(group).condition == .unknown)
     }
 
     /// Outages of the log make all nodes unstable at once.

@@ -9,12 +9,12 @@ import Testing
 @Suite struct SeatOrderTests {
     private let learner = NodeID(unchecked: "w")
 
-    private func terms(of seat: Seat) -> SeatTerms {
+    private func terms(of seat: Seat) -> SeatOptions {
         let change = Change(
             kind: .remove, node: seat.node, store: seat.store, reason: .policy, principal: nil,
             requests: [], role: .voter, groups: .all, overrides: [], began: VotingGroup.now,
             correlation: "")
-        return SeatTerms(departure: Departure(change))
+        return SeatOptions(departingDisk: DepartingDisk(change))
     }
 
     @Test func `a promotion comes first, then a dead voter, and a healthy voter last`() {
@@ -25,9 +25,9 @@ import Testing
             VotingGroup.seat(healthy, .out, at: .remove), VotingGroup.seat(dead, .out, at: .remove),
             VotingGroup.seat(learner, .voter, at: .promote),
         ]
-        var order: [Matter] = []
-        Planner(situation).judge(seats.map { ($0, terms(of: $0)) }) { matter, _ in
-            order.append(matter)
+        var order: [WorkItem] = []
+        Planner(situation).evaluate(seats.map { ($0, terms(of: $0)) }) { workItem, _ in
+            order.append(workItem)
             return true
         }
         #expect(order == [learner, dead, healthy].map { .seat($0, VotingGroup.group) })
@@ -44,7 +44,7 @@ import Testing
             return
         }
         #expect(command.action == .removeMember)
-        terms.needsSilence = true
+        terms.removesOnlyWhileSilent = true
         #expect(planner.verdict(on: seat, terms).wait?.refusal?.code == .stillInContact)
     }
 }

@@ -10,9 +10,10 @@ import Testing
 
     @Test func `the next timer is the earliest future moment that a rule has asked about`() {
         let situation = voting.situation()
-        #expect(situation.hasCome(now) && situation.due == nil)
-        #expect(!situation.hasCome(now + .seconds(9)) && !situation.hasCome(now + .seconds(3)))
-        #expect(situation.due == now + .seconds(3))
+        #expect(situation.hasReached(now) && situation.nextWakeUp == nil)
+        #expect(
+            !situation.hasReached(now + .seconds(9)) && !situation.hasReached(now + .seconds(3)))
+        #expect(situation.nextWakeUp == now + .seconds(3))
     }
 
     @Test func `a hold lowers the mode of automation until it ends`() {
@@ -33,7 +34,7 @@ import Testing
 
     @Test func `a group that would become too small needs a person, if no node is joining`() {
         let refusal = Refusal.floor(in: VotingGroup.group, node, 2, 3)
-        let wait = Waits(voting.situation()).wait(for: refusal, since: now)
+        let wait = WaitBuilder(voting.situation()).wait(for: refusal, since: now)
         guard case .person = wait.until else {
             Issue.record("it waits for \(wait.until)")
             return

@@ -17,7 +17,7 @@ extension VotingGroup {
     /// A seat of one of its nodes whose step is ready.
     static func seat(_ node: NodeID, _ want: Seat.Want, at step: Step.Name) -> Seat {
         Seat(
-            Change.Newcomer(node: node, store: identity(node).store), in: group, want,
+            Change.NodeOnDisk(node: node, store: identity(node).store), in: group, want,
             owner: .change(node), step: Step(name: step, since: now))
     }
 

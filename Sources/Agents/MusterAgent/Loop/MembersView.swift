@@ -52,7 +52,8 @@ struct MembersView: Sendable {
         let removed = records.filter { $0.value.membership == .removed }.map(\.key)
         var serving = SortedMap<NodeID, StoreID>()
         for (node, record) in records
-        where record.liveness == .up && !record.problems.contains(where: \.code.isAgainstServer) {
+        where record.liveness == .up && !record.problems.contains(where: \.code.meansServerFailure)
+        {
             serving[node] = record.store
         }
         return Surroundings(

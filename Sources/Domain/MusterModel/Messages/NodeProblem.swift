@@ -72,7 +72,7 @@ package struct NodeProblem: Hashable, Sendable {
 
         /// Whether no group can rely on the vote of the node's server (rule 4.1). A server that
         /// lacks space still votes, and so does one that only its agent cannot reach.
-        package var isAgainstServer: Bool {
+        package var meansServerFailure: Bool {
             switch self {
             case .corrupt, .serverDown, .serverSilent, .wrongServer, .addressWrong, .versionRefused:
                 true

@@ -5,7 +5,7 @@ extension Change {
     package var isInPlace: Bool { newcomer?.node == node }
 
     /// Whether the node replaces itself and still has the old store (rule 1.5).
-    package var isOnOldStore: Bool { newcomer == own }
+    package var rejoinsAfterClearingDisk: Bool { newcomer == own }
 
     /// Whether the node is its own one or its newcomer.
     package func joins(_ node: NodeID) -> Bool { node == self.node || node == newcomer?.node }
@@ -29,7 +29,7 @@ extension Change {
 
 extension Change.Kind {
     /// Whether it removes or demotes a voter.
-    package var takesOut: Bool {
+    package var removesMember: Bool {
         switch self {
         case .remove, .leave, .demote, .replace: true
         case .join, .promote, .transfer: false
@@ -50,7 +50,7 @@ extension Change.Kind {
 
 extension Step {
     /// The command in progress, issued or in doubt; nil if there is none.
-    package var outstanding: Outstanding? {
+    package var outstanding: IssuedCommand? {
         get {
             switch phase {
             case .issued(let outstanding), .inDoubt(let outstanding): outstanding

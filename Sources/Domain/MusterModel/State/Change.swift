@@ -23,7 +23,7 @@ package struct Change: Hashable, Sendable {
     /// Whether a request allows to delete the data on the disk. Otherwise it is kept aside.
     package var wipes = false
     /// The successor that a replacement has named.
-    @Boxed package var newcomer: Newcomer?
+    @Boxed package var newcomer: NodeOnDisk?
     /// Only for reading old data. `ChangeView` has the current steps.
     package var oldSteps = OldSteps()
 
@@ -41,7 +41,7 @@ package struct Change: Hashable, Sendable {
 
     /// The new member of a replacement. In a replacement in place it is the same node with its new
     /// disk.
-    package struct Newcomer: Hashable, Sendable {
+    package struct NodeOnDisk: Hashable, Sendable {
         package var node: NodeID
         package var store: StoreID
 
@@ -113,8 +113,8 @@ package struct Step: Hashable, Sendable {
     /// The state of a step.
     package indirect enum Phase: Hashable, Sendable {
         case ready
-        case issued(Outstanding)
-        case inDoubt(Outstanding)
+        case issued(IssuedCommand)
+        case inDoubt(IssuedCommand)
         case failed(Refusal)
     }
 
@@ -127,14 +127,14 @@ package struct Step: Hashable, Sendable {
 
 extension Change {
     /// The node that the change is about. In a replacement it is the old member.
-    package var own: Newcomer { Newcomer(node: node, store: store) }
+    package var own: NodeOnDisk { NodeOnDisk(node: node, store: store) }
 
     /// The node that joins; the change's own node if there is no other.
-    package var joiner: Newcomer { newcomer ?? own }
+    package var joiningNode: NodeOnDisk { newcomer ?? own }
 }
 
 /// A command without an outcome yet.
-package struct Outstanding: Hashable, Sendable {
+package struct IssuedCommand: Hashable, Sendable {
     package var id: CommandID
     package var command: Command
     package var issued: Timestamp

@@ -122,7 +122,7 @@ extension ClusterState {
         _modify { yield &fields.own.value.forgotten }
     }
 
-    package var breaks: [GroupBreak] {
+    package var breaks: [HistoryReset] {
         get { fields.shared.value.breaks }
         _modify { yield &fields.own.value.breaks }
     }

@@ -55,7 +55,7 @@ package struct ClusterState: Equatable, Sendable {
         /// takeover, their removal is published again.
         var forgotten: [NodeID] = []
         /// The last breaks in the histories of groups, oldest first; at most `breaksMax`.
-        var breaks: [GroupBreak] = []
+        var breaks: [HistoryReset] = []
         /// The append time of the newest heartbeat in the evidence of a decision.
         var heard = Timestamp.zero
         /// The end of the newest gap that was handled.

@@ -17,8 +17,8 @@ package struct Evidence: Hashable, Sendable {
     /// The last heartbeat, if the log's clock went back by more than one lease; nil otherwise.
     package var behind: Heard?
     /// The confirmed views that the state does not reflect; usually empty.
-    package var unheeded: [UnheededView] = []
-    /// The time of the newest `GroupBreak` that was applied. It is not stored.
+    package var unheeded: [UnrecordedView] = []
+    /// The time of the newest `HistoryReset` that was applied. It is not stored.
     package var breaksApplied = Timestamp.zero
     /// The acceptance of other data that was applied; nil if none was. It is not stored.
     package var engineApplied: Timestamp?
@@ -145,7 +145,7 @@ package struct MemberEvidence: Hashable, Sendable {
     /// The last report of the member's own agent; nil if there is none.
     package var own: OwnReport?
     /// The leadership in that report; nil if its server has no leader.
-    package var allegiance: Allegiance?
+    package var allegiance: AcceptedLeader?
 
     /// The report of a member's own agent about its server.
     package struct OwnReport: Hashable, Sendable {

@@ -9,7 +9,7 @@ package struct FlapScore: Hashable, Sendable {
     /// When the score last grew.
     package var since: Timestamp
     /// Whether the node was damped then.
-    package var isDamped: Bool
+    package var isFlapping: Bool
 
     /// Points for a node that was down.
     package static let down: Int64 = 1000
@@ -24,10 +24,10 @@ package struct FlapScore: Hashable, Sendable {
     /// The time in which a score halves.
     package static let halfLife: Duration = .seconds(600)
 
-    package init(points: Int64 = 0, since: Timestamp = .zero, isDamped: Bool = false) {
+    package init(points: Int64 = 0, since: Timestamp = .zero, isFlapping: Bool = false) {
         self.points = points
         self.since = since
-        self.isDamped = isDamped
+        self.isFlapping = isFlapping
     }
 
     /// The score at a moment, with linear interpolation between halvings.
@@ -41,26 +41,26 @@ package struct FlapScore: Hashable, Sendable {
     }
 
     /// Whether the node is damped at a moment.
-    package func isDamped(at moment: Timestamp) -> Bool {
-        isDamped && points(at: moment) >= Self.dampedUntil
+    package func isFlapping(at moment: Timestamp) -> Bool {
+        isFlapping && points(at: moment) >= Self.dampedUntil
     }
 
     /// When damping ends; nil if the node is not damped.
-    package func calm(after moment: Timestamp) -> Timestamp? {
-        guard isDamped(at: moment) else { return nil }
+    package func endOfFlapping(after moment: Timestamp) -> Timestamp? {
+        guard isFlapping(at: moment) else { return nil }
         var (low, high) = (moment, since + Self.halfLife * 4)
         while high - low > .milliseconds(1) {
             let middle = low + .milliseconds((high - low).milliseconds / 2)
-            if isDamped(at: middle) { low = middle } else { high = middle }
+            if isFlapping(at: middle) { low = middle } else { high = middle }
         }
         return high
     }
 
     /// Adds points.
     package mutating func add(_ more: Int64, at moment: Timestamp) {
-        let wasDamped = isDamped(at: moment)
+        let wasDamped = isFlapping(at: moment)
         points = min(Self.pointsMax, points(at: moment) + more)
         since = max(since, moment)
-        isDamped = wasDamped || points >= Self.dampedFrom
+        isFlapping = wasDamped || points >= Self.dampedFrom
     }
 }

@@ -57,12 +57,12 @@ extension GroupState {
         _modify { yield &fields.own.value.move }
     }
 
-    package var setback: Setback? {
+    package var setback: FailedMove? {
         get { fields.shared.value.setback }
         _modify { yield &fields.own.value.setback }
     }
 
-    package var repetition: Repetition? {
+    package var repetition: AttemptSeries? {
         get { fields.shared.value.repetition }
         _modify { yield &fields.own.value.repetition }
     }

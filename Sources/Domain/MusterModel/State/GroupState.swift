@@ -30,9 +30,9 @@ package struct GroupState: Hashable, Sendable {
         /// The move in progress, in a cluster that places replicas.
         @Boxed var move: Move?
         /// Its last move, if that failed.
-        @Boxed var setback: Setback?
+        @Boxed var setback: FailedMove?
         /// The beginnings of its moves since the last one that succeeded; nil if there was none.
-        @Boxed var repetition: Repetition?
+        @Boxed var repetition: AttemptSeries?
         /// The leadership that its last move has given; nil if anything has happened to the group since.
         @Boxed var givenLeadership: GivenLeadership?
         /// The size of its leader's replica; 0 if it is unknown or small.

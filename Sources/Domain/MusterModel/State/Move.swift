@@ -39,7 +39,7 @@ extension Move {
     package var copies: Bool { change.kind == .join || change.kind == .replace }
 
     /// The node that gets the replica; nil if none does.
-    package var newNode: NodeID? { copies ? change.joiner.node : nil }
+    package var newNode: NodeID? { copies ? change.joiningNode.node : nil }
 
     /// The node that loses the replica; nil if none does.
     package var oldNode: NodeID? {
@@ -51,7 +51,7 @@ extension Move {
 }
 
 /// The last move of a group that failed. Other nodes are tried before the same one.
-package struct Setback: Hashable, Sendable {
+package struct FailedMove: Hashable, Sendable {
     /// The node that could not get the replica or the leadership.
     package var node: NodeID
     package var refusal: Refusal
@@ -64,7 +64,9 @@ package struct Setback: Hashable, Sendable {
     }
 
     /// Whether the node could not take over the leadership. It can get a replica nevertheless.
-    package var isOfLeader: Bool { refusal.code == .lapsed || refusal.code == .otherLeader }
+    package var isOfLeadershipTransfer: Bool {
+        refusal.code == .lapsed || refusal.code == .otherLeader
+    }
 
     /// Whether a person has cancelled the move.
     package var isCancelled: Bool { refusal.code == .superseded }

@@ -202,17 +202,17 @@ extension NodeState {
         _modify { yield &fields.own.value.refused }
     }
 
-    package var repetition: Repetition? {
+    package var repetition: AttemptSeries? {
         get { fields.shared.value.repetition }
         _modify { yield &fields.own.value.repetition }
     }
 
-    package var failedCopies: Distrust? {
+    package var failedCopies: PlacementFailures? {
         get { fields.shared.value.failedCopies }
         _modify { yield &fields.own.value.failedCopies }
     }
 
-    package var failedLeads: Distrust? {
+    package var failedLeads: PlacementFailures? {
         get { fields.shared.value.failedLeads }
         _modify { yield &fields.own.value.failedLeads }
     }

@@ -75,14 +75,14 @@ package struct NodeState: Hashable, Sendable {
         var sync = SortedMap<GroupID, SyncStatus>()
         @Boxed var removal: PendingRemoval?
         /// The last recorded reason why it could not join, leave or replace its disk; nil if there is none.
-        /// It is not cleared when its cause ends: see `standingRefusal`.
+        /// It is not cleared when its cause ends: see `refusalStillInEffect`.
         @Boxed var refused: Refusal?
         /// The beginnings of its last change since the node started; nil if there was none.
-        @Boxed var repetition: Repetition?
+        @Boxed var repetition: AttemptSeries?
         /// Its failures to take replicas since its last success; nil if there was none.
-        @Boxed var failedCopies: Distrust?
+        @Boxed var failedCopies: PlacementFailures?
         /// The same for leaderships.
-        @Boxed var failedLeads: Distrust?
+        @Boxed var failedLeads: PlacementFailures?
         /// The last reported space of its disk, with the moves that have ended since; nil if unknown.
         @Boxed var space: DiskSpace?
         /// Nil if its agent has reported none.

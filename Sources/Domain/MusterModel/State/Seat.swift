@@ -43,7 +43,7 @@ package struct Seat: Hashable, Sendable {
     }
 
     package init(
-        _ who: Change.Newcomer, in group: GroupID?, _ want: Want, instead: NodeID? = nil,
+        _ who: Change.NodeOnDisk, in group: GroupID?, _ want: Want, instead: NodeID? = nil,
         owner: Owner?, step: Step
     ) {
         self.group = group
@@ -56,7 +56,7 @@ package struct Seat: Hashable, Sendable {
     }
 
     /// The node with its disk.
-    package var who: Change.Newcomer { Change.Newcomer(node: node, store: store) }
+    package var who: Change.NodeOnDisk { Change.NodeOnDisk(node: node, store: store) }
 
     /// Whether it is reality.
     package var isDone: Bool { step.name == .done }

@@ -35,7 +35,7 @@ extension Change: WireKeyed, WireMapValue {
     }
 }
 
-extension Change.Newcomer: WireObject {
+extension Change.NodeOnDisk: WireObject {
     package static let shape = SchemaShape("newcomer", "The new member of a replacement.")
     package static var zero: Self { Self(node: .zero, store: .zero) }
 
@@ -119,7 +119,7 @@ extension Step.Phase: WireUnion {
     }
 }
 
-extension Outstanding: WireObject {
+extension IssuedCommand: WireObject {
     package static let shape = SchemaShape("outstanding", "A command without an outcome yet.")
     package static var zero: Self { Self(id: .zero, command: .zero, issued: .zero) }
 

@@ -48,7 +48,7 @@ extension ClusterState: WireObject {
     }
 }
 
-extension GroupBreak: WireObject {
+extension HistoryReset: WireObject {
     package static var zero: Self { Self(group: .zero, at: .zero, ended: nil) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

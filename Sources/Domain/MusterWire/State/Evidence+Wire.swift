@@ -16,7 +16,7 @@ extension Evidence: WireObject {
     }
 }
 
-extension UnheededView: WireObject {
+extension UnrecordedView: WireObject {
     package static var zero: Self { Self(observer: .zero, report: .zero, since: .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -31,7 +31,7 @@ extension UnheededView: WireObject {
     }
 }
 
-extension Allegiance: WireObject {
+extension AcceptedLeader: WireObject {
     package static var zero: Self { Self(leader: nil, term: .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

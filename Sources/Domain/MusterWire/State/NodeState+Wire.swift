@@ -121,7 +121,7 @@ extension FlapScore: WireObject {
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field("points", &pointCount, "The score at that time.")
         try field("since", &since, "When it last grew. It halves every ten minutes.")
-        try field("damped", &isDamped, "Whether the node was damped then.")
+        try field("damped", &isFlapping, "Whether the node was damped then.")
     }
 
     private var pointCount: UInt32 {
@@ -213,8 +213,8 @@ extension Move: WireObject {
     }
 }
 
-extension Setback: WireObject {
-    package static var zero: Setback { Setback(node: .zero, refusal: .zero, until: .zero) }
+extension FailedMove: WireObject {
+    package static var zero: FailedMove { FailedMove(node: .zero, refusal: .zero, until: .zero) }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
         try field(&node)

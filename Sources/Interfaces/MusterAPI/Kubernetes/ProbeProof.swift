@@ -67,7 +67,7 @@ package struct ProbeProof {
         // The probe notices a removal only after some seconds.
         if state?.membership(of: pod.node) == .removed { return false }
         return !known.isHeld(at: now) && !hasJustFallenSilent(pod) && known.strays.isEmpty
-            && (known.liveness != .up || !known.problems.contains(where: \.code.isAgainstServer))
+            && (known.liveness != .up || !known.problems.contains(where: \.code.meansServerFailure))
     }
 
     private func isUnobserved(_ pod: Pod) -> Bool {

@@ -204,9 +204,9 @@ final class ServerCore: Sendable {
             // Strangers that only hold connections make room for known clients.
             let makesRoom = isCrowded && settings.expectsClaims
             for (place, connection) in state.connections {
-                let isStranger =
+                let isOutsider =
                     connection.owner == nil && now - connection.opened > Self.timeToClaim
-                guard let deadline = connection.deadline, deadline < now || makesRoom && isStranger
+                guard let deadline = connection.deadline, deadline < now || makesRoom && isOutsider
                 else { continue }
                 state.connections[place]?.deadline = nil
                 if connection.isAsking, settings.security == nil {

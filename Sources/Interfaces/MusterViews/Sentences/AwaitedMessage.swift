@@ -6,7 +6,7 @@ struct AwaitedMessage {
     let state: ClusterState?
 
     /// For a command in progress.
-    func sentence(for outstanding: Outstanding) -> String {
+    func sentence(for outstanding: IssuedCommand) -> String {
         let command = outstanding.command
         let (executor, name) = (
             command.executor.node.text, "command \(outstanding.id) (\(command.action.name))"

@@ -16,7 +16,7 @@ extension Messages {
         case .request(let event): sentence(event)
         case .proposal(let event): sentence(event)
         case .removal(let event): sentence(event, policy)
-        case .change(let event): event.oldWords?.sentence ?? sentence(event)
+        case .change(let event): event.legacyDescription?.sentence ?? sentence(event)
         case .seats(let event): sentence(event)
         case .step(let event): sentence(event)
         case .command(let event): sentence(event)

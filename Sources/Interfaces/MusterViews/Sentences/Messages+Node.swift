@@ -10,7 +10,7 @@ extension Messages {
     ///   - advice: all advice about the cluster.
     ///   - cluster: the cluster that commands have to name; nil: none.
     package static func headline(
-        of name: NodeID, _ state: ClusterState, _ advice: [OpenAdvice], in cluster: ClusterID?
+        of name: NodeID, _ state: ClusterState, _ advice: [ProblemAdvice], in cluster: ClusterID?
     ) -> String {
         guard let view = NodeView(state, name) else {
             return "cluster \(state.id.text) does not know \(name.text)"

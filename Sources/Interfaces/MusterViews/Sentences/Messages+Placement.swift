@@ -12,7 +12,7 @@ extension Messages {
         guard let host else {
             return state.membership(of: node) == .removed ? nil : "\(node.text) is no member yet"
         }
-        guard !host.takes, let known = state.nodes[node] else { return nil }
+        guard !host.canReceiveReplicas, let known = state.nodes[node] else { return nil }
         let why =
             if known.drained != nil {
                 "is drained"
@@ -22,11 +22,11 @@ extension Messages {
                 "has the role \(known.role.rawValue)"
             } else if known.regressed != nil {
                 "has lost entries"
-            } else if !host.keeps {
+            } else if !host.mayKeepReplicas {
                 "is leaving"
             } else if state.isHeld(node, at: now) {
                 "is held"
-            } else if state.isDamped(node, at: now) {
+            } else if state.isFlapping(node, at: now) {
                 "has lost contact too often"
             } else if known.stopAnnounced {
                 "has announced its stop"
@@ -51,7 +51,9 @@ extension Messages {
     }
 
     /// What a node has failed to do, and why.
-    static func failures(of node: NodeID, _ distrust: Distrust, to what: String = "get a replica")
+    static func failures(
+        of node: NodeID, _ distrust: PlacementFailures, to what: String = "get a replica"
+    )
         -> String
     {
         let often = distrust.count > 1 ? ", \(distrust.count) times in a row" : ""

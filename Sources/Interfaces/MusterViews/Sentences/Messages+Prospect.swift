@@ -3,7 +3,7 @@ package import MusterModel
 
 extension Messages {
     /// What automation will do, and when: `n3 will be removed at … unless it returns`.
-    package static func sentence(_ prospect: Prospect) -> String {
+    package static func sentence(_ prospect: UpcomingChange) -> String {
         let node = prospect.node.text
         if let due = prospect.due {
             return "\(node) is silent and will be removed at \(moment(due)) unless it returns"

@@ -17,7 +17,7 @@ extension Messages {
             case .group(let event): rule(event)
             case .proposal(let event): rule(event, values)
             case .removal(let event): rule(event, values)
-            case .change(let event): event.oldWords?.rule ?? rule(event, values)
+            case .change(let event): event.legacyDescription?.rule ?? rule(event, values)
             case .step(let event): rule(event, values)
             case .command(let event): rule(event, values)
             case .seats(let event): rule(event)

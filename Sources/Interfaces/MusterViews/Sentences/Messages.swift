@@ -122,10 +122,10 @@ package enum Messages {
     package static func oneMoreFailure(_ health: GroupHealth) -> String {
         let (healthy, voters) = (health.healthy.count, health.voters.count)
         if voters == 0 { return "no voter is known" }
-        switch health.spare {
+        switch health.toleratedFailures {
         case ..<0:
             return "changes nothing, because the group has no majority: \(healthy) of \(voters) "
-                + "voters are healthy, and \(health.needed) are needed"
+                + "voters are healthy, and \(health.majoritySize) are needed"
         case 0 where voters == 1: return "stops the group, because it has only one voter"
         case 0:
             return "stops the group: it needs each of "
@@ -135,7 +135,7 @@ package enum Messages {
                 + "fail"
         default:
             return "is tolerated: \(healthy - 1) of \(voters) voters remain, and then "
-                + "\(health.spare - 1) may fail"
+                + "\(health.toleratedFailures - 1) may fail"
         }
     }
 

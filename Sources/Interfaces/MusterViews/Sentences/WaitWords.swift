@@ -35,7 +35,7 @@ package struct WaitWords {
             Messages.sentence(refusal)
                 + (awaited.message(after: refusal).map { "; Muster waits for \($0)" } ?? "")
         case .command(let outstanding): awaited.sentence(for: outstanding)
-        case .doubt(let outstanding):
+        case .unknownOutcome(let outstanding):
             "the outcome of command \(outstanding.id) is unknown; Muster waits for "
                 + awaited.view(of: outstanding.command.group)
         case .attempt(let number): "attempt \(number)" + Self.time(of: wait, " at ")
@@ -45,15 +45,15 @@ package struct WaitWords {
         case .view(let group): "since the last step, Muster waits for \(awaited.view(of: group))"
         case .seat(let seat):
             "first, \(Messages.wish(seat))" + (seat.group.map { " \($0.text)" } ?? "")
-        case .turn(let limit):
+        case .copyLimit(let limit):
             "its turn: \(limit) of \(limit) allowed copies are in progress (--moves-max)"
-        case .turnOnNode(let node, let limit):
+        case .copyLimitOfNode(let node, let limit):
             "its turn: \(node.text) gets \(limit) of \(limit) allowed copies (--moves-per-node-max)"
-        case .distrust(let node, let distrust):
+        case .targetHasFailures(let node, let distrust):
             Messages.failures(of: node, distrust) + Self.nextAttempt(wait)
         case .replicas(let node): "the replicas of \(node.text) move to other nodes first"
         case .noTarget(let group): "no other node can take a replica: " + shortage(in: group)
-        case .setback(let setback): Self.failure(setback) + Self.nextAttempt(wait)
+        case .failedMove(let setback): Self.failure(setback) + Self.nextAttempt(wait)
         case .mode(let rule): mode(rule)
         case .unreported(let groups):
             "no leader has sent a groupObserved with the members of these groups: "
@@ -65,15 +65,15 @@ package struct WaitWords {
     }
 
     /// How often something has begun, and why it last failed.
-    func failures(_ series: Repetition, in group: GroupID?) -> String {
+    func failures(_ series: AttemptSeries, in group: GroupID?) -> String {
         let count = "it has begun \(series.count) times since \(Messages.moment(series.since))"
         let setback = group.flatMap { state.groups[$0]?.setback }
         return setback.map { "\(count), and \(Self.failure($0))" } ?? count
     }
 
-    private static func failure(_ setback: Setback) -> String {
+    private static func failure(_ setback: FailedMove) -> String {
         if setback.isCancelled { return "its last move was cancelled" }
-        let what = setback.isOfLeader ? "take over the leadership" : "get a replica"
+        let what = setback.isOfLeadershipTransfer ? "take over the leadership" : "get a replica"
         return "\(setback.node.text) could not \(what): \(Messages.sentence(setback.refusal))"
     }
 
@@ -88,7 +88,7 @@ package struct WaitWords {
     private func shortage(in group: GroupID) -> String {
         let members = state.groups[group]?.voters ?? []
         let full = hosts.compactMap { node, host in
-            host.takes
+            host.canReceiveReplicas
                 ? host.refusalIfDiskIsTooFull(on: node, for: group, state).map {
                     (node: node, sentence: $0.sentence)
                 } : nil

@@ -12,23 +12,27 @@ package struct AvoidedNode: ResultObject {
 
     package let node: NodeID
     package let kind: Kind
-    package let distrust: Distrust
+    package let distrust: PlacementFailures
     let isOnTrial: Bool
 
     /// Those of a cluster, by name.
     static func all(_ state: ClusterState, _ placement: Placement) -> [AvoidedNode] {
         guard state.isPlaced else { return [] }
-        return placement.hosts.filter(\.value.keeps).flatMap { node, host in
+        return placement.hosts.filter(\.value.mayKeepReplicas).flatMap { node, host in
             [
                 AvoidedNode(node, .replicas, state.nodes[node]?.failedCopies, host.trust),
-                AvoidedNode(node, .leaderships, state.nodes[node]?.failedLeads, host.trustToLead),
+                AvoidedNode(node, .leaderships, state.nodes[node]?.failedLeads, host.trustAsLeader),
             ].compactMap { $0 }
         }
     }
 
-    private init?(_ node: NodeID, _ kind: Kind, _ distrust: Distrust?, _ trust: Trust) {
-        guard let distrust, !trust.allowsAttempt else { return nil }
-        (self.node, self.kind, self.distrust, isOnTrial) = (node, kind, distrust, trust == .onTrial)
+    private init?(
+        _ node: NodeID, _ kind: Kind, _ distrust: PlacementFailures?, _ trust: PlacementTrust
+    ) {
+        guard let distrust, !trust.allowsNewMove else { return nil }
+        (self.node, self.kind, self.distrust, isOnTrial) = (
+            node, kind, distrust, trust == .onProbation
+        )
     }
 
     /// Why its last attempt failed, with the words of its engine.

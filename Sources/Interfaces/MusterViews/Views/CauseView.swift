@@ -53,7 +53,7 @@ package struct CauseView {
         case .seats(let group):
             mover.map { ("the progress of the change of \($0.text) in \(group.text)", $0) }
                 ?? ("the wanted members of \(group.text)", nil)
-        case .old(let old): (old.words, old.node)
+        case .old(let old): (old.displayText, old.node)
         case .blindness(let blindness?):
             ("the manager may be cut off: " + Messages.words(blindness), nil)
         case .request(let id):

@@ -23,7 +23,7 @@ extension ChangeView {
         let end = count + ", \(Messages.length(max(.zero, now - record.began)))"
         switch record.phase {
         case .active: return .init(start + end, .strong)
-        case .old(let old): return .init(start + ": \(old.progress)" + end, .warning)
+        case .old(let old): return .init(start + ": \(old.progressText)" + end, .warning)
         case .stalled(let refusal, _):
             return .init(start + ": stalled, \(Messages.sentence(refusal))", .bad)
         }
@@ -84,6 +84,6 @@ extension ClusterState {
 
     /// The change of a node in progress: its own, or the one in which it replaces another node.
     package func change(of node: NodeID) -> ChangeView? {
-        progress(of: changeOwner(involving: node).map { .change($0) })
+        progress(of: nodeWithChange(involving: node).map { .change($0) })
     }
 }

@@ -24,7 +24,8 @@ extension ChangeView: ResultObject {
         .init("principal", "the requester", title: "requested by") { $0.record.principal },
         .init("began", "the start of the change") { $0.record.began },
         .init(
-            "phase", "the state of the change", tones: ["stalled": .bad, OldPhase.word: .warning]
+            "phase", "the state of the change",
+            tones: ["stalled": .bad, OldPhase.outputName: .warning]
         ) { $0.record.phase },
         .init("trouble", "the reason why the change does not continue", path: "sentence") {
             $0.trouble.refusal
@@ -46,9 +47,11 @@ package struct GroupStep: ResultObject {
 
     /// The step of the node as a whole comes first.
     package static func all(of change: ChangeView) -> [GroupStep] {
-        (change.whole.map { [GroupStep(group: nil, step: $0, wait: change.wholeWait)] } ?? [])
+        (change.nodeLevelStep.map {
+            [GroupStep(group: nil, step: $0, wait: change.nodeLevelWaitDescription)]
+        } ?? [])
             + change.steps.map {
-                GroupStep(group: $0.key, step: $0.value, wait: change.waits[$0.key])
+                GroupStep(group: $0.key, step: $0.value, wait: change.waitDescriptions[$0.key])
             }
     }
 
@@ -92,16 +95,16 @@ extension ClusterSnapshot {
                     words.sentence($0, in: each.group)
                 }
                 if let group = each.group {
-                    change.waits[group] = wait
+                    change.waitDescriptions[group] = wait
                 } else {
-                    change.wholeWait = wait
+                    change.nodeLevelWaitDescription = wait
                 }
             }
             // No seat waits for the copies that the engine makes up at the end of a change.
             if let wait = verdicts[.change(change.node)].wait, wait.refusal?.code == .copiesPending
             {
-                change.whole = Step(name: .catchUp, since: change.record.began)
-                change.wholeWait = words.sentence(wait, in: nil)
+                change.nodeLevelStep = Step(name: .catchUp, since: change.record.began)
+                change.nodeLevelWaitDescription = words.sentence(wait, in: nil)
             }
             return change
         }

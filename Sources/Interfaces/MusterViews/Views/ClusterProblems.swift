@@ -23,13 +23,13 @@ package struct ClusterProblems {
         for id in state.groups.keys {
             guard let health = snapshot.provable(of: id), !health.voters.isEmpty else { continue }
             let name = "group \(id.text)"
-            if let refusal = health.unusable, refusal.code == .foreign {
+            if let refusal = health.refusalIfReportIsUnusable, refusal.code == .foreign {
                 add("\(name) cannot be changed: \(Messages.sentence(refusal))", state)
                 problems[problems.count - 1].place = (id, "foreign")
             } else if health.condition == .lost {
                 add("\(name) \(Self.loss(of: id, health, state, named))", state, isLoss: true)
-                let away = health.voters.filter { !health.running.contains($0) }
-                problems[problems.count - 1].place = (id, "lost \(away) \(health.acceptable)")
+                let away = health.voters.filter { !health.runningVoters.contains($0) }
+                problems[problems.count - 1].place = (id, "lost \(away) \(health.recoveredVoters)")
                 problems[problems.count - 1].handwork =
                     away.map(Handwork.checkServer) + [.recover(id)]
             } else if health.condition == .unknown, state.policy != nil {
@@ -81,12 +81,12 @@ package struct ClusterProblems {
     ) -> String {
         // A leader without a majority runs, but it cannot confirm that it leads.
         let running = health.voters.filter {
-            health.working.contains($0) || health.running.contains($0)
+            health.participatingVoters.contains($0) || health.runningVoters.contains($0)
         }
         func list(_ nodes: [NodeID]) -> String { nodes.map(\.text).joined(separator: " ") }
-        if let first = health.acceptable.first {
+        if let first = health.recoveredVoters.first {
             return
-                "may have lost writes: \(list(health.acceptable)) came back without entries that "
+                "may have lost writes: \(list(health.recoveredVoters)) came back without entries that "
                 + "were acknowledged, and the other voters are no majority. It has a leader, but "
                 + "Muster does not change it; check its data, then run "
                 + "`\(CommandText(.adopt(node: first), of: cluster))`"
@@ -97,7 +97,7 @@ package struct ClusterProblems {
             + "`\(CommandText(.adopt(node: nil), of: cluster))`"
         let start = "has lost its majority and accepts no writes: "
         let count = "\(running.count) of \(counted(health.voters.count, "voter"))"
-        if running.count >= health.needed {
+        if running.count >= health.majoritySize {
             return start
                 + "\(count) are running (\(list(running))), but they have no leader; check "
                 + "the connections between them" + recovery
@@ -140,7 +140,8 @@ package struct ClusterProblems {
     ) -> String {
         let silent = health.voters.filter { state.nodes[$0]?.liveness != .up }
         let since =
-            health.observed.map { "; the last view of a leader is of \(Messages.moment($0))" } ?? ""
+            health.lastReportTime.map { "; the last view of a leader is of \(Messages.moment($0))" }
+            ?? ""
         let names = silent.map(\.text).joined(separator: " ")
         // An agent that cannot observe its server reports why, and sends no heartbeats.
         let isExplained = silent.contains { state.nodes[$0]?.problems.present.isEmpty == false }
@@ -156,8 +157,8 @@ package struct ClusterProblems {
     /// The voters whose agents are heard but see no running server, while others do see one.
     private static func withoutServer(_ health: GroupHealth, _ state: ClusterState) -> [NodeID] {
         let areAllHeard = health.voters.allSatisfy { state.nodes[$0]?.liveness == .up }
-        guard areAllHeard, !health.running.isEmpty else { return [] }
-        return health.voters.filter { !health.running.contains($0) }
+        guard areAllHeard, !health.runningVoters.isEmpty else { return [] }
+        return health.voters.filter { !health.runningVoters.contains($0) }
     }
 
     /// Members that somebody else removed within the last day.

@@ -38,22 +38,28 @@ package struct ClusterSnapshot {
     /// silent. Nil for any other group; `ClusterProblems` describes it.
     package func health(of group: GroupID) -> GroupHealth? {
         guard var health = provable(of: group), health.condition == .works,
-            health.unusable?.code != .foreign
+            health.refusalIfReportIsUnusable?.code != .foreign
         else { return nil }
-        health.healthy = health.working
+        health.healthy = health.participatingVoters
         // The view is only a little too old for a proof.
-        if let code = health.unusable?.code, code == .stale || code == .noLeader {
-            health.unusable = nil
+        if let code = health.refusalIfReportIsUnusable?.code, code == .stale || code == .noLeader {
+            health.refusalIfReportIsUnusable = nil
         }
         return health
     }
 
     /// What the rules say about each matter. It is computed with every call.
-    package var verdicts: Verdicts { Verdicts(state, evidence ?? Evidence(), at: healthTime) }
+    package var verdicts: ClusterVerdicts {
+        ClusterVerdicts(state, evidence ?? Evidence(), at: healthTime)
+    }
 
     /// The health of a group as proofs count it. Nil for a past state.
     package func provable(of group: GroupID) -> GroupHealth? {
-        known[group] ?? evidence.map { state.health(of: group, evidence: $0, at: healthTime) }
+        known[group]
+            ?? evidence.map {
+                state.inspection(evidence: $0, at: healthTime)
+                    .health(of: group)
+            }
     }
 
     /// Computes the health of all groups, for a caller that asks more than once.
@@ -68,6 +74,7 @@ package struct ClusterSnapshot {
     /// Whether the group's leader has a usable view, and every voter is healthy.
     package func isHealthy(_ group: GroupID) -> Bool {
         guard let health = provable(of: group) else { return false }
-        return health.unusable == nil && health.healthy.count == health.voters.count
+        return health.refusalIfReportIsUnusable == nil
+            && health.healthy.count == health.voters.count
     }
 }

@@ -9,7 +9,9 @@ struct DiskAdvice {
     /// Nil for an answer from the journal alone.
     let evidence: Evidence?
 
-    var mayBeEmptied: Bool { state.canSpareDisk(of: node) && contradicting.isEmpty }
+    var mayBeEmptied: Bool {
+        DiskDependents(state).canClearDiskSafely(of: node) && contradicting.isEmpty
+    }
 
     /// The groups whose leader names the present disk as a member, although the journal does not.
     private var contradicting: [GroupID] {
@@ -37,12 +39,12 @@ struct DiskAdvice {
 
     /// Why the disk may not be emptied now; nil if it may.
     var reasonToKeep: String? {
-        let relying = state.groupsRelying(on: node)
+        let relying = DiskDependents(state).groupsRelying(on: node)
         if !relying.isEmpty {
             return "keep the data of \(node.text) for now, because \(names(relying)) would lose "
                 + "the majority without it; add voters there first"
         }
-        let unconfirmed = state.unconfirmedGroups(of: node)
+        let unconfirmed = DiskDependents(state).unconfirmedGroups(of: node)
         if !unconfirmed.isEmpty {
             return "keep the data of \(node.text) until a leader has reported the members of "
                 + names(unconfirmed)
@@ -51,7 +53,7 @@ struct DiskAdvice {
             return "keep the data of \(node.text), because the leader of \(names(contradicting)) "
                 + "reports this disk as a member"
         }
-        let only = state.groupsKeptOnly(by: node)
+        let only = DiskDependents(state).groupsWithOnlyCopy(on: node)
         if only.isEmpty { return nil }
         return "keep the data of \(node.text), because no other node has a working copy of these "
             + "protected groups: \(only.named)"

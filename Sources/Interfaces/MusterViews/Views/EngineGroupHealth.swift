@@ -81,6 +81,6 @@ extension NodeState {
 
     /// Whether its agent says that its server does not work.
     fileprivate var hasStoppedServer: Bool {
-        problems.contains { $0.code.isAgainstServer && $0.group == nil }
+        problems.contains { $0.code.meansServerFailure && $0.group == nil }
     }
 }

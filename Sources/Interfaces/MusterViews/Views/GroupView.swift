@@ -22,7 +22,7 @@ package struct GroupView: ResultObject {
     /// Nil while the members, or their health, are not known: no leader has reported them, or it is
     /// new.
     private var known: GroupHealth? {
-        health.flatMap { $0.isUnknown || $0.voters.isEmpty ? nil : $0 }
+        health.flatMap { $0.isUnknownAfterElection || $0.voters.isEmpty ? nil : $0 }
     }
 
     package static let form = ResultForm<GroupView>([
@@ -57,13 +57,13 @@ package struct GroupView: ResultObject {
             "spare", "number of healthy voters that may fail without the loss of the majority",
             tones: ["0": .warning]
         ) {
-            $0.known?.spare
+            $0.known?.toleratedFailures
         },
         .init("oneMoreFailure", "the effect of one more failure", .wide) {
             $0.known.map(Messages.oneMoreFailure)
         },
         .init("observed", "the time of the newest observation by a leader", .wide) {
-            $0.health?.observed
+            $0.health?.lastReportTime
         },
         .init("closed", "whether the next change waits for a new observation by the leader", .wide)
         {
@@ -73,7 +73,7 @@ package struct GroupView: ResultObject {
             "unusable", "the reason why the group cannot be changed at the moment",
             title: "trouble", path: "code"
         ) {
-            $0.health?.unusable
+            $0.health?.refusalIfReportIsUnusable
         },
         .init("seq", "the newest decision of the cluster", .wide) { $0.state.head.sequence },
     ])

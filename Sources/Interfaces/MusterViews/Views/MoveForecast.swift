@@ -133,7 +133,8 @@ extension ClusterState {
             guard let old = groups[group]?.configuration else { return [] }
             var members = old.members.filter { $0.node != move.oldNode && $0.node != move.newNode }
             if let node = move.newNode {
-                members.append(Member(node: node, store: move.change.joiner.store, role: .voter))
+                members.append(
+                    Member(node: node, store: move.change.joiningNode.store, role: .voter))
             }
             members.sort { $0.node < $1.node }
             return [
@@ -148,7 +149,7 @@ extension ClusterState {
     /// The proof that the group can spare the old member, or else that it can give a copy.
     fileprivate func proof(of move: Move, in group: GroupID, _ evidence: Evidence) -> Proof {
         let voters = groups[group]?.voters ?? []
-        var (change, node) = (Proof.Change.sync, move.change.joiner.node)
+        var (change, node) = (Proof.Change.sync, move.change.joiningNode.node)
         if let old = move.oldNode, voters != [old] {
             let removal: Proof.Change = move.copies ? .replaceVoter : .removeVoter
             (change, node) = (voters.contains(old) ? removal : .removeLearner, old)

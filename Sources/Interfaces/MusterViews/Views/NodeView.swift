@@ -103,7 +103,7 @@ package struct NodeView: ResultObject {
             "damped", "whether the node has gone down and returned too often", .wide,
             title: "unstable", tones: ["yes": .warning]
         ) {
-            $0.node.flaps.isDamped(at: $0.state.at)
+            $0.node.flaps.isFlapping(at: $0.state.at)
         },
         .init("seq", "the newest decision of the cluster", .wide) { $0.record.sequence },
     ])

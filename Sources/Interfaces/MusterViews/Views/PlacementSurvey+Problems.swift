@@ -35,11 +35,11 @@ extension PlacementSurvey {
         }
         if known.move != nil { return nil }
         let (voters, wanted) = (known.voters, state.replicas(of: known))
-        let lost = voters.filter { !placement.keeps($0) || hasLostDisk($0, in: known) }
+        let lost = voters.filter { !placement.mayKeepReplicas($0) || hasLostDisk($0, in: known) }
         let kept = voters.count - lost.count
         if kept == wanted && lost.isEmpty { return crowding(known, balance) }
         let rest = lost.map { node in
-            placement.keeps(node)
+            placement.mayKeepReplicas(node)
                 ? "; \(node.text) has lost its disk" : "; \(node.text) must give its replica up"
         }.joined()
         let why = verdicts[.replicas(group)].wait.map { sentence($0, in: group) } ?? Self.due
@@ -63,8 +63,11 @@ extension PlacementSurvey {
         let voters = group.voters
         let zones = Set(voters.map { placement.hosts[$0]?.zone ?? "" })
         if zoneNames.count < 2 || zones.count == voters.count { return nil }
-        let stops = state.indispensableZone(of: voters).map { "it stops if the zone \($0) fails" }
-        let change = placement.balance(voters, of: voters.count, .init(bytes: group.bytes))
+        let stops = state.zoneCriticalForQuorum(of: voters).map {
+            "it stops if the zone \($0) fails"
+        }
+        let change = BalanceChooser(placement).balancingMove(
+            voters, of: voters.count, .init(bytes: group.bytes))
         guard let change, change.why == .zones else {
             let avoided = avoided.first {
                 $0.kind == .replicas && !zones.contains(placement.hosts[$0.node]?.zone ?? "")
@@ -88,7 +91,9 @@ extension PlacementSurvey {
     package var notes: [String] {
         guard state.isPlaced else { return [] }
         var notes: [String] = []
-        let (wanted, able) = (state.replicas, placement.hosts.values.count(where: \.keeps))
+        let (wanted, able) = (
+            state.replicas, placement.hosts.values.count(where: \.mayKeepReplicas)
+        )
         if able < wanted {
             notes.append(
                 "only \(counted(able, "node")) can have replicas, but each group wants \(wanted)")
@@ -105,8 +110,10 @@ extension PlacementSurvey {
             let names = placement.hosts.filter { $0.value.zone.isEmpty }.map(\.key.text)
             notes.append("nodes without a zone count as one zone: \(Messages.brief(names))")
         }
-        let silent = placement.hosts.filter { !$0.value.isUp && $0.value.keeps }.map(\.key)
-            .filter { state.nodes[$0]?.liveness == .down }
+        let silent = placement.hosts.filter { !$0.value.isUp && $0.value.mayKeepReplicas }.map(
+            \.key
+        )
+        .filter { state.nodes[$0]?.liveness == .down }
         if !silent.isEmpty {
             notes.append(
                 "silent nodes keep their replicas until their removal begins: "
@@ -132,7 +139,7 @@ extension PlacementSurvey {
     private var isUneven: Bool {
         state.groups.contains { group, known in
             if known.move != nil { return false }
-            if placement.balance(
+            if BalanceChooser(placement).balancingMove(
                 known.voters, of: state.replicas(of: known), .init(bytes: known.bytes)) != nil
             {
                 return true

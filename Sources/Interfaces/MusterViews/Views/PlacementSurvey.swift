@@ -22,7 +22,7 @@ package struct PlacementSurvey {
     /// The cluster that suggested commands name; nil: none.
     let named: ClusterID?
     let zoneNames: [String]
-    let verdicts: Verdicts
+    let verdicts: ClusterVerdicts
     let words: WaitWords
     /// The groups whose moves have not begun their copy.
     package private(set) var queued: Set<GroupID> = []
@@ -57,7 +57,7 @@ package struct PlacementSurvey {
     package var zones: [ZoneView] {
         var crowded: [String: Int] = [:]
         for group in state.groups.values {
-            if let zone = state.indispensableZone(of: group.voters) {
+            if let zone = state.zoneCriticalForQuorum(of: group.voters) {
                 crowded[zone, default: 0] += 1
             }
         }
@@ -65,7 +65,7 @@ package struct PlacementSurvey {
             let hosts = placement.hosts.values.filter { $0.zone == zone }
             return ZoneView(
                 zone: zone, nodes: hosts.count, replicas: hosts.reduce(0) { $0 + $1.replicas },
-                leads: hosts.reduce(0) { $0 + $1.leads }, crowded: crowded[zone] ?? 0)
+                leads: hosts.reduce(0) { $0 + $1.leaderCount }, crowded: crowded[zone] ?? 0)
         }
     }
 
@@ -78,7 +78,9 @@ package struct PlacementSurvey {
     package func obstacle(in group: GroupID) -> String? {
         let waits = state.seats.of(.move(group)).compactMap(verdicts.wait(of:))
         // One seat of a replacement waits for the other one.
-        guard let wait = waits.first(where: { !$0.isForSeat }) ?? waits.first else { return nil }
+        guard let wait = waits.first(where: { !$0.isWaitingForSeat }) ?? waits.first else {
+            return nil
+        }
         if case .command = wait.reason { return nil }
         return sentence(wait, in: group)
     }

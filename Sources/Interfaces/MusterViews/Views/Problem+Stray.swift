@@ -23,12 +23,12 @@ extension Problem {
             return known.strays.map { stray in
                 let help = Messages.help(advice(node), in: cluster)
                 let byItself =
-                    state.isStranger(node, to: stray.group)
+                    state.isOutsider(node, to: stray.group)
                     ? "; \(node.text) is no member of the group, so Muster accepts its view only when a member names "
                         + "it as the leader" + help
                     : "; after a forced recovery, Muster accepts it as soon as the earlier voters "
                         + "have no leader"
-                let takeover = state.mayContinue(with: stray, of: node) ? byItself : help
+                let takeover = state.mayHaveEvolved(into: stray, of: node) ? byItself : help
                 var problem = Problem(
                     cluster: state.id,
                     sentence: Messages.sentence(stray.refusal(of: node)) + takeover + repair)

@@ -59,7 +59,7 @@ package struct Problem {
     static func all(in snapshot: ClusterSnapshot, isAlone: Bool, withReports: Bool) -> [Problem] {
         let (state, evidence) = (snapshot.state, snapshot.evidence ?? Evidence())
         let verdicts = snapshot.verdicts
-        let advice = state.openAdvice(evidence: evidence, at: snapshot.now, verdicts)
+        let advice = state.problemAdvice(evidence: evidence, at: snapshot.now, verdicts)
         var search = ProblemSearch(
             snapshot: snapshot, evidence: evidence, verdicts: verdicts,
             cluster: isAlone ? nil : state.id,

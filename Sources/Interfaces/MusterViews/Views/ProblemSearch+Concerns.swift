@@ -6,7 +6,7 @@ internal import MusterVerdicts
 extension ProblemSearch {
     /// Reports what does not end without a person, each cause once.
     mutating func checkConcerns() {
-        let lists = verdicts.concernsByCause.filter { !isReported($0[0]) }
+        let lists = verdicts.stuckWorkByCause.filter { !isReported($0[0]) }
         if lists.isEmpty { return }
         let words = WaitWords(state, at: snapshot.now, named: cluster)
         for concerns in lists {
@@ -15,21 +15,22 @@ extension ProblemSearch {
             add(
                 "\(name(first)) \(trouble(first, words))"
                     + (servers.isEmpty ? "" : "; \(Messages.checking(servers))")
-                    + Messages.likewise(concerns.dropFirst().compactMap(\.matter.group))
-                    + Messages.help(advice(on: .concern(first.matter)), in: cluster),
+                    + Messages.likewise(concerns.dropFirst().compactMap(\.workItem.group))
+                    + Messages.help(advice(on: .stuckItem(first.workItem)), in: cluster),
                 isForBalance(first) ? .notice : .trouble)
             found[found.count - 1].failing = failing(first)
             ask(for: servers.map(Handwork.checkServer))
-            if case .dispute = first.matter {
-                ask(for: concerns.compactMap(\.matter.group).map(Handwork.restartLeader))
+            if case .dispute = first.workItem {
+                ask(for: concerns.compactMap(\.workItem.group).map(Handwork.restartLeader))
             }
         }
     }
 
     /// The nodes whose servers a seat waits for: its own, or learners that keep their slots because they
     /// do not catch up.
-    private func doubtfulServers(_ concern: Concern) -> [NodeID] {
-        guard case .seat(let node, let group) = concern.matter, let refusal = concern.wait?.refusal
+    private func doubtfulServers(_ concern: StuckWork) -> [NodeID] {
+        guard case .seat(let node, let group) = concern.workItem,
+            let refusal = concern.wait?.refusal
         else { return [] }
         if refusal.code.isOfNewServer { return [node] }
         guard refusal.code == .learnerSlot, let seen = group.flatMap({ evidence.groups[$0] }) else {
@@ -43,9 +44,9 @@ extension ProblemSearch {
         }
     }
 
-    private func failing(_ concern: Concern) -> Problem.Failing? {
-        switch (concern.kind, concern.matter) {
-        case (.repeats, let matter): matter.group.map(Problem.Failing.moves)
+    private func failing(_ concern: StuckWork) -> Problem.Failing? {
+        switch (concern.kind, concern.workItem) {
+        case (.repeats, let workItem): workItem.group.map(Problem.Failing.moves)
         case (.fails, .seat(let node, let group)):
             state.seats[node, group].map { .step(node, since: $0.step.since) }
         case (.fails, _), (.needsPerson, _), (.overdue, _), (.stuck, _): nil
@@ -53,12 +54,12 @@ extension ProblemSearch {
     }
 
     /// Whether the problems of nodes and changes have a line about it.
-    private func isReported(_ concern: Concern) -> Bool {
-        switch concern.matter {
-        case .removal(let node): return verdicts.obstacle(toRemovalOf: node) != nil
+    private func isReported(_ concern: StuckWork) -> Bool {
+        switch concern.workItem {
+        case .removal(let node): return verdicts.refusalBlockingRemoval(of: node) != nil
         case .change(let node):
             return state.changes[node]?.isStalled == true || state.nodes[node]?.conflict != nil
-                || verdicts.obstacle(toRemovalOf: node) != nil
+                || verdicts.refusalBlockingRemoval(of: node) != nil
                 || state.changes[node] == nil && state.refusalIfWrongData(of: node) != nil
                 || state.refusalIfLastCopiesAreMissing(on: node) != nil
         case .liveness, .proposals, .seat, .dispute, .move, .replicas, .placement, .drain, .hold,
@@ -67,18 +68,18 @@ extension ProblemSearch {
         }
     }
 
-    private func isForBalance(_ concern: Concern) -> Bool {
+    private func isForBalance(_ concern: StuckWork) -> Bool {
         switch concern.kind {
         case .repeats(let series): series.aim == .balance
         case .fails:
-            concern.matter.group.flatMap { state.groups[$0]?.move }.map(Repetition.Aim.init)
+            concern.workItem.group.flatMap { state.groups[$0]?.move }.map(AttemptSeries.Aim.init)
                 == .balance
         case .needsPerson, .overdue, .stuck: false
         }
     }
 
-    private func name(_ concern: Concern) -> String {
-        switch concern.matter {
+    private func name(_ concern: StuckWork) -> String {
+        switch concern.workItem {
         case .liveness, .placement: return "the cluster"
         case .removal(let node): return "the removal of \(node.text)"
         case .hold(let node): return "the hold of \(node.text)"
@@ -99,15 +100,15 @@ extension ProblemSearch {
         }
     }
 
-    private func trouble(_ concern: Concern, _ words: WaitWords) -> String {
-        let group = concern.matter.group
+    private func trouble(_ concern: StuckWork, _ words: WaitWords) -> String {
+        let group = concern.workItem.group
         let reason = concern.wait.map { words.sentence($0, in: group) } ?? ""
-        if case .dispute = concern.matter { return Messages.dispute(reason) }
+        if case .dispute = concern.workItem { return Messages.dispute(reason) }
         switch concern.kind {
         case .needsPerson: return "cannot go on: \(reason)"
         case .overdue(let since): return "is overdue since \(Messages.moment(since)): \(reason)"
         case .stuck: return "waits for something that does not go on either: \(reason)"
-        case .fails where concern.matter == concern.matter.group.map(Matter.replicas):
+        case .fails where concern.workItem == concern.workItem.group.map(WorkItem.replicas):
             return "fails again and again: \(reason)"
         case .fails(let times): return "has failed \(counted(times, "time")); remove the cause"
         case .repeats(let series):

@@ -25,7 +25,7 @@ extension ProblemSearch {
     /// A member has no data, and Muster cannot tell that by the id of its disk.
     mutating func checkEmptyDisk(_ id: NodeID, _ node: NodeState) {
         let advice = advice(on: .disk(id))
-        guard let group = state.groupOnUnknownDisk(of: id) else {
+        guard let group = state.groupNotReportingMemberDisk(of: id) else {
             if advice.isEmpty { return }
             if state.awaitsReplacementByRequest(id) {
                 return add(
@@ -65,7 +65,7 @@ extension ProblemSearch {
     mutating func checkReturn(of id: NodeID) {
         let advice = advice(on: .node(id))
         guard !advice.isEmpty, state.hasReturnedAndNeedsRequest(id),
-            let refusal = state.standingRefusal(of: id)
+            let refusal = state.refusalStillInEffect(of: id)
         else { return }
         add(
             "\(id.text) is up, but is no member: \(Messages.sentence(refusal))"

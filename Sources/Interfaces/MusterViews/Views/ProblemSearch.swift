@@ -12,16 +12,16 @@ internal import MusterWire
 struct ProblemSearch {
     let snapshot: ClusterSnapshot
     let evidence: Evidence
-    let verdicts: Verdicts
+    let verdicts: ClusterVerdicts
     /// The cluster that commands have to name; nil: none.
     let cluster: ClusterID?
     /// The requests that help, by what they help with.
-    let advice: [OpenAdvice.Subject: [OpenAdvice]]
+    let advice: [ProblemAdvice.Subject: [ProblemAdvice]]
     var found: [Problem] = []
 
     var state: ClusterState { snapshot.state }
 
-    func advice(on subject: OpenAdvice.Subject) -> [Advice] {
+    func advice(on subject: ProblemAdvice.Subject) -> [Advice] {
         advice[subject]?.map(\.advice) ?? []
     }
 
@@ -59,7 +59,7 @@ struct ProblemSearch {
     }
 
     mutating func run() {
-        if let freeze = state.freeze, let frozen = state.frozen {
+        if let freeze = state.freeze, let frozen = state.refusalIfTooManyAreSilent {
             let since = Messages.moment(freeze.since)
             add("removals are frozen since \(since): \(Messages.sentence(frozen))")
         }
@@ -76,7 +76,7 @@ struct ProblemSearch {
             health.state.nodes.update(id) { ($0.ordinaryHold, $0.permits) = (nil, nil) }
         }
         for (id, group) in state.groups { check(id, group, health) }
-        for change in state.nodeChanges + state.leftovers { check(change.node, change) }
+        for change in state.nodeChanges + state.unfinishedCleanups { check(change.node, change) }
         checkConcerns()
         checkEngine()
         checkUnrecordedGroups()
@@ -120,7 +120,7 @@ struct ProblemSearch {
             let disk = DiskAdvice(node: id, state: state, evidence: evidence)
             if disk.mayBeEmptied, !node.strays.isEmpty { ask(for: [.emptyDisk(id)]) }
         }
-        guard let obstacle = verdicts.obstacle(toRemovalOf: id) else { return }
+        guard let obstacle = verdicts.refusalBlockingRemoval(of: id) else { return }
         if node.removal == nil {
             return add("\(id.text) asks to be removed, but is needed: \(advised(obstacle, id))")
         }
@@ -155,11 +155,11 @@ struct ProblemSearch {
             let isOfServer = refusal.code.isOfNewServer
             add(
                 "\(name) is stalled: \(Messages.sentence(refusal))\(attempts(of: id)); "
-                    + (isOfServer ? "\(Messages.checking([change.joiner.node])); " : "")
+                    + (isOfServer ? "\(Messages.checking([change.joiningNode.node])); " : "")
                     + "`\(CommandText.why(id, in: state, of: cluster))` shows the details"
                     + Messages.help(advice(on: .change(id)), in: cluster))
-            if isOfServer { ask(for: [.checkServer(change.joiner.node)]) }
-        case .old(let old): add("\(name) \(old.problem)")
+            if isOfServer { ask(for: [.checkServer(change.joiningNode.node)]) }
+        case .old(let old): add("\(name) \(old.problemText)")
         case .active: break
         }
         for (group, step) in change.steps {
@@ -239,7 +239,7 @@ struct ProblemSearch {
             add(id, "has \(even)", .notice)
         }
         if state.policy != nil, let health = health.health(of: id) { check(id, group, health) }
-        if let zone = state.indispensableZone(of: voters) {
+        if let zone = state.zoneCriticalForQuorum(of: voters) {
             let there = voters.filter { state.nodes[$0]?.zone == zone }
             add(
                 id,
@@ -255,9 +255,11 @@ struct ProblemSearch {
         let sick = group.voters.filter { !health.healthy.contains($0) }
         // Other refusals end with the change in progress.
         let lasting: [Refusal.Code] = [.noLeader, .stale, .unconfirmed, .identityConflict]
-        if let refusal = health.unusable, lasting.contains(refusal.code) {
+        if let refusal = health.refusalIfReportIsUnusable, lasting.contains(refusal.code) {
             add(id, "cannot be changed: \(Messages.sentence(refusal))", cause: "\(refusal.code)")
-        } else if let refusal = health.unusable, refusal.code == .disputed, group.disputed == nil {
+        } else if let refusal = health.refusalIfReportIsUnusable, refusal.code == .disputed,
+            group.disputed == nil
+        {
             // Only a view contradicts the journal. A recorded dispute has a verdict.
             let engine = group.leader.flatMap { state.nodes[$0]?.listed(id) }?.capabilities
             // The next write ends it if the version is a read point.
@@ -265,7 +267,7 @@ struct ProblemSearch {
                 engine?.configurationVersion == .readPoint ? .notice : .trouble
             add(id, Messages.dispute(Messages.sentence(refusal)), weight, cause: "disputed")
             ask(for: [.restartLeader(id)])
-        } else if let refusal = health.unusable, health.isUnknown {
+        } else if let refusal = health.refusalIfReportIsUnusable, health.isUnknownAfterElection {
             add(
                 id, "cannot be changed yet: \(Messages.sentence(refusal))", .notice,
                 cause: "\(refusal.code)")
@@ -276,10 +278,10 @@ struct ProblemSearch {
                     + "(unhealthy: " + sick.map(\.text).joined(separator: " ")
                     + "); one more failure "
                     + Messages.oneMoreFailure(health) + "; \(Messages.checking(sick))",
-                isLoss: health.spare < 0)
+                isLoss: health.toleratedFailures < 0)
             ask(for: sick.map(Handwork.checkServer))
             excuse(ifHeld: sick)
-        } else if health.spare == 0 {
+        } else if health.toleratedFailures == 0 {
             add(
                 id, "is healthy, but one more failure \(Messages.oneMoreFailure(health))",
                 .notice)
@@ -338,7 +340,7 @@ struct ProblemSearch {
                 )
             }
         }
-        for subject in state.subjects(heardOf: nil) { checkSize(subject) }
+        for subject in state.subjectsToEvaluate(afterReportOf: nil) { checkSize(subject) }
     }
 
     private static func due(_ event: Event) -> String? {
@@ -364,7 +366,7 @@ struct ProblemSearch {
         }
         let at = max(snapshot.now, state.at)
         let input = Input(cluster: state.id, source: .manager, content: .wake(subject))
-        let answer = state.answer(to: input, evidence: evidence, at: at)
+        let answer = state.decideRecordingReads(on: input, evidence: evidence, at: at)
         if answer.events.isEmpty { return }
         let decision = Decision(
             at: at, cause: .timer(subject), considered: [], evidence: answer.read, principal: nil,

@@ -99,7 +99,8 @@ struct PublisherReview {
     }
 
     private func announcement(_ known: NodeState) -> [PublisherMistake] {
-        guard let group = state.groupOnUnknownDisk(of: node), ownReport(group)?.applied != nil
+        guard let group = state.groupNotReportingMemberDisk(of: node),
+            ownReport(group)?.applied != nil
         else { return [] }
         return [
             PublisherMistake(

@@ -74,7 +74,7 @@ extension RemovalView {
         if let removal = known.removal {
             self.init(state, node, removal, now)
             unreached = Self.unreached(node, snapshot)
-        } else if known.leaving, state.isMember(node), state.changeOwner(occupying: node) == nil {
+        } else if known.leaving, state.isMember(node), state.nodeWithChange(blocking: node) == nil {
             self.init(
                 cluster: state.id, node: node, cause: .leave,
                 phase: known.refused == nil ? .due : .held, store: known.identity.store,
@@ -181,7 +181,7 @@ package enum AnnouncedStop {
     package static func policy(for node: NodeID, _ state: ClusterState) -> Policy? {
         guard let policy = state.policy, policy.removal == .act, let known = state.nodes[node],
             known.stopAnnounced, known.removal == nil, !known.staysByRequest, state.isMember(node),
-            state.changeOwner(occupying: node) == nil
+            state.nodeWithChange(blocking: node) == nil
         else { return nil }
         return policy
     }
@@ -196,6 +196,7 @@ package enum AnnouncedStop {
         let hold = Advice(.hold(node: node, lasting: .seconds(7200)), to: "keep it for longer")
         return "\(node.text) may be removed from \(Messages.moment(moment + length(policy))) on, "
             + "unless it returns before"
-            + Messages.help(state.ways(to: hold, evidence: evidence, at: moment), in: state.id)
+            + Messages.help(
+                state.requestOrRemedies(for: hold, evidence: evidence, at: moment), in: state.id)
     }
 }

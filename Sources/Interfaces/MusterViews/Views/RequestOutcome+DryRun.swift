@@ -17,7 +17,7 @@ extension RequestOutcome {
         if outcome.word != .rejected { outcome.word = .possible }
         outcome.namesCluster = namesCluster
         outcome.awaited = outcome.refusal.flatMap {
-            state.waits(after: $0, evidence: evidence, at: moment) ? $0 : nil
+            state.wouldWaitForReports(after: $0, evidence: evidence, at: moment) ? $0 : nil
         }
         if outcome.word == .possible {
             outcome.add(

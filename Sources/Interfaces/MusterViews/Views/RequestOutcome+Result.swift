@@ -86,7 +86,7 @@ extension RequestOutcome {
             $0.forecast?.sentences
         },
         .init("follows", "what automation does next, and when", .lines) { outcome in
-            outcome.prospects.map { Messages.sentence($0) }
+            outcome.upcomingChanges.map { Messages.sentence($0) }
         },
         .init("instead", "an alternative to the request", .lines) { $0.instead },
         .init("permit", "the id of the permit that was granted", .hidden) {

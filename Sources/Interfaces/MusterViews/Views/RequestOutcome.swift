@@ -52,7 +52,7 @@ package struct RequestOutcome: ResultObject {
     /// All moves that follow a dry run; nil if the request cannot move replicas.
     var forecast: MoveForecast?
     /// What automation does next, if the request has switched it on.
-    var prospects: [Prospect] = []
+    var upcomingChanges: [UpcomingChange] = []
     package var background: String?
     /// The requests that would help instead, or that make this one possible.
     var advice: [Advice] = []
@@ -85,7 +85,7 @@ package struct RequestOutcome: ResultObject {
             switch event {
             case .cluster(.policyConfigured): policyBefore = before?.policy
             case .cluster(.identified(let identity)):
-                leftBehind = before?.members(without: identity) ?? []
+                leftBehind = before?.membersExcluded(byAdopting: identity) ?? []
             case .request(.accepted(request.id, let node)):
                 word = .accepted
                 // The request may join a change that was already in progress.
@@ -109,7 +109,7 @@ package struct RequestOutcome: ResultObject {
             }
         }
         if word != .rejected, events.contains(where: \.releasesAutomation) {
-            prospects = after.prospects(after: isDry ? events : [], at: moment)
+            upcomingChanges = after.upcomingChanges(after: isDry ? events : [], at: moment)
         }
         for proof in events.flatMap(\.proofs) { take(proof) }
         self.events += events.filter { !isNoise($0) }

@@ -69,7 +69,7 @@ package struct SeatView: ResultObject {
     private static func wanted(
         _ seat: Seat, in group: GroupID, _ state: ClusterState, _ obstacle: String?
     ) -> SeatView {
-        let change = state.record(of: seat)
+        let change = state.owningChange(of: seat)
         let move = seat.owner == .move(group) ? state.groups[group]?.move : nil
         let by = change.principal.map { ", requested by \($0.text)" } ?? ""
         let ofNode = "as part of the \(Messages.noun(change.kind)) of \(change.node.text)\(by)"

@@ -127,7 +127,7 @@ private struct StateProperties {
             }
             // The score as of its last increase, because it decreases every second.
             add(.node, name, "flap score", node.flaps.points == 0 ? nil : "\(node.flaps.points)")
-            add(.node, name, "damped", node.flaps.isDamped ? "yes" : nil)
+            add(.node, name, "damped", node.flaps.isFlapping ? "yes" : nil)
         }
         add(.node, name, "hold", node.hold.map(Self.text))
         add(.node, name, "conflict", node.conflict.map(Messages.sentence))

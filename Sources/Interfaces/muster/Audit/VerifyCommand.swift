@@ -173,7 +173,7 @@ struct AuditRun {
                 if run.partition.topic == .journal {
                     audit.read(run.batch[index], of: run.partition.partition)
                 } else {
-                    audit.hear(run.batch, index)
+                    audit.ingest(run.batch, index)
                 }
             }
             done += Int64(run.indices.count)

@@ -231,14 +231,16 @@ struct WaitCondition {
     /// What a member still lacks in one of its groups; nil if it has its role and has caught up.
     private static func lack(of node: NodeID, _ snapshot: ClusterSnapshot) -> String? {
         let (state, evidence) = (snapshot.state, snapshot.evidence ?? Evidence())
-        if let group = state.comingSeats.first(where: { $0.node == node })?.group {
+        if let group = state.seatsOfJoiningNodes.first(where: { $0.node == node })?.group {
             return "still joins \(group.text)"
         }
         for group in state.groups(of: node) {
             if state.nodes[node]?.role == .voter, !state.isVoter(node, in: group) {
                 return "has no vote in \(group.text)"
             }
-            if !state.hasCaughtUp(node, in: group, evidence: evidence, at: snapshot.healthTime) {
+            if !state.inspection(evidence: evidence, at: snapshot.healthTime)
+                .hasCaughtUp(node, in: group)
+            {
                 return "has not caught up in \(group.text)"
             }
         }
@@ -252,9 +254,11 @@ struct WaitCondition {
         guard word == "healthy", let health = snapshot.provable(of: id) else {
             return (group.leader != nil, [group.leader?.text ?? "no leader is known"])
         }
-        if let refusal = health.unusable { return (false, [Messages.sentence(refusal)]) }
+        if let refusal = health.refusalIfReportIsUnusable {
+            return (false, [Messages.sentence(refusal)])
+        }
         let (healthy, voters) = (health.healthy.count, health.voters.count)
-        let coming = snapshot.state.comingSeats.filter { $0.group == id }.map(\.node)
+        let coming = snapshot.state.seatsOfJoiningNodes.filter { $0.group == id }.map(\.node)
         return (
             voters > 0 && healthy == voters && coming.isEmpty,
             ["\(healthy) of \(voters) voters healthy"] + coming.map { "\($0.text) still joins" }
@@ -291,7 +295,7 @@ struct WaitCondition {
             return (false, [refusal.code.rawValue, refusal.sentence])
         default:
             let removals = state.nodes.values.count { $0.removal != nil }
-            let moves = state.moves.count + snapshot.verdicts.movesDue
+            let moves = state.moves.count + snapshot.verdicts.dueMoveCount
             return (
                 state.changes.isEmpty && state.seats.all.isEmpty && removals == 0 && moves == 0,
                 [counted(state.changes.count, "change"), counted(removals, "removal")]

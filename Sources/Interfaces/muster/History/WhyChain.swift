@@ -207,7 +207,7 @@ private struct WhySearch {
                 && earlier.decision.events.contains { event in
                     switch event {
                     case .change(.started(let change, _)):
-                        change.node == node || change.joiner.node == node
+                        change.node == node || change.joiningNode.node == node
                     case .move(.started(let group, _, _)):
                         entry.decision.cause == .timer(.seats(group))
                     case .removal(.scheduled(node, _, _)): true

@@ -54,7 +54,7 @@ enum WhyCommand {
             let named = query.namesCluster ? state.id : nil
             var page = WhyPage(
                 subject: subject, state: state, chain: chain, isWhole: isWhole, cluster: named,
-                advice: evidence.map { state.openAdvice(evidence: $0, at: query.now) } ?? [])
+                advice: evidence.map { state.problemAdvice(evidence: $0, at: query.now) } ?? [])
             if case .group(let group) = subject, let evidence {
                 page.loss = ClusterProblems.loss(
                     of: group, in: state, evidence, now: query.now, named)
@@ -103,7 +103,7 @@ private struct WhyPage: ResultObject {
     /// The cluster that commands have to name; nil: none.
     let cluster: ClusterID?
     /// The requests that help now.
-    let advice: [OpenAdvice]
+    let advice: [ProblemAdvice]
     /// Why the group accepts no writes; nil if it does.
     var loss: String?
     /// The members and wanted seats of a group; nil for other subjects.

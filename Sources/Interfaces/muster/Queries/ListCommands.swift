@@ -197,7 +197,7 @@ private struct OutstandingCommand: ResultObject {
     let cluster: ClusterID
     let change: Change.Kind
     let step: Step
-    let outstanding: Outstanding
+    let outstanding: IssuedCommand
 
     private var progress: Progress {
         if case .inDoubt = step.phase { return .inDoubt }

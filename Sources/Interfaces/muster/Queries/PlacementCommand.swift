@@ -134,7 +134,7 @@ struct HostView: ResultObject {
 
     private var status: State {
         if host.accepts(bytes: 0) { return .ready }
-        if host.keeps { return .full }
+        if host.mayKeepReplicas { return .full }
         return known?.drained == nil ? .leaving : .drained
     }
 
@@ -155,7 +155,7 @@ struct HostView: ResultObject {
                 + "move to other nodes"
         ) { $0.status },
         .init("replicas", "number of groups that want a replica on it") { $0.host.replicas },
-        .init("leads", "number of groups that it leads") { $0.host.leads },
+        .init("leads", "number of groups that it leads") { $0.host.leaderCount },
         .init("coming", "number of replicas that move to it") { $0.coming },
         .init("going", "number of replicas that move away") { $0.going },
         .init("freeBytes", "the free space of its disk; absent if unknown", .wide, title: "free") {

@@ -103,9 +103,10 @@ struct EvaluationSchedule: Sendable {
         switch scope {
         case .nothing: return []
         case .groups(let groups):
-            return areGroupsIdle(at: state.head.hash) ? [] : state.subjects(heardOf: groups)
+            return areGroupsIdle(at: state.head.hash)
+                ? [] : state.subjectsToEvaluate(afterReportOf: groups)
         case .everything:
-            let subjects = state.subjects(heardOf: nil)
+            let subjects = state.subjectsToEvaluate(afterReportOf: nil)
             noteWhetherGroupsAreIdle(subjects, in: state)
             return subjects
         }
@@ -113,7 +114,7 @@ struct EvaluationSchedule: Sendable {
 
     /// The subjects to evaluate after decisions with these events have led to the state.
     mutating func followUpSubjects(after events: [Event], in state: ClusterState) -> [Subject] {
-        let subjects = state.subjects(after: events)
+        let subjects = state.subjectsToEvaluate(after: events)
         noteWhetherGroupsAreIdle(subjects, in: state)
         return subjects
     }

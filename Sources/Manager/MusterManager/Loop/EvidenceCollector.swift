@@ -28,9 +28,9 @@ struct EvidenceCollector: Sendable {
         _ heartbeat: Heartbeat, _ heard: Evidence.Heard, _ state: ClusterState, lease: Duration,
         isHistoryRead: Bool
     ) {
-        let isCounted = evidence.hear(heartbeat, heard, lease: lease)
+        let isCounted = evidence.ingest(heartbeat, heard, lease: lease)
         if !isCounted, state.nodes.isCurrent(heartbeat.identity) {
-            evidence.hear(heartbeat, heard, lease: lease, isCurrent: true)
+            evidence.ingest(heartbeat, heard, lease: lease, isCurrent: true)
         }
         addToHistory(heard, lease: lease, isHistoryRead: isHistoryRead)
     }
@@ -41,7 +41,7 @@ struct EvidenceCollector: Sendable {
         complete: GroupsReport, isDisputed: Bool
     ) {
         let report = evidence.marked.complete(report, at: heard.appended)
-        let isDisregarded = state.hear(
+        let isDisregarded = state.ingest(
             report, heard, said: heard.appended, isFact: false, into: &evidence)
         let isDisputed =
             isDisregarded || evidence.unheeded.contains { $0.isDeferred }
@@ -59,9 +59,9 @@ struct EvidenceCollector: Sendable {
         case .groupObserved(let report):
             // Reports about space come regularly, and matter only if they lead to a decision.
             if report.groups.isEmpty { return false }
-            state.hear(report, heard, said: nil, isFact: true, into: &evidence)
+            state.ingest(report, heard, said: nil, isFact: true, into: &evidence)
         case .groupDeleted(let member, let group, let incarnation):
-            state.hearDeletion(of: group, incarnation, by: member, heard, into: &evidence)
+            state.ingestGroupDeletion(of: group, incarnation, by: member, heard, into: &evidence)
         default:
             break
         }
@@ -72,7 +72,7 @@ struct EvidenceCollector: Sendable {
         _ state: ClusterState, lease: Duration, isHistoryRead: Bool
     ) {
         for (up, heard) in deferredAnnouncements {
-            evidence.hear(up, heard, lease: lease, isCurrent: state.nodes.isCurrent(up.identity))
+            evidence.ingest(up, heard, lease: lease, isCurrent: state.nodes.isCurrent(up.identity))
             addToHistory(heard, lease: lease, isHistoryRead: isHistoryRead)
         }
         deferredAnnouncements = []

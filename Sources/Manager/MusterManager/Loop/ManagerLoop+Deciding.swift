@@ -87,7 +87,7 @@ extension ManagerLoop {
             return (refusal, nil)
         }
         let evidence = pipelines.span[index].collector.evidence
-        return ahead(index).answer(to: input, evidence: evidence, at: at)
+        return ahead(index).decideRecordingReads(on: input, evidence: evidence, at: at)
     }
 
     /// Only the owner of a cluster keeps its evidence. Another manager may read an input that is in
@@ -163,7 +163,7 @@ extension ManagerLoop {
     /// - Returns: the next deadline of the cluster; nil if there is none. Subjects that were not
     ///   evaluated keep their deadline.
     private mutating func evaluate(_ index: Int, _ time: Timestamp) -> Timestamp? {
-        var current: Evaluation?
+        var current: WakeUpEvaluator?
         var due = pipelines[index].schedule.deadline
         var subjects = pipelines[index].schedule.takeSubjects(of: ahead(index))
         if let subject = blindnessDetector.subject(for: ahead(index), now: now) {
@@ -179,9 +179,9 @@ extension ManagerLoop {
             var (events, next): ([Event], Int) = ([], 0)
             while next < subjects.count {
                 if current == nil { current = evaluation(index, time) }
-                let answer = current?.firstAnswer(
-                    to: subjects[next...].dropLast(unchangedSuffixLength))
-                if let soonest = current?.due { due = min(due ?? soonest, soonest) }
+                let answer = current?.firstDecision(
+                    among: subjects[next...].dropLast(unchangedSuffixLength))
+                if let soonest = current?.nextWakeUp { due = min(due ?? soonest, soonest) }
                 guard let answer else { break }
                 if waitsForInputBarrier(before: answer.events, index) { return due }
                 next = answer.place + 1
@@ -213,8 +213,8 @@ extension ManagerLoop {
         return due
     }
 
-    private func evaluation(_ index: Int, _ time: Timestamp) -> Evaluation {
-        Evaluation(ahead(index), evidence: pipelines.span[index].collector.evidence, at: time)
+    private func evaluation(_ index: Int, _ time: Timestamp) -> WakeUpEvaluator {
+        WakeUpEvaluator(ahead(index), evidence: pipelines.span[index].collector.evidence, at: time)
     }
 
     /// Whether the events must wait for the `InputBarrier`. A `cancel` or a hold that is in the log
@@ -308,6 +308,6 @@ extension ManagerLoop {
 
 extension Event {
     fileprivate var startsRemoval: Bool {
-        if case .change(.started(let change, _)) = self { change.kind.takesOut } else { false }
+        if case .change(.started(let change, _)) = self { change.kind.removesMember } else { false }
     }
 }

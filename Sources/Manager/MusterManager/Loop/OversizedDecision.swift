@@ -53,7 +53,7 @@ extension Subject {
         case .change(let node): "the change of \(node)"
         case .placement: "the nodes of all replicas"
         case .seats(let group): "the wanted members of \(group)"
-        case .old(let old): old.words
+        case .old(let old): old.displayText
         case .request(let id): "the request \(id)"
         case .blindness: "whether the manager is cut off"
         }

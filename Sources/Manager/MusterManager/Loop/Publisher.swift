@@ -167,12 +167,12 @@ struct Publisher {
     ) {
         let state = context.clusters.span[index].state
         let partition = context.clusters.span[index].partition
-        for (id, command) in state.commandsToRepeat
+        for (id, command) in state.commandsToRepublish
         where !DeliberateBug.outstandingCommandsForgotten.isOn {
             let owner = state.seats[command.node, command.group]?.owner ?? .change(command.node)
             let record = CommandRecord(
                 cluster: state.id, id: id, command: command,
-                correlation: state.record(of: owner)?.correlation ?? "")
+                correlation: state.owningChange(of: owner)?.correlation ?? "")
             publish(.command(NewRecord(record.outgoing(), partition)), context, &effects)
         }
         for node in state.nodes.keys {

@@ -3,55 +3,57 @@ internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-/// Turns what groups need into the moves that begin, with a reason for each move that does not.
-struct MovePlanning: AllocatingComponent {
+/// Decides for each group whether the move that it needs can start, or why it has to wait.
+struct MovePlanning: ComponentWithAllocator {
     let allocator: Allocator
-    private let starter: Starter
+    private let initiator: Initiator
 
-    init(_ allocator: Allocator, for starter: Starter) {
+    init(_ allocator: Allocator, for initiator: Initiator) {
         self.allocator = allocator
-        self.starter = starter
+        self.initiator = initiator
     }
 
-    /// Who would start the moves.
-    enum Starter {
+    /// Who starts the planned moves.
+    enum Initiator {
         case automation
-        /// Automation looks for a move to propose, whatever its mode is.
+        /// Automation only looks for a move to propose, so it ignores whether it may act.
         case proposal
-        /// A person asks for the moves, so nothing pauses after a failure.
+        /// An operator has requested the moves, so backoffs after failures are ignored.
         case person
     }
 
-    /// What a group needs.
-    enum Need {
+    /// Whether a group needs a move, and which.
+    enum GroupNeed {
         case nothing
-        case choice(Placement.Choice)
-        /// It needs a change that cannot be chosen now.
+        case choice(Placement.ChosenMove)
+        /// The group needs a move, but no move is possible now.
         case wait(Wait)
     }
 
-    /// What placement does for the groups that need something.
+    /// The moves to start, and the groups whose moves have to wait.
     struct Plan {
         var moves: [ReplicaMove] = []
         var waits: [(group: GroupID, wait: Wait)] = []
     }
 
-    /// The nodes as the starter sees them.
-    var placementForStarter: Placement {
-        var seen = placement
-        if starter == .person { seen.endPauses() }
-        return seen
+    /// The placement to plan with. For an operator's request, the backoffs of failed nodes are
+    /// ignored.
+    var placementForInitiator: Placement {
+        var adjusted = placement
+        if initiator == .person { adjusted.endBackoffs() }
+        return adjusted
     }
 
-    /// A move in each group that needs one, and that nobody else changes. Each choice sees those before it.
+    /// Plans one move for each group that needs one and has no other change in progress. Each
+    /// choice takes the earlier choices into account.
     ///
-    /// - Parameter order: the indices of the groups to look at; nil for all.
+    /// - Parameter order: the indices of the groups to consider; nil for all groups.
     func plan(
         atMost limit: Int, in order: [Int]? = nil,
-        _ needed: (GroupID, borrowing GroupState, Placement) -> Need
+        _ needed: (GroupID, borrowing GroupState, Placement) -> GroupNeed
     ) -> Plan {
         if limit <= 0 || order?.isEmpty == true { return Plan() }
-        var (placement, plan) = (placementForStarter, Plan())
+        var (placement, plan) = (placementForInitiator, Plan())
         let groups = groups
         for index in order ?? Array(0..<groups.count) {
             if plan.moves.count == limit { break }
@@ -66,113 +68,132 @@ struct MovePlanning: AllocatingComponent {
                 if let wait = waitBeforeMove(choice, in: group) {
                     plan.waits.append((group, wait))
                 } else if let move = ReplicaMove(allocator, choice, in: group) {
-                    if starter != .person, let pause = move.pauseInSeries {
+                    if initiator != .person, let pause = move.backoffAfterRepeatedFailures {
                         plan.waits.append((group, pause))
                         continue
                     }
                     plan.moves.append(move)
-                    placement.count(choice, bytes: groups.look(at: index) { $0.bytes })
+                    placement.applyMove(choice, bytes: groups.look(at: index) { $0.bytes })
                 } else {
-                    // The move would end at once, for example because a repair is more urgent.
+                    // The chosen move would be cancelled at once, for example by a more urgent
+                    // repair, so the group waits instead.
                     plan.waits.append((group, waitForTarget(in: group, placement)))
                 }
             }
         }
-        // Only the first wait for balance becomes a verdict, but the manager has to wake up for each of them.
-        for case .time(let moment) in plan.waits.map(\.wait.until) { situation.wake(at: moment) }
+        // Schedule the wake-ups for all timed waits here, because the caller may use only the first
+        // wait.
+        for case .time(let moment) in plan.waits.map(\.wait.until) {
+            situation.scheduleWakeUp(at: moment)
+        }
         return plan
     }
 
     // MARK: Waits
 
-    /// Why automation starts no move for a while; nil if nothing suspends it.
+    /// The wait if removals are suspended or automation is paused; nil otherwise.
     var waitWhileSuspended: Wait? {
         if let refusal = cluster.refusalIfRemovalsAreSuspended {
-            return waits.wait(
+            return waitBuilder.wait(
                 for: refusal, since: cluster.blind?.since ?? cluster.freeze?.since ?? now)
         }
-        return automation.refusalIfPaused.map { waits.wait(for: $0, since: now) }
+        return automation.refusalIfPaused.map { waitBuilder.wait(for: $0, since: now) }
     }
 
-    /// Why automation starts no move: it is suspended, or its mode does not let it. Nil if it may.
-    var waitUnlessActing: Wait? {
-        let acts = situation.isManaged && policy.placement == .act
+    /// Why automation may not start moves: it is suspended, or the policy does not let it act. Nil
+    /// if it may start them.
+    var waitUnlessAutomationMayAct: Wait? {
+        let acts = situation.hasPolicy && policy.placement == .act
         return waitWhileSuspended ?? (acts ? nil : Wait(.mode(.placement), until: .request))
     }
 
     /// Why no move of the group may begin; nil if one may.
-    private func waitBeforeMove(_ choice: Placement.Choice, in group: GroupID) -> Wait? {
+    private func waitBeforeMove(_ choice: Placement.ChosenMove, in group: GroupID) -> Wait? {
         let changing = seats.of(group).filter {
-            cluster.isOpen($0) || $0.step.outstanding?.command.require != nil
+            cluster.isInProgress($0) || $0.step.outstanding?.command.require != nil
         }
-        if let others = waits.forActiveSeats(changing) { return others.wait }
-        if starter == .automation, let halted = waitUnlessActing,
-            !(choice.old.map(cluster.isAskedToBeEmptied) ?? false)
+        if let others = waitBuilder.waitForActiveSeats(changing) { return others.wait }
+        if initiator == .automation, let suspension = waitUnlessAutomationMayAct,
+            !(choice.source.map(cluster.isDrainOrRemovalRequested) ?? false)
         {
-            // A replica that has to leave its node stays there until a person starts its move.
-            guard case .request = halted.until, choice.why == .lost else { return halted }
-            return Wait(halted.reason, until: .person)
+            // If the policy keeps automation from moving a lost replica, report that an operator is
+            // needed.
+            guard case .request = suspension.until, choice.why == .lost else { return suspension }
+            return Wait(suspension.reason, until: .person)
         }
-        // Rule 8.5: the group pauses after its last move has failed.
-        guard starter != .person, let setback = groups[group]?.setback,
+        // Rule 8.5: back off after the group's last move has failed.
+        guard initiator != .person, let setback = groups[group]?.setback,
             setback.pauses(at: now, policy)
         else { return nil }
-        return Wait(.setback(setback), until: .time(setback.again(policy)))
+        return Wait(.failedMove(setback), until: .time(setback.again(policy)))
     }
 
     /// What a group waits for if no node can take its replica now.
     func waitForTarget(in group: GroupID, _ placement: Placement) -> Wait {
         let state = groups[group] ?? GroupState()
-        let staying = (state.configuration?.members ?? []).filter(placement.keeps).map(\.node)
+        let staying = (state.configuration?.members ?? []).filter(placement.mayKeepReplicas).map(
+            \.node)
         let others = placement.hosts.filter { node, host in
-            // A copy on its way is counted twice, so there may be room when it has arrived.
-            host.keeps && !staying.contains(node)
-                && (host.hasRoom(for: state.bytes) || host.coming > 0)
+            // Include full nodes with incoming copies. Their bytes are counted twice during a copy,
+            // so there may be enough space afterwards.
+            host.mayKeepReplicas && !staying.contains(node)
+                && (host.hasDiskSpace(for: state.bytes) || host.incomingReplicas > 0)
         }
-        if let wait = waitForTrust(in: others.filter(\.value.takes)) { return wait }
-        if let setback = state.setback, !setback.isOfLeader, now < setback.again(policy),
-            placement.hosts[setback.node]?.takes == true
+        if let wait = waitForNodeBackoff(in: others.filter(\.value.canReceiveReplicas)) {
+            return wait
+        }
+        if let setback = state.setback, !setback.isOfLeadershipTransfer,
+            now < setback.again(policy),
+            placement.hosts[setback.node]?.canReceiveReplicas == true
         {
-            return Wait(.setback(setback), until: .time(setback.again(policy)))
+            return Wait(.failedMove(setback), until: .time(setback.again(policy)))
         }
-        // A node may take the replica later if it is away or held now, or if its disk has to be replaced.
+        // These nodes cannot take the replica now, but may later, for example after a hold or an
+        // outage. Find the time from which to count the timeout.
         let later = others.compactMap { node, host -> Timestamp? in
-            guard let known = nodes[node] else { return nil }
-            if known.liveness == .up && known.stopAnnounced || !host.hasRoom(for: state.bytes) {
+            guard let nodeState = nodes[node] else { return nil }
+            if nodeState.liveness == .up && nodeState.stopAnnounced
+                || !host.hasDiskSpace(for: state.bytes)
+            {
                 return now
             }
             let ends = [
-                known.hold?.until, known.flaps.calm(after: now), known.problems.first?.since,
+                nodeState.hold?.until, nodeState.flaps.endOfFlapping(after: now),
+                nodeState.problems.first?.since,
             ]
-            return ends.compactMap { $0 }.reduce(known.livenessSince, max)
+            return ends.compactMap { $0 }.reduce(nodeState.livenessSince, max)
         }
         if let since = later.max() {
-            return Wait(.noTarget(group), until: .evidence(overdueAt: waits.overdue(since)))
+            return Wait(
+                .noTarget(group), until: .evidence(overdueAt: waitBuilder.overdueTime(since)))
         }
         let hasToLeave = state.voters.contains { !staying.contains($0) }
-        let lacksRoom = placement.hosts.contains { node, host in
-            host.keeps && !staying.contains(node) && !host.hasRoom(for: state.bytes)
+        let lacksDiskSpace = placement.hosts.contains { node, host in
+            host.mayKeepReplicas && !staying.contains(node) && !host.hasDiskSpace(for: state.bytes)
         }
-        return Wait(.noTarget(group), until: hasToLeave || lacksRoom ? .person : .request)
+        return Wait(.noTarget(group), until: hasToLeave || lacksDiskSpace ? .person : .request)
     }
 
-    /// The wait for the first of these nodes whose pause or trial ends; nil if none is distrusted.
-    private func waitForTrust(in hosts: [(key: NodeID, value: Placement.Host)]) -> Wait? {
+    /// Waits for the first of these nodes to finish its backoff or probation after failed copies;
+    /// nil if no node is in either.
+    private func waitForNodeBackoff(in hosts: [(key: NodeID, value: Placement.Host)]) -> Wait? {
         let distrusted = hosts.compactMap { node, host in
-            host.trust.allowsAttempt ? nil : nodes[node]?.failedCopies.map { (node: node, why: $0) }
+            host.trust.allowsNewMove ? nil : nodes[node]?.failedCopies.map { (node: node, why: $0) }
         }
         guard let (node, why) = distrusted.min(by: { $0.why.until < $1.why.until }) else {
             return nil
         }
-        if !situation.hasCome(why.until) {
-            return Wait(.distrust(node, why), until: .time(why.until))
+        if !situation.hasReached(why.until) {
+            return Wait(.targetHasFailures(node, why), until: .time(why.until))
         }
-        let trials = seats.all.filter {
+        let probationSeats = seats.all.filter {
             $0.node == node && $0.want.isEntry && $0.owner == $0.group.map(Seat.Owner.move)
         }
-        // If the node has no seat yet, its trial begins with this decision.
-        let matters =
-            trials.isEmpty ? [.placement] : trials.compactMap { $0.group.map(Matter.move) }
-        return Wait(.distrust(node, why), until: .others(matters))
+        // If no move to the node is running yet, the current plan is about to start one, so wait
+        // for that plan.
+        let workItems =
+            probationSeats.isEmpty
+            ? [.placement] : probationSeats.compactMap { $0.group.map(WorkItem.move) }
+        return Wait(.targetHasFailures(node, why), until: .others(workItems))
     }
 }

@@ -4,99 +4,115 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// The requests about the replicas of placed groups: `place`, `drain`, `move` and the cancellation of a move.
-package struct PlacementRequests: AllocatingComponent {
+/// The requests about the replicas of placed groups: `place`, `drain`, `move` and the cancellation
+/// of a move.
+package struct PlacementRequests: ComponentWithAllocator {
     package let allocator: Allocator
 
     package init(_ allocator: Allocator) { self.allocator = allocator }
 
-    private var admission: RequestAdmission { RequestAdmission(situation) }
+    private var requestAdmission: RequestAdmission { RequestAdmission(situation) }
 
-    /// Starts the moves that automation would start now. Only some of them copy at a time.
-    package func place(_ request: Request) throws(Obstacle) -> [Event] {
-        try refuse(admission.refusalIfUnmanaged ?? refusalIfNotPlaced(nil))
-        try refuse(cluster.refusalIfRemovalsAreSuspended ?? automation.refusalIfPaused)
+    /// Starts the moves that automation would start now. The limit on concurrent copies still
+    /// applies.
+    package func eventsStartingDueMoves(_ request: Request) throws(RefusalError) -> [Event] {
+        try throwIfRefused(
+            requestAdmission.refusalIfClusterHasNoPolicy ?? refusalIfPlacementIsOff(nil))
+        try throwIfRefused(cluster.refusalIfRemovalsAreSuspended ?? automation.refusalIfPaused)
         return MoveScheduler(allocator).dueMoves(atMost: 1024, for: .person).flatMap { due in
             var asked = due.move
             asked.change.principal = request.principal
-            return ReplicaMove(allocator, asked, in: due.group).begin().all
+            return ReplicaMove(allocator, asked, in: due.group).eventsToStart().all
         }
     }
 
-    /// Empties a node, which stays in the cluster. The request is answered when the node has no replica.
-    package func drain(_ request: Request, _ node: NodeID) throws(Obstacle) -> Events {
-        try refuse(
-            admission.refusalIfUnmanaged ?? admission.refusalIfUnknown(node)
-                ?? refusalIfNotPlaced(node))
-        if !cluster.isMember(node) { throw Obstacle(.notMember(node)) }
+    /// Starts moving all replicas off a node, which stays in the cluster. The request completes
+    /// when the node has no replica left.
+    package func eventsStartingDrain(_ request: Request, _ node: NodeID) throws(RefusalError)
+        -> NonEmptyEvents
+    {
+        try throwIfRefused(
+            requestAdmission.refusalIfClusterHasNoPolicy ?? requestAdmission.refusalIfUnknown(node)
+                ?? refusalIfPlacementIsOff(node))
+        if !cluster.isMember(node) { throw RefusalError(.notMember(node)) }
         let isDrained = nodes[node]?.drained != nil
-        // A drain never gives up a replica that has no other place, so no override helps.
-        if !isDrained { try refuse(strategy.refusalIfTooFewNodes(without: node, overrides: [])) }
-        guard isEmpty(node) else {
-            let drained = NodeEvent.drained(node, by: request.principal, request: request.id)
-            return request.accepted.then([.node(drained)])
+        // Ignore the request's overrides: a drain only moves replicas, so it always needs enough
+        // other nodes.
+        if !isDrained {
+            try throwIfRefused(strategy.refusalIfTooFewNodes(without: node, overrides: []))
         }
-        return request.completed.after(
+        guard hasNoReplicas(node) else {
+            let drained = NodeEvent.drained(node, by: request.principal, request: request.id)
+            return request.acceptanceEvents.appending([.node(drained)])
+        }
+        return request.completionEvents.prepending(
             isDrained ? [] : [.node(.drained(node, by: request.principal))])
     }
 
     /// Moves one replica to another node.
-    package func move(
+    package func eventsStartingMove(
         _ request: Request, of group: GroupID, from old: NodeID, to new: NodeID
-    ) throws(Obstacle) -> Events {
-        try refuse(admission.refusalIfUnmanaged ?? refusalIfNotPlaced(old))
-        try refuse(admission.refusalIfUnknown(old) ?? admission.refusalIfUnknown(new))
-        guard let state = groups[group] else { throw Obstacle(.unknownGroup(in: group)) }
-        if let seat = seats.of(group).first(where: { state.move != nil || cluster.isOpen($0) }) {
-            let change = state.move?.change ?? cluster.record(of: seat)
-            throw Obstacle(.busy(change.node, with: change, group: group, at: now))
+    ) throws(RefusalError) -> NonEmptyEvents {
+        try throwIfRefused(
+            requestAdmission.refusalIfClusterHasNoPolicy ?? refusalIfPlacementIsOff(old))
+        try throwIfRefused(
+            requestAdmission.refusalIfUnknown(old) ?? requestAdmission.refusalIfUnknown(new))
+        guard let state = groups[group] else { throw RefusalError(.unknownGroup(in: group)) }
+        if let seat = seats.of(group).first(where: { state.move != nil || cluster.isInProgress($0) }
+        ) {
+            let change = state.move?.change ?? cluster.owningChange(of: seat)
+            throw RefusalError(.busy(change.node, with: change, group: group, at: now))
         }
-        if state.member(old) == nil { throw Obstacle(.notMember(in: group, old)) }
-        if state.member(new) != nil { throw Obstacle(.alreadyMember(in: group, new)) }
-        guard let host = placement.hosts[new], host.takes else {
-            throw Obstacle(refusalForUnfitTarget(new))
+        if state.member(old) == nil { throw RefusalError(.notMember(in: group, old)) }
+        if state.member(new) != nil { throw RefusalError(.alreadyMember(in: group, new)) }
+        guard let host = placement.hosts[new], host.canReceiveReplicas else {
+            throw RefusalError(refusalForUnfitTarget(new))
         }
-        try refuse(host.refusalIfDiskIsTooFull(on: new, for: group, cluster))
-        let choice = Placement.Choice(old: old, new: new, why: .request)
+        try throwIfRefused(host.refusalIfDiskIsTooFull(on: new, for: group, cluster))
+        let choice = Placement.ChosenMove(source: old, target: new, why: .request)
         guard let move = ReplicaMove(allocator, choice, in: group, for: request) else {
-            return request.completed
+            return request.completionEvents
         }
         let proof = WantedSeats(situation)
             .proveReplacement(move.change, in: group, overrides: request.overrides)
-        if let refusal = proof.refusal { throw Obstacle(refusal, [proof]) }
-        return request.accepted.then(move.begin(proofs: [proof]).all)
+        if let refusal = proof.refusal { throw RefusalError(refusal, [proof]) }
+        return request.acceptanceEvents.appending(move.eventsToStart(proofs: [proof]).all)
     }
 
-    /// Ends the move of a group. Automation then leaves the group alone for a while.
-    package func cancelMove(_ request: Request, of group: GroupID) throws(Obstacle) -> Events {
-        guard let state = groups[group] else { throw Obstacle(.unknownGroup(in: group)) }
-        guard let move = state.move else { throw Obstacle(.noMove(in: group)) }
-        let (own, node) = (seats.of(.move(group)), move.change.joiner.node)
-        if move.isPastReturn(in: group, cluster)
-            || own.contains(where: WantedSeats(situation).awaitsVote)
+    /// Cancels the group's move. Automation then starts no new move of that group for a while.
+    package func eventsCancellingMove(_ request: Request, of group: GroupID) throws(RefusalError)
+        -> NonEmptyEvents
+    {
+        guard let state = groups[group] else { throw RefusalError(.unknownGroup(in: group)) }
+        guard let move = state.move else { throw RefusalError(.noMove(in: group)) }
+        let (ownedSeats, node) = (seats.of(.move(group)), move.change.joiningNode.node)
+        if move.isTooLateToCancel(in: group, cluster)
+            || ownedSeats.contains(where: WantedSeats(situation).mayBecomeVoterByItself)
         {
-            throw Obstacle(.tooLate(in: group, node))
+            throw RefusalError(.tooLate(in: group, node))
         }
         return ReplicaMove(allocator, move, in: group)
-            .end(.supersededBy(in: group, node, request.id.text))
+            .eventsToEnd(.supersededBy(in: group, node, request.id.text))
     }
 
-    /// Answers the requests to drain a node when it is empty, or is not drained any more.
+    /// Completes the requests to drain a node when the node has no replicas left, or fails them if
+    /// the drain was cancelled.
     package func verdict(onDrainOf node: NodeID) -> Verdict {
-        let isEmpty = isEmpty(node)
+        let isEmpty = hasNoReplicas(node)
         if !isEmpty, let since = nodes[node]?.drained {
             if cluster.isInAnyGroup(node) || cluster.unreportedGroups(of: node).isEmpty {
-                return waits.forReplicas(toLeave: node)
+                return waitBuilder.waitForReplicas(toLeave: node)
             }
-            return waits.forUnreportedGroups(of: node, since: since)
+            return waitBuilder.waitForUnreportedGroups(of: node, since: since)
         }
         let failure: Refusal? = isEmpty ? nil : .superseded(node)
-        let own = cluster.drains.filter { $0.node == node }
-        return .settled(unless: own.map { .request(.completed($0.request, failure)) })
+        let drains = cluster.drains.filter { $0.node == node }
+        return .actOrSettle(with: drains.map { .request(.completed($0.request, failure)) })
     }
 
-    /// Whether no group has the node as a member or may have it, and no command that may add it is in progress.
-    private func isEmpty(_ node: NodeID) -> Bool {
+    /// Whether the node certainly has no replica: it is in no group, hosts no unreported group, and
+    /// has no membership command in progress.
+    private func hasNoReplicas(_ node: NodeID) -> Bool {
         !cluster.isInAnyGroup(node) && cluster.unreportedGroups(of: node).isEmpty
             && !seats.all.contains {
                 $0.node == node && $0.step.outstanding?.command.require != nil
@@ -104,13 +120,14 @@ package struct PlacementRequests: AllocatingComponent {
     }
 
     private func refusalForUnfitTarget(_ node: NodeID) -> Refusal {
-        let isLeaving = nodes[node]?.liveness == .up && placement.hosts[node]?.keeps == false
+        let isLeaving =
+            nodes[node]?.liveness == .up && placement.hosts[node]?.mayKeepReplicas == false
         let drained = Refusal.unsupported(node, "\(node) gets no replicas; release it first")
-        return automation.refusalIfHeld(node) ?? automation.refusalIfDamped(node)
+        return automation.refusalIfHeld(node) ?? automation.refusalIfFlapping(node)
             ?? (isLeaving ? drained : Refusal.nodeDown(node))
     }
 
-    private func refusalIfNotPlaced(_ node: NodeID?) -> Refusal? {
+    private func refusalIfPlacementIsOff(_ node: NodeID?) -> Refusal? {
         let reason = "every node is in every group; set the number of replicas first"
         return cluster.isPlaced ? nil : .unsupported(node, reason)
     }

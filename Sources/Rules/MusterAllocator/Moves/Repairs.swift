@@ -2,106 +2,123 @@ internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-/// Rules 8.2 to 8.5: which groups have lost a replica, lack one or have too many, and what mends each?
-struct Repairs: AllocatingComponent {
+/// Rules 8.2 to 8.5: which groups have a lost replica, too few replicas or too many, and which move
+/// repairs each of them?
+///
+/// For example, n3 is being removed, and has replicas of g1 and g2. Another voter of g2 is down as
+/// well, so g2 is repaired first.
+struct Repairs: ComponentWithAllocator {
     let allocator: Allocator
 
     init(_ allocator: Allocator) { self.allocator = allocator }
 
-    /// A move in each such group, the weakest group first. Groups whose moves have failed come last, so that
-    /// the fault of one group does not use up all trials of a node.
-    func plan(atMost limit: Int, for starter: MovePlanning.Starter) -> MovePlanning.Plan {
-        let (doubtful, usual) = (groupsWithDoubtfulMembers, cluster.replicas)
+    /// Plans a repair for each group that needs one, starting with the group that tolerates the
+    /// fewest failures. Groups whose moves have failed come last, so that one faulty group cannot
+    /// block the target nodes.
+    func plan(atMost limit: Int, for initiator: MovePlanning.Initiator) -> MovePlanning.Plan {
+        let (mayHaveMisplacedMember, defaultReplicas) = (
+            mayHaveMisplacedMemberByGroup, cluster.replicas
+        )
         let groups = groups
-        func isDue(_ state: borrowing GroupState, _ index: Int) -> Bool {
-            let wanted = state.ownReplicas == nil ? usual : cluster.replicas(of: state)
-            if !doubtful[index] && state.hasExactly(voters: wanted) { return false }
-            return state.move == nil && !state.isComplete(with: wanted, placement)
+        func needsRepair(_ state: borrowing GroupState, _ index: Int) -> Bool {
+            let wanted = state.ownReplicas == nil ? defaultReplicas : cluster.replicas(of: state)
+            if !mayHaveMisplacedMember[index] && state.hasExactly(voters: wanted) { return false }
+            return state.move == nil && !state.isFullyReplicated(with: wanted, placement)
         }
-        let suspects =
-            areAllSizesRight ? doubtful.indices.filter { doubtful[$0] } : Array(doubtful.indices)
-        let due = suspects.filter { index in groups.look(at: index) { isDue($0, index) } }
+        let candidates =
+            allGroupsHaveTargetSize
+            ? mayHaveMisplacedMember.indices.filter { mayHaveMisplacedMember[$0] }
+            : Array(mayHaveMisplacedMember.indices)
+        let due = candidates.filter { index in groups.look(at: index) { needsRepair($0, index) } }
         let ranked = due.map { index in
             groups.look(at: index) {
                 let failures = failedTargets(of: $0).isEmpty ? 0 : $0.repetition?.count ?? 0
-                return (failures, cluster.spareVoters(among: $0.voters), index)
+                return (failures, cluster.toleratedFailures(among: $0.voters), index)
             }
         }
-        let planning = MovePlanning(allocator, for: starter)
+        let planning = MovePlanning(allocator, for: initiator)
         return planning.plan(atMost: limit, in: ranked.sorted(by: <).map(\.2)) {
             group, state, placement in
-            repair(of: state, placement, retries: starter == .person).map(MovePlanning.Need.choice)
+            repairMove(of: state, placement, retries: initiator == .person).map(
+                MovePlanning.GroupNeed.choice)
                 ?? .wait(planning.waitForTarget(in: group, placement))
         }
     }
 
-    /// The most useful repair of the group's voters. A node that has lost its disk gets its replica
-    /// again on the new disk. If it cannot take a replica now, another node does.
+    /// The most urgent move that repairs the group's voters. A node that has lost its disk gets its
+    /// replica back on the new disk if possible; otherwise another node gets it.
     ///
     /// - Parameters:
-    ///   - learner: a node that has a part of the data already.
-    ///   - retries: whether a node that has just failed is tried again at once.
-    func repairOfVoters(
+    ///   - learner: a learner of the group, which is preferred as the target.
+    ///   - retries: whether to ignore the backoff of a target that has just failed.
+    func moveRepairingVoters(
         of state: GroupState, _ placement: Placement, with learner: NodeID? = nil,
         retries: Bool = false
-    ) -> Placement.Choice? {
+    ) -> Placement.ChosenMove? {
         let members = state.configuration?.members ?? []
         let onLostDisks = members.filter { member in
             member.role == .voter
-                && placement.hosts.look(member.node) { $0.keeps && !member.isOn($0.store) } == true
+                && placement.hosts.look(member.node) {
+                    $0.mayKeepReplicas && !member.isOn($0.store)
+                } == true
         }
-        let returning = onLostDisks.first(where: placement.canReturn)
-        // A node that cannot take its replica back may wait for a person for days. Only a hold says that it
-        // will be ready soon.
+        let returning = onLostDisks.first(where: placement.canRestoreReplicaOnNewDisk)
+        // If a node with a new disk cannot take its replica back, move the replica elsewhere,
+        // because the node may stay unfit for days. Wait only for a node that is held for
+        // maintenance.
         let stranded = onLostDisks.first { !cluster.isHeld($0.node, at: now) }
-        let unableToVote = members.filter { !placement.votes($0) }.map(\.node)
-        func choice(without failed: NodeID?) -> Placement.Choice? {
-            var demand = Placement.Demand(bytes: state.bytes, failed: failed)
-            demand.tried = failedTargets(of: state)
+        let unableToVote = members.filter { !placement.canVote($0) }.map(\.node)
+        func chooseRepair(without failed: NodeID?) -> Placement.ChosenMove? {
+            var requirements = Placement.TargetRequirements(
+                bytes: state.bytes, excludedNode: failed)
+            requirements.previouslyFailedNodes = failedTargets(of: state)
             if let returning {
-                return placement.repair(
-                    state.voters, returning: returning.node, with: learner, demand)
+                return RepairChooser(placement).repairMove(
+                    state.voters, returning: returning.node, with: learner, requirements)
             }
             if let stranded,
-                let elsewhere = placement.repair(
-                    state.voters, returning: stranded.node, with: learner, demand)
+                let elsewhere = RepairChooser(placement).repairMove(
+                    state.voters, returning: stranded.node, with: learner, requirements)
             {
                 return elsewhere
             }
-            return placement.repair(
-                state.voters, to: cluster.replicas(of: state), with: learner, demand,
+            return RepairChooser(placement).repairMove(
+                state.voters, to: cluster.replicas(of: state), with: learner, requirements,
                 unableToVote: unableToVote)
         }
         let failed = state.setback.flatMap {
-            $0.isOfLeader || situation.hasCome($0.until) ? nil : $0
+            $0.isOfLeadershipTransfer || situation.hasReached($0.until) ? nil : $0
         }
-        if let choice = choice(without: failed?.node) { return choice }
-        // Rule 8.5: if no other node can take the replica, the same one is tried again soon.
-        guard let failed, retries || situation.hasCome(failed.again(policy)) else { return nil }
-        return choice(without: nil)
+        if let choice = chooseRepair(without: failed?.node) { return choice }
+        // Rule 8.5: no other node can take the replica, so retry the failed node after a short
+        // backoff.
+        guard let failed, retries || situation.hasReached(failed.again(policy)) else { return nil }
+        return chooseRepair(without: nil)
     }
 
-    /// The most useful repair of a group; nil if there is none. Learners that somebody else has added
-    /// leave, but one of them can become the replica that the group lacks, if its disk has room.
-    private func repair(of state: GroupState, _ placement: Placement, retries: Bool)
-        -> Placement.Choice?
+    /// The most urgent repair of a group; nil if none is possible. Learners that Muster has not
+    /// added are removed first, except one that can be promoted to fill a missing replica.
+    private func repairMove(of state: GroupState, _ placement: Placement, retries: Bool)
+        -> Placement.ChosenMove?
     {
-        let learners = state.foreignLearners(placement)
+        let learners = state.externallyAddedLearners(placement)
         let next = learners.first {
-            placement.canBecomeReplica($0)
-                && placement.hosts[$0.node]?.hasRoom(for: state.bytes) == true
+            placement.canPromoteLearner($0)
+                && placement.hosts[$0.node]?.hasDiskSpace(for: state.bytes) == true
         }
-        let repair = repairOfVoters(of: state, placement, with: next?.node, retries: retries)
-        // A learner on a lost disk also leaves if its node gets the replica.
-        if let other = learners.first(where: { $0 != next || $0.node != repair?.new }) {
-            return .init(old: other.node, new: nil, why: .surplus)
+        let repair = moveRepairingVoters(of: state, placement, with: next?.node, retries: retries)
+        // Remove every such learner that the repair will not promote. That includes a learner on a
+        // former disk of the repair's target.
+        if let other = learners.first(where: { $0 != next || $0.node != repair?.target }) {
+            return .init(source: other.node, target: nil, why: .surplus)
         }
         return repair
     }
 
-    /// Whether the index shows that each group without a move has its number of voters, and no learner.
-    private var areAllSizesRight: Bool {
-        guard cluster.index.isKept, situation.isManaged else { return false }
+    /// Whether the index shows that each group without a move has its number of voters, and no
+    /// learner.
+    private var allGroupsHaveTargetSize: Bool {
+        guard cluster.index.isKept, situation.hasPolicy else { return false }
         return cluster.index.sizes.keys.allSatisfy { size in
             let asked = size.ownReplicas.map { min($0, policy.votersMax) } ?? policy.replicas
             let dependsOnNodes = size.isAtMost && asked > policy.replicas
@@ -109,45 +126,49 @@ struct Repairs: AllocatingComponent {
         }
     }
 
-    /// For each group, whether one of its members may not belong there. It is cheaper to begin with the few
-    /// nodes that can be the cause than with all groups.
-    private var groupsWithDoubtfulMembers: [Bool] {
+    /// For each group, whether it may have a member on a leaving node or on a lost disk. The search
+    /// starts from those few nodes, which is cheaper than checking every group.
+    private var mayHaveMisplacedMemberByGroup: [Bool] {
         var marks = Array(repeating: !cluster.index.isKept, count: groups.count)
         guard cluster.index.isKept else { return marks }
         for (node, host) in placement.hosts
-        where !host.keeps || cluster.isOnOtherDisk(node, than: host.store) {
-            for place in cluster.groups(of: node).compactMap(groups.place(holding:)) {
-                marks[place] = true
+        where !host.mayKeepReplicas || cluster.isListedWithOtherDisk(node, than: host.store) {
+            for position in cluster.groups(of: node).compactMap(groups.place(holding:)) {
+                marks[position] = true
             }
         }
         return marks
     }
 
-    /// The nodes that could not take the group's replica in its present series of moves.
+    /// The nodes that have recently failed to take this group's replica.
     private func failedTargets(of state: borrowing GroupState) -> [NodeID] {
         state.repetition.flatMap { $0.isRecent(at: now, policy) ? $0.tried : nil } ?? []
     }
 }
 
 extension GroupState {
-    /// Learners that somebody else has added. They occupy the learner slots that newcomers need.
-    func foreignLearners(_ placement: Placement) -> [Member] {
+    /// The unwanted learners that were added without Muster. They occupy learner slots that moves
+    /// need.
+    func externallyAddedLearners(_ placement: Placement) -> [Member] {
         (configuration?.members ?? []).filter { member in
-            member.role == .learner && member.node != move?.newNode && !placement.isWanted(member)
+            member.role == .learner && member.node != move?.newNode
+                && !placement.shouldStayInGroup(member)
         }
     }
 
-    /// Whether it has so many voters, and no learner.
+    /// Whether the group has exactly `count` voters and no learner.
     fileprivate borrowing func hasExactly(voters count: Int) -> Bool {
         guard let members = configuration?.members else { return false }
         return members.count == count && members.allSatisfy { $0.role == .voter }
     }
 
-    /// Whether it has the wanted number of replicas, all on nodes that keep them.
-    fileprivate borrowing func isComplete(with replicas: Int, _ placement: Placement) -> Bool {
+    /// Whether the group has the wanted number of voters, and all its members may stay where they
+    /// are.
+    fileprivate borrowing func isFullyReplicated(with replicas: Int, _ placement: Placement) -> Bool
+    {
         var voters = 0
         for member in configuration?.members ?? [] {
-            if !placement.isWanted(member) { return false }
+            if !placement.shouldStayInGroup(member) { return false }
             if member.role == .voter { voters += 1 }
         }
         return voters == replicas

@@ -3,11 +3,11 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// The intent that one replica or the leadership of a group moves to another node.
+/// The move of one replica, or of the leadership of a group, to another node.
 ///
-/// A move never stalls. If it fails or loses its reason, it ends, and placement chooses anew: the group may
-/// have other targets.
-package struct ReplicaMove: Intent, AllocatingComponent {
+/// Unlike the change of a node, a move is never retried. If it fails or is no longer needed, it
+/// ends, and placement chooses again, possibly with another target.
+package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
     package let allocator: Allocator
     let move: Move
     let group: GroupID
@@ -18,11 +18,12 @@ package struct ReplicaMove: Intent, AllocatingComponent {
         self.group = group
     }
 
-    /// The move that carries a choice out; nil if there is nothing to do, or if it would end at once.
+    /// Creates the move for `choice`. Returns nil if there is nothing to do, or if the move would
+    /// be cancelled at once.
     ///
-    /// - Parameter request: nil for automation.
+    /// - Parameter request: the operator's request; nil for an automatic move.
     init?(
-        _ allocator: Allocator, _ choice: Placement.Choice, in group: GroupID,
+        _ allocator: Allocator, _ choice: Placement.ChosenMove, in group: GroupID,
         for request: Request? = nil
     ) {
         guard let change = Self.change(for: choice, in: group, request, allocator.situation) else {
@@ -30,26 +31,28 @@ package struct ReplicaMove: Intent, AllocatingComponent {
         }
         self.init(allocator, Move(change: change, why: choice.why), in: group)
         let wanted = wantedSeats
-        let isMoot = request == nil && refusalIfMoot(wanted) != nil
-        if isMoot || wanted.allSatisfy(\.isDone) { return nil }
+        let isObsolete = request == nil && refusalIfObsolete(wanted) != nil
+        if isObsolete || wanted.allSatisfy(\.isDone) { return nil }
     }
 
     private static func change(
-        for choice: Placement.Choice, in group: GroupID, _ request: Request?, _ situation: Situation
+        for choice: Placement.ChosenMove, in group: GroupID, _ request: Request?,
+        _ situation: Situation
     ) -> Change? {
         let cluster = situation.cluster
         func presentDisk(of node: NodeID) -> StoreID {
             cluster.nodes[node]?.identity.store ?? Identifier(high: 0, low: 0)
         }
-        let isAsked = request != nil || choice.old.map(cluster.isAskedToBeEmptied) ?? false
+        let isAsked =
+            request != nil || choice.source.map(cluster.isDrainOrRemovalRequested) ?? false
         let reason: Change.Reason = isAsked ? .request : .policy
-        if choice.why == .leaders, let new = choice.new {
+        if choice.why == .leaders, let new = choice.target {
             return Change(
                 .transfer, of: new, on: presentDisk(of: new), role: .voter, because: .policy,
                 in: situation)
         }
-        guard let old = choice.old else {
-            return choice.new.map {
+        guard let old = choice.source else {
+            return choice.target.map {
                 Change(
                     .join, of: $0, on: presentDisk(of: $0), role: .voter, because: reason,
                     for: request, groups: .list([group]), in: situation)
@@ -57,11 +60,14 @@ package struct ReplicaMove: Intent, AllocatingComponent {
         }
         let store = cluster.groups[group]?.member(old)?.store ?? presentDisk(of: old)
         var change = Change(
-            choice.new == nil ? .remove : .replace, of: old, on: store, role: .voter,
+            choice.target == nil ? .remove : .replace, of: old, on: store, role: .voter,
             because: reason,
             for: request, in: situation)
-        change.newcomer = choice.new.map { Change.Newcomer(node: $0, store: presentDisk(of: $0)) }
-        // What a person has allowed for the removal of the old node also holds for each of its replicas.
+        change.newcomer = choice.target.map {
+            Change.NodeOnDisk(node: $0, store: presentDisk(of: $0))
+        }
+        // The overrides and accepted risks of a node's removal also apply to the moves that empty
+        // the node.
         change.overrides += cluster.changes[old]?.overrides ?? []
         change.riskedGroups += cluster.changes[old]?.riskedGroups ?? []
         return change
@@ -74,60 +80,74 @@ package struct ReplicaMove: Intent, AllocatingComponent {
     package var wantedSeats: [Seat] {
         WantedSeats(situation).seats(for: change, in: group, owner: owner)
     }
-    package var repetition: (series: Repetition?, aim: Repetition.Aim) {
-        (groups[group]?.repetition, Repetition.Aim(move))
+    package var attemptHistory: (series: AttemptSeries?, aim: AttemptSeries.Aim) {
+        (groups[group]?.repetition, AttemptSeries.Aim(move))
     }
-    /// A move takes only a replica that its group has elsewhere too.
-    package var recordOfLosses: Event? { nil }
+    /// Always nil, because a move never removes the last copy of a group.
+    package var eventRecordingAcceptedLoss: Event? { nil }
 
-    /// The event that records its beginning.
-    package func record(proofs: [Proof]) -> Event { .move(.started(group, move, proofs: proofs)) }
+    /// The event that records the start of the move.
+    package func eventRecordingStart(proofs: [Proof]) -> Event {
+        .move(.started(group, move, proofs: proofs))
+    }
 
-    /// The outcome of a command decides what the group needs, so that comes first. And thousands of repairs
-    /// may wait for their turn. Whether one of them is still needed matters only when its turn has come.
-    package func waitBeforeJudging(_ own: [Seat]) -> Verdict? {
-        if let commanded = own.first(where: { $0.step.outstanding?.command.require != nil }) {
-            return waits.forSeat(commanded)
+    /// Waits while a membership command is in progress, because its outcome affects what the group
+    /// needs. A queued repair also waits for its copy slot, so that thousands of them are not
+    /// evaluated again and again.
+    package func waitBeforeEvaluation(_ ownedSeats: [Seat]) -> Verdict? {
+        if let commanded = ownedSeats.first(where: { $0.step.outstanding?.command.require != nil })
+        {
+            return waitBuilder.waitForSeat(commanded)
         }
-        let isJudged = move.why.isBalance || allocator.hasTurn(group) || hasNodeFailedMeanwhile
-        return isJudged ? nil : waitForTurn
+        let needsEvaluation =
+            move.why.isBalance || allocator.mayProceedWithMove(group) || hasNodeFailedMeanwhile
+        return needsEvaluation ? nil : waitForCopySlot
     }
 
-    /// Ends a move that a release without seats was taking back.
-    package var endOfOldForm: Events? { change.oldFailure.map { end($0) } }
+    /// Ends a move that an old release was rolling back; nil for all other moves.
+    package var eventsEndingLegacyRollback: NonEmptyEvents? {
+        change.oldFailure.map { eventsToEnd($0) }
+    }
 
     /// Why the move cannot succeed, or automation does not need it any more.
-    package func reasonToEnd(_ own: [Seat]) -> Refusal? {
-        refusalIfImpossible(own) ?? refusalIfNeedless(own)
+    package func reasonToEndEarly(_ ownedSeats: [Seat]) -> Refusal? {
+        refusalIfImpossible(ownedSeats) ?? refusalIfNoLongerNeeded(ownedSeats)
     }
 
     /// Ends the move if one of its steps has failed.
-    package func verdictAfterFailure(_ own: [Seat]) -> Verdict? {
-        own.lazy.compactMap(\.step.failure).first.map { .act(end($0)) }
+    package func verdictAfterFailure(_ ownedSeats: [Seat]) -> Verdict? {
+        ownedSeats.lazy.compactMap(\.step.failure).first.map { .act(eventsToEnd($0)) }
     }
 
-    /// A move asks for all its seats when it begins.
-    package func lateSeats(_ own: [Seat]) -> [Seat] { [] }
+    /// Always empty, because a move records all its seats when it starts.
+    package func additionalSeats(_ ownedSeats: [Seat]) -> [Seat] { [] }
 
-    /// A wait for its seats, or for its turn to copy.
-    package func waitForSeats(_ own: [Seat]) -> Verdict? {
-        waits.forActiveSeats(own).map { allocator.hasTurn(group) ? $0 : waitForTurn }
+    /// Waits for the move's unfinished steps, or for a free copy slot.
+    package func waitForSeats(_ ownedSeats: [Seat]) -> Verdict? {
+        waitBuilder.waitForActiveSeats(ownedSeats).map {
+            allocator.mayProceedWithMove(group) ? $0 : waitForCopySlot
+        }
     }
 
-    /// A move ends as soon as its seats are reality.
-    package func finish(_ own: [Seat]) -> Verdict { .act(end(nil)) }
+    /// Ends the move successfully, because nothing remains to be done after its steps.
+    package func verdictAfterSeatsAreDone(_ ownedSeats: [Seat]) -> Verdict {
+        .act(eventsToEnd(nil))
+    }
 
-    /// A placed group wants no learner, so a move that fails takes its learner out again.
-    package func end(_ refusal: Refusal?) -> Events {
+    /// The events that end the move. A failed move also removes the learner that it has added.
+    package func eventsToEnd(_ refusal: Refusal?) -> NonEmptyEvents {
         let cleanup =
             refusal == nil
-            ? [] : change.ask(for: WantedSeats(situation).seatsThatTakeBack(seats.of(owner)))
-        return Events(.move(.ended(group, refusal))).after(cleanup).then(change.answers(refusal))
+            ? []
+            : change.eventsRequestingSeats(
+                WantedSeats(situation).seatsUndoingAdditions(seats.of(owner)))
+        return NonEmptyEvents(.move(.ended(group, refusal))).prepending(cleanup).appending(
+            change.eventsAnsweringRequests(refusal))
     }
 
-    private var waitForTurn: Verdict { .wait(allocator.turns.wait(of: move, policy)) }
+    private var waitForCopySlot: Verdict { .wait(allocator.copySlots.wait(of: move, policy)) }
 
-    /// Whether its target has failed, or its group has lost another voter.
+    /// Whether the move's target has failed, or a voter other than the move's source is down.
     private var hasNodeFailedMeanwhile: Bool {
         let began = change.began
         let hasTargetFailed = move.newNode.flatMap {
@@ -142,134 +162,151 @@ package struct ReplicaMove: Intent, AllocatingComponent {
 
     // MARK: Reasons to end
 
-    /// Each step of a move asks about its few nodes. `placement` would look at all nodes and moves.
-    private func host(_ node: NodeID) -> Placement.Host? {
+    /// The placement data of one node. This is cheaper than `placement`, which computes all nodes
+    /// and moves.
+    private func placementHost(_ node: NodeID) -> Placement.Host? {
         Placement.Host(node, in: cluster, policy, at: now)
     }
 
-    /// Why the move cannot succeed, whoever has asked for it.
-    private func refusalIfImpossible(_ own: [Seat]) -> Refusal? {
-        if let new = move.newNode, let refusal = refusalIfTargetIsUnfit(new, own) { return refusal }
-        if change.kind == .transfer, host(change.node)?.takes != true {
+    /// Why the move cannot succeed any more; nil if it can. This also applies to moves that an
+    /// operator has requested.
+    private func refusalIfImpossible(_ ownedSeats: [Seat]) -> Refusal? {
+        if let new = move.newNode, let refusal = refusalIfTargetIsUnfit(new, ownedSeats) {
+            return refusal
+        }
+        if change.kind == .transfer, placementHost(change.node)?.canReceiveReplicas != true {
             return .superseded(in: group, change.node)
         }
-        // Another voter has left since, so the group needs both the old and the new member.
+        // Another voter has left since the move began, so the group now needs both the source and
+        // the target.
         if let new = move.newNode, let old = move.oldNode, new != old,
             cluster.isVoter(new, in: group), cluster.isVoter(old, in: group),
             groups[group]?.voters.count ?? 0 <= cluster.replicas(of: group)
         {
             return .superseded(in: group, old)
         }
-        return memberToRepairFirst(own).map { .superseded(in: group, $0) }
+        return memberToRepairFirst(ownedSeats).map { .superseded(in: group, $0) }
     }
 
-    /// Why the target does not get the replica. Then another node can take its place.
-    private func refusalIfTargetIsUnfit(_ new: NodeID, _ own: [Seat]) -> Refusal? {
-        guard let known = nodes[new], known.identity.store == change.joiner.store else {
+    /// Why the move's target should no longer get the replica; nil if it still should.
+    private func refusalIfTargetIsUnfit(_ new: NodeID, _ ownedSeats: [Seat]) -> Refusal? {
+        guard let nodeState = nodes[new], nodeState.identity.store == change.joiningNode.store
+        else {
             return .nodeReplaced(in: group, new)
         }
-        let isHeld = known.isHeld(at: now)
-        let isAdded = own.contains(where: \.step.added)
+        let isHeld = nodeState.isHeld(at: now)
+        let isAdded = ownedSeats.contains(where: \.step.added)
         let hasFailedSince =
-            change.requests.isEmpty && known.failedCopies.map { $0.last >= change.began } == true
-        let isUnable = known.isInTrouble || isHeld || hasFailedSince
-        if host(new)?.keeps != true || !isAdded && isUnable || isDisplaced {
+            change.requests.isEmpty
+            && nodeState.failedCopies.map { $0.last >= change.began } == true
+        let isUnable = nodeState.reportsServerFailure || isHeld || hasFailedSince
+        if placementHost(new)?.mayKeepReplicas != true || !isAdded && isUnable || isPreempted {
             return .superseded(in: group, new)
         }
-        if move.targetVotes(in: group, cluster) { return nil }
-        // The target's space was not known at the beginning, or others have filled its disk since.
-        if known.space != nil, let disk = placement.hosts[new]?.disk,
-            disk.isNearlyFull || disk.room == 0 && seats.isCopyWaiting(in: group)
+        if move.isTargetVoter(in: group, cluster) { return nil }
+        // Check the target's disk again: its free space may have been unknown when the move began,
+        // or may have shrunk since.
+        if nodeState.space != nil, let disk = placement.hosts[new]?.disk,
+            disk.isNearlyFull || disk.bytesAvailable == 0 && seats.isCopyWaiting(in: group)
         {
             return .superseded(in: group, new)
         }
-        // A target that is down would use one of the allowed copies, and keep the group waiting.
+        // Give up on a target that is down, because the move would occupy a copy slot without
+        // making progress.
         let isGone =
-            known.liveness == .down && !isHeld && !known.stopAnnounced
+            nodeState.liveness == .down && !isHeld && !nodeState.stopAnnounced
             && cluster.refusalIfRemovalsAreSuspended == nil
         return isGone ? .nodeDown(in: group, new) : nil
     }
 
-    private var isDisplaced: Bool {
-        CopyTurns.canYield(in: group, cluster) && allocator.turns.displaced.contains(group)
+    private var isPreempted: Bool {
+        CopySlots.canBePreempted(in: group, cluster)
+            && allocator.copySlots.preemptedGroups.contains(group)
     }
 
-    /// Why automation does not need its move any more.
-    private func refusalIfNeedless(_ own: [Seat]) -> Refusal? {
+    /// Why an automatic move is no longer needed; nil if it still is, or if a request waits for it.
+    private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
         if !change.requests.isEmpty { return nil }
-        if own.contains(where: { $0.step.blocked?.code == .learnerSlot }),
-            let learner = groups[group]?.foreignLearners(placement).first
+        if ownedSeats.contains(where: { $0.step.blocked?.code == .learnerSlot }),
+            let learner = groups[group]?.externallyAddedLearners(placement).first
         {
             return .superseded(in: group, learner.node)
         }
-        // A replica that has left does not come back by itself.
-        if own.contains(where: \.hasLeft) { return nil }
+        // Once the old replica is removed, the move has to finish, or the group would lack a
+        // replica.
+        if ownedSeats.contains(where: \.hasLeft) { return nil }
         let (voters, replicas) = (groups[group]?.voters ?? [], cluster.replicas(of: group))
-        let isNeedless =
+        let isUnnecessary =
             switch move.why {
             case .lost:
                 move.oldNode.flatMap { groups[group]?.member($0) }.map {
-                    host($0.node)?.keepsReplica($0) ?? true
+                    placementHost($0.node)?.keepsReplica($0) ?? true
                 } == true
-                    || wouldLeaveTooFew
+                    || wouldLeaveTooFewReplicas
             case .missing: voters.count { $0 != move.newNode } >= replicas
-            case .surplus: wouldLeaveTooFew
-            // A distrusted node gets only one copy as its trial, and a repair may need that one.
+            case .surplus: wouldLeaveTooFewReplicas
+            // A node with failed copies gets only one copy at a time. Cancel this rebalancing move,
+            // because a repair may need that node.
             case .zones, .load:
                 move.newNode.flatMap { nodes[$0]?.failedCopies } != nil
-                    && Improvements(allocator).waitBeforeBalance != nil
-                    && !move.isPastReturn(in: group, cluster)
+                    && Rebalancing(allocator).waitBeforeRebalancing != nil
+                    && !move.isTooLateToCancel(in: group, cluster)
             case .leaders, .request, .space: false
             }
-        return isNeedless ? .superseded(in: group, change.node) : nil
+        return isUnnecessary ? .superseded(in: group, change.node) : nil
     }
 
-    /// Whether the move takes a voter out without a successor, although too few others keep their replicas.
-    /// The others may have begun to leave since, and could then not even take over the leadership.
-    private var wouldLeaveTooFew: Bool {
+    /// Whether the move removes a voter without adding one, although too few other voters will
+    /// stay. This happens if other nodes have begun to leave since the move started.
+    private var wouldLeaveTooFewReplicas: Bool {
         guard move.newNode == nil, let old = move.oldNode, let state = groups[group],
             state.voters.contains(old),
-            state.voters.count(where: { $0 != old && placement.keeps($0) })
+            state.voters.count(where: { $0 != old && placement.mayKeepReplicas($0) })
                 < cluster.replicas(of: state)
         else { return false }
-        // A person may allow that for as long as no node can take the replica.
-        return placement.hosts[old]?.isGivenUp != true
-            || Repairs(allocator).repairOfVoters(of: state, placement)?.new != nil
+        // An operator's override allows dropping the replica, but only while no other node can take
+        // it.
+        return placement.hosts[old]?.mayDropReplicasWithoutSuccessor != true
+            || Repairs(allocator).moveRepairingVoters(of: state, placement)?.target != nil
     }
 
-    /// A member that cannot vote, and whose repair has to come before this move; nil if there is none.
-    /// A move that needs healthy voters would wait for that member for ever.
-    private func memberToRepairFirst(_ own: [Seat]) -> NodeID? {
+    /// A failed member that has to be repaired before this move continues; nil if there is none. A
+    /// group has one move at a time, so this move would otherwise block the repair.
+    private func memberToRepairFirst(_ ownedSeats: [Seat]) -> NodeID? {
         guard let state = groups[group] else { return nil }
-        // Learners that somebody else has added leave before any repair.
+        // Let a move that only removes a learner finish, because unwanted learners are removed
+        // before any repair.
         if move.newNode == nil, let old = move.oldNode, state.member(old)?.role == .learner {
             return nil
         }
-        func votes(_ node: NodeID) -> Bool {
-            state.member(node).map { host(node)?.votes(as: $0) ?? false } ?? true
+        func canVote(_ node: NodeID) -> Bool {
+            state.member(node).map { placementHost(node)?.canVote(as: $0) ?? false } ?? true
         }
-        if (state.configuration?.members ?? []).allSatisfy({ votes($0.node) }) { return nil }
-        let codes = own.compactMap(\.step.blocked?.code)
+        if (state.configuration?.members ?? []).allSatisfy({ canVote($0.node) }) { return nil }
+        let codes = ownedSeats.compactMap(\.step.blocked?.code)
         let canWait =
-            !own.contains(where: \.hasLeft) && move.oldNode.map(votes) ?? move.why.isBalance
+            !ownedSeats.contains(where: \.hasLeft)
+            && move.oldNode.map(canVote) ?? move.why.isBalance
         let lacksVoters: [Refusal.Code] = [.criticalNewcomer, .allVotersNeeded, .quorumAfter]
         guard canWait || codes.contains(where: lacksVoters.contains) else { return nil }
-        // Choose the repair as if this move had ended. Otherwise the two could end each other for ever.
+        // Choose the repair as if this move had been cancelled. Otherwise the move and the repair
+        // could keep cancelling each other.
         var without = placement
-        for seat in seats.of(.move(group)) where cluster.isOpen(seat) {
-            without.count(seat.node, -cluster.gain(of: seat))
+        for seat in seats.of(.move(group)) where cluster.isInProgress(seat) {
+            without.adjustReplicaCount(seat.node, -cluster.changeInVoterCount(of: seat))
         }
-        // The repair may use the target of this move, even if the move has filled its disk or used its trial.
-        let target = move.targetVotes(in: group, cluster) ? nil : move.newNode
-        let old = Repairs(allocator).repairOfVoters(of: state, without, with: target)?.old
-        return old != move.oldNode && old.map(votes) == false ? old : nil
+        // Offer this move's target to the repair explicitly. The target may look unavailable only
+        // because this move has reserved it.
+        let target = move.isTargetVoter(in: group, cluster) ? nil : move.newNode
+        let old = Repairs(allocator).moveRepairingVoters(of: state, without, with: target)?.source
+        return old != move.oldNode && old.map(canVote) == false ? old : nil
     }
 }
 
 extension ClusterState {
-    /// Whether a person has asked for the node to be drained or removed. While removals are suspended,
-    /// the request has to override that.
-    func isAskedToBeEmptied(_ node: NodeID) -> Bool {
+    /// Whether an operator has requested that the node be drained or removed. While removals are
+    /// suspended, only a removal that overrides the suspension counts.
+    func isDrainOrRemovalRequested(_ node: NodeID) -> Bool {
         let removal = changes[node].flatMap {
             $0.kind.isRemoval && $0.reason == .request ? $0 : nil
         }

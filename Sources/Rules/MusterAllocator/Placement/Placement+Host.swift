@@ -4,59 +4,70 @@ package import MusterState
 extension Placement {
     /// What placement has to know about a node.
     package struct Host: Hashable, Sendable {
-        /// Its present disk.
+        /// The node's current disk.
         package var store: StoreID
-        /// Nodes without a zone share the empty one.
+        /// The node's failure zone. All nodes without a zone count as one zone, with an empty name.
         package var zone: String
-        /// Whether it keeps the replicas that it has.
-        package var keeps: Bool
-        /// Whether it can get more replicas now.
-        package var takes: Bool
-        /// Whether the node can still vote: it is not down, its name is not used twice, and its disk has lost no
-        /// entries.
+        /// Whether the node may keep the replicas that it has.
+        package var mayKeepReplicas: Bool
+        /// Whether the node is fit to receive more replicas now.
+        package var canReceiveReplicas: Bool
+        /// Whether the node can still vote: it is not down, its name is not used twice, and its
+        /// disk has lost no entries.
         package var isUp: Bool
-        /// Whether its replicas are given up even if no other node can take them.
-        var isGivenUp = false
-        /// Whether its learners are wanted as they are, because the node should not vote.
+        /// Whether an operator has allowed removing the node's replicas even if no other node can
+        /// take them.
+        var mayDropReplicasWithoutSuccessor = false
+        /// Whether the node is meant to be a permanent learner, so that placement leaves its
+        /// learners alone.
         var keepsLearners = false
-        /// How many groups want a replica on it.
+        /// How many voting replicas the node will have when all running moves have finished.
         package var replicas = 0
-        /// How many groups it leads.
-        package var leads = 0
-        /// How many replicas are on their way to it.
-        package var coming = 0
-        /// How far placement trusts the node with a new replica.
-        package var trust = Trust.full
-        /// How far placement trusts the node with a leadership.
-        package var trustToLead = Trust.full
-        /// Nil if its agent does not report the space.
+        /// How many groups the node leads.
+        package var leaderCount = 0
+        /// How many replicas are being moved to the node.
+        package var incomingReplicas = 0
+        /// Whether recent failed copies restrict giving the node new replicas.
+        package var trust = PlacementTrust.full
+        /// Whether recent failures to keep a leadership restrict giving the node new leaderships.
+        package var trustAsLeader = PlacementTrust.full
+        /// The node's disk space; nil if its agent does not report that.
         package var disk: Disk?
-        /// The load that it would have in an even cluster.
-        var share = 0
+        /// The load that the node would have in a perfectly balanced cluster.
+        var fairShare = 0
 
-        package init(store: StoreID, zone: String, keeps: Bool, takes: Bool, isUp: Bool) {
+        package init(
+            store: StoreID, zone: String, mayKeepReplicas: Bool, canReceiveReplicas: Bool,
+            isUp: Bool
+        ) {
             self.store = store
             self.zone = zone
-            self.keeps = keeps
-            self.takes = takes
+            self.mayKeepReplicas = mayKeepReplicas
+            self.canReceiveReplicas = canReceiveReplicas
             self.isUp = isUp
         }
 
-        /// How much more than its share it has.
-        var excess: Int { replicas * Placement.loadOfOneReplica - share }
+        /// How far the node's load exceeds its fair share; negative if the node has less than its
+        /// share.
+        var loadAboveFairShare: Int { replicas * Placement.loadOfOneReplica - fairShare }
 
-        /// Whether automation may give it a replica of that size now.
-        package func accepts(bytes: UInt64) -> Bool {
-            takes && trust.allowsAttempt && hasRoom(for: bytes)
+        /// Whether automation may now give the node a replica of this size.
+        package func canAcceptReplica(bytes: UInt64) -> Bool {
+            canReceiveReplicas && trust.allowsNewMove && hasDiskSpace(for: bytes)
         }
 
-        /// Whether a replica of that size leaves its disk below the limit.
-        func hasRoom(for bytes: UInt64) -> Bool { disk.map { $0.room > bytes } ?? true }
+        /// Whether the node's disk would stay below its usage limit with another replica of this
+        /// size.
+        func hasDiskSpace(for bytes: UInt64) -> Bool {
+            disk.map { $0.bytesAvailable > bytes } ?? true
+        }
 
         mutating func countIncomingReplica(bytes: UInt64) {
-            coming += 1
-            if let arriving = disk?.coming { disk?.coming = arriving.saturating(plus: bytes) }
-            if trust == .trial { trust = .onTrial }
+            incomingReplicas += 1
+            if let arriving = disk?.incomingBytes {
+                disk?.incomingBytes = arriving.saturating(plus: bytes)
+            }
+            if trust == .readyForProbation { trust = .onProbation }
         }
 
         mutating func countOutgoing(bytes: UInt64) {
@@ -66,35 +77,39 @@ extension Placement {
         }
     }
 
-    /// Rule 8.8: the space of a node, with the moves in progress.
+    /// Rule 8.8: a node's disk space, adjusted for the moves in progress.
     package struct Disk: Hashable, Sendable {
         package let space: DiskSpace
-        private let limit: UInt64
-        private let relieved: UInt64
-        /// The bytes that moves are bringing. The part that has arrived is also in the reported space, so it counts
-        /// twice.
-        var coming: UInt64 = 0
-        /// The bytes that moves are taking away. `isNearlyFull` subtracts them, and `room` does not.
+        private let usedBytesMax: UInt64
+        private let nearlyFullThreshold: UInt64
+        /// The total size of the replicas that are being moved to this disk. Bytes that have
+        /// already arrived are also in `space`, so the estimate errs on the safe side.
+        var incomingBytes: UInt64 = 0
+        /// The total size of the replicas that are being moved off this disk.
         var outgoingBytes: UInt64 = 0
 
         package init(_ space: DiskSpace, _ policy: Policy) {
             self.space = space
-            limit = space.bytes(percent: policy.diskUseMax)
-            relieved = space.bytes(percent: policy.diskUseRelieved)
+            usedBytesMax = space.bytes(percent: policy.diskUseMax)
+            nearlyFullThreshold = space.bytes(percent: policy.diskUseRelieved)
         }
 
-        /// How many more bytes it may get.
-        package var room: UInt64 { limit.saturating(minus: space.used.saturating(plus: coming)) }
+        /// How many more bytes the disk can take before it reaches its usage limit.
+        package var bytesAvailable: UInt64 {
+            usedBytesMax.saturating(minus: space.used.saturating(plus: incomingBytes))
+        }
 
-        /// Whether more replicas have to leave it.
-        package var isNearlyFull: Bool { space.used.saturating(minus: outgoingBytes) > relieved }
+        /// Whether the disk will still be too full after the running moves off it have finished.
+        package var isNearlyFull: Bool {
+            space.used.saturating(minus: outgoingBytes) > nearlyFullThreshold
+        }
     }
 }
 
 extension Placement.Host {
-    /// Whether it keeps this replica, for which it also needs the member's disk.
-    func keepsReplica(_ member: Member) -> Bool { keeps && member.isOn(store) }
+    /// Whether this member may stay: the node may keep replicas, and still has the member's disk.
+    func keepsReplica(_ member: Member) -> Bool { mayKeepReplicas && member.isOn(store) }
 
-    /// Whether it is up, with the member's disk.
-    func votes(as member: Member) -> Bool { isUp && member.isOn(store) }
+    /// Whether the node is up, and still has the member's disk.
+    func canVote(as member: Member) -> Bool { isUp && member.isOn(store) }
 }

@@ -1,193 +1,213 @@
 package import MusterModel
 internal import MusterState
 
-/// Which nodes should have the replicas of a group.
+/// The nodes of a cluster with their loads. `bestTarget` chooses the node that gets a replica.
 ///
-/// It looks at one group and changes at most one replica, so every answer sees all earlier ones, and
-/// there is no global plan that could become outdated. Each change lowers the same cost: missing and
-/// lost replicas, too many, full disks, crowded zones, uneven nodes. So this always ends.
+/// Each chosen move is applied to this value before the next is chosen, so no global plan can
+/// become outdated. Every move reduces one of these, in order of priority: missing or lost
+/// replicas, surplus replicas, full disks, crowded zones, uneven load. So rebalancing always
+/// terminates.
 package struct Placement: Sendable {
-    /// One replica that moves, comes or goes, or a leadership that moves.
-    package struct Choice: Hashable, Sendable {
-        /// The node that loses the replica; nil: the group gets one more.
-        package var old: NodeID?
-        /// The node that gets it; nil: the group gets one less.
-        package var new: NodeID?
+    /// The move, addition or removal of one replica, or the transfer of one leadership.
+    package struct ChosenMove: Hashable, Sendable {
+        /// The node that loses the replica; nil if the group only gains a replica.
+        package var source: NodeID?
+        /// The node that gets the replica; nil if the group only loses a replica.
+        package var target: NodeID?
         package var why: Move.Why
     }
 
-    /// What a group asks of the node that gets its next replica.
-    package struct Demand: Sendable {
+    /// The constraints on the node that gets a group's next replica.
+    package struct TargetRequirements: Sendable {
         /// The size of the replica; 0 if it is unknown.
         package var bytes: UInt64
-        /// A node that could not get it recently, and is left out.
-        package var failed: NodeID?
-        /// The nodes that have failed to take this replica, in the order of their failures. A repair prefers nodes
-        /// outside this list.
-        var tried: [NodeID] = []
+        /// A node that has just failed to take the replica, and must not be chosen.
+        package var excludedNode: NodeID?
+        /// The nodes that have failed to take this replica, in the order of their failures. A
+        /// repair prefers nodes outside this list.
+        var previouslyFailedNodes: [NodeID] = []
 
-        package init(bytes: UInt64 = 0, failed: NodeID? = nil) {
+        package init(bytes: UInt64 = 0, excludedNode: NodeID? = nil) {
             self.bytes = bytes
-            self.failed = failed
+            self.excludedNode = excludedNode
         }
     }
 
-    /// The load of one replica. A node's share of all replicas is rarely a whole number.
+    /// Loads are counted in thousandths of a replica, because a node's fair share is rarely a whole
+    /// number.
     static let loadOfOneReplica = 1000
 
     package private(set) var hosts: SortedMap<NodeID, Host>
-    private let copiesPerNode: Int
-    /// How far the numbers of replicas of two nodes may differ. A smaller value would move much data
-    /// for little.
-    private(set) var slack = 1
-    /// Whether no move would make two nodes more even.
-    private(set) var isEven = true
-    private(set) var hasZones = false
-    /// Whether a node gets as many copies as it may at a time.
-    private var isOneBusy = false
+    private let concurrentCopiesPerNodeMax: Int
+    /// By how many replicas the loads of two nodes may differ before rebalancing starts. This
+    /// avoids copying much data for a small gain.
+    private(set) var toleratedImbalance = 1
+    /// Whether the loads of the nodes are within the tolerated imbalance.
+    private(set) var isBalanced = true
+    private(set) var hasSeveralZones = false
+    /// Whether any node has reached its limit of concurrent incoming copies.
+    private var isAnyNodeAtCopyLimit = false
 
-    package init(hosts: SortedMap<NodeID, Host>, copiesPerNode: Int = .max) {
+    package init(hosts: SortedMap<NodeID, Host>, concurrentCopiesPerNodeMax: Int = .max) {
         self.hosts = hosts
-        self.copiesPerNode = copiesPerNode
-        recomputeShares()
+        self.concurrentCopiesPerNodeMax = concurrentCopiesPerNodeMax
+        recomputeFairShares()
     }
 
-    // MARK: Counting
+    // MARK: Updating the loads
 
-    /// Counts a replica that a group wants or no longer wants on a node.
-    package mutating func count(_ node: NodeID?, _ gain: Int) {
+    /// Adds `gain`, which may be negative, to the node's number of replicas.
+    package mutating func adjustReplicaCount(_ node: NodeID?, _ gain: Int) {
         if let node { hosts.update(node) { $0.replicas += gain } }
     }
 
-    /// Counts the data of a move, until that ends.
-    mutating func countData(from old: NodeID?, to new: NodeID?, bytes: UInt64) {
+    /// Accounts for the bytes of a running move on its source and its target.
+    mutating func countBytesInTransit(from old: NodeID?, to new: NodeID?, bytes: UInt64) {
         if let old, old != new { hosts.update(old) { $0.countOutgoing(bytes: bytes) } }
         if let new { hosts.update(new) { $0.countIncomingReplica(bytes: bytes) } }
     }
 
-    /// Counts a change that was decided.
-    package mutating func count(_ choice: Choice, bytes: UInt64 = 0) {
-        if choice.why == .leaders, let old = choice.old, let new = choice.new {
-            return moveLeader(from: old, to: new)
+    /// Updates the loads as if the chosen move had been made.
+    package mutating func applyMove(_ choice: ChosenMove, bytes: UInt64 = 0) {
+        if choice.why == .leaders, let old = choice.source, let new = choice.target {
+            return countLeadershipTransfer(from: old, to: new)
         }
-        count(choice.old, -1)
-        count(choice.new, 1)
-        countData(from: choice.old, to: choice.new, bytes: bytes)
-        recomputeShares()
+        adjustReplicaCount(choice.source, -1)
+        adjustReplicaCount(choice.target, 1)
+        countBytesInTransit(from: choice.source, to: choice.target, bytes: bytes)
+        recomputeFairShares()
     }
 
-    /// Counts a leadership that moves.
-    mutating func moveLeader(from old: NodeID, to new: NodeID) {
-        hosts.update(old) { $0.leads -= 1 }
+    /// Updates the leader counts of both nodes for a leadership transfer.
+    mutating func countLeadershipTransfer(from old: NodeID, to new: NodeID) {
+        hosts.update(old) { $0.leaderCount -= 1 }
         hosts.update(new) { host in
-            host.leads += 1
-            if host.trustToLead == .trial { host.trustToLead = .onTrial }
+            host.leaderCount += 1
+            if host.trustAsLeader == .readyForProbation { host.trustAsLeader = .onProbation }
         }
     }
 
-    /// Ends the pauses of distrusted nodes, because a person asks for moves. Each gets its trial.
-    mutating func endPauses() {
+    /// Ends the backoff of all nodes with failed moves, so that each may be tried once more.
+    mutating func endBackoffs() {
         hosts.updateAll { host in
-            if host.trust == .paused { host.trust = host.coming == 0 ? .trial : .onTrial }
-            if host.trustToLead == .paused { host.trustToLead = .trial }
+            if host.trust == .backingOff {
+                host.trust = host.incomingReplicas == 0 ? .readyForProbation : .onProbation
+            }
+            if host.trustAsLeader == .backingOff { host.trustAsLeader = .readyForProbation }
         }
-        recomputeShares()
+        recomputeFairShares()
     }
 
-    /// Computes the share of each node and whether the nodes are even, after their replicas were counted.
-    package mutating func recomputeShares() {
-        let keeping = hosts.values.filter(\.keeps)
+    /// Recomputes each node's fair share, and whether the cluster is balanced. Call this after
+    /// changing replica counts.
+    package mutating func recomputeFairShares() {
+        let keeping = hosts.values.filter(\.mayKeepReplicas)
         let all = hosts.values.reduce(0) { $0 + $1.replicas }
-        share(all, among: keeping)
+        assignFairShares(all, among: keeping)
         let zone = hosts.values.first?.zone
-        hasZones = hosts.hasValue { $0.zone != zone }
-        isOneBusy = hosts.hasValue { [copiesPerNode] in $0.coming >= copiesPerNode }
+        hasSeveralZones = hosts.hasValue { $0.zone != zone }
+        isAnyNodeAtCopyLimit = hosts.hasValue { [concurrentCopiesPerNodeMax] in
+            $0.incomingReplicas >= concurrentCopiesPerNodeMax
+        }
         var (least, most) = (Int.max, Int.min)
         hosts.eachValue { host in
-            if host.keeps { most = max(most, host.excess) }
-            if host.accepts(bytes: 0), isOpenForBalance(host) { least = min(least, host.excess) }
+            if host.mayKeepReplicas { most = max(most, host.loadAboveFairShare) }
+            if host.canAcceptReplica(bytes: 0), canReceiveRebalancedReplica(host) {
+                least = min(least, host.loadAboveFairShare)
+            }
         }
-        slack = max(1, all / max(1, keeping.count * 20))
-        isEven = most <= least || most - least <= slack * Self.loadOfOneReplica
+        toleratedImbalance = max(1, all / max(1, keeping.count * 20))
+        isBalanced = most <= least || most - least <= toleratedImbalance * Self.loadOfOneReplica
     }
 
-    /// Rule 8.8: if all nodes report their space, their shares follow the sizes of their disks.
-    private mutating func share(_ all: Int, among keeping: [Host]) {
+    /// Rule 8.8: divides the replicas among the nodes, in proportion to their disk sizes if all of
+    /// them report a size, and equally otherwise.
+    private mutating func assignFairShares(_ all: Int, among keeping: [Host]) {
         let totals = keeping.compactMap(\.disk?.space.total)
-        // Sizes count in sixteenths of the smallest disk, so small differences and absurd values
-        // change little.
+        // Round sizes to sixteenths of the smallest disk and cap them, so that tiny differences and
+        // absurd values have little effect.
         let unit = totals.count == keeping.count ? totals.min().map { max(1, $0 / 16) } : nil
         func weight(_ host: Host) -> Int {
             guard let unit, let total = host.disk?.space.total else { return 16 }
             return Int(min(total / unit, 256))
         }
         let weights = max(1, keeping.reduce(0) { $0 + weight($1) })
-        hosts.updateAll { $0.share = all * Self.loadOfOneReplica * weight($0) / weights }
+        hosts.updateAll { $0.fairShare = all * Self.loadOfOneReplica * weight($0) / weights }
     }
 
-    /// Whether balance may give the host a replica. The host needs a free place for a copy. If any node is at its
-    /// limit of copies, the host must also be a whole replica below its share.
-    func isOpenForBalance(_ host: borrowing Host) -> Bool {
-        host.coming < copiesPerNode && (!isOneBusy || host.excess <= -Self.loadOfOneReplica)
+    /// Whether rebalancing may move a replica to this node. The node needs a free copy slot. While
+    /// any node is at its copy limit, the node must also be at least one replica below its fair
+    /// share.
+    func canReceiveRebalancedReplica(_ host: borrowing Host) -> Bool {
+        host.incomingReplicas < concurrentCopiesPerNodeMax
+            && (!isAnyNodeAtCopyLimit || host.loadAboveFairShare <= -Self.loadOfOneReplica)
     }
 
     // MARK: Members
 
-    /// Whether a group may keep its replicas on that node. An unknown node has not been heard yet, and
-    /// nothing speaks against it.
-    package func keeps(_ node: NodeID) -> Bool { hosts.look(node) { $0.keeps } ?? true }
+    /// Whether replicas may stay on the node. True for a node whose agent has not reported yet.
+    package func mayKeepReplicas(_ node: NodeID) -> Bool {
+        hosts.look(node) { $0.mayKeepReplicas } ?? true
+    }
 
-    /// Whether the member may stay: its node keeps its replicas, and still has the disk of that member.
-    func keeps(_ member: Member) -> Bool {
+    /// Whether the member may stay: its node keeps its replicas, and still has the disk of that
+    /// member.
+    func mayKeepReplicas(_ member: Member) -> Bool {
         hosts.look(member.node) { $0.keepsReplica(member) } ?? true
     }
 
-    /// Whether a member's disk was lost, and its node can get the replica again on the new one.
-    func canReturn(_ member: Member) -> Bool {
-        hosts.look(member.node) { $0.takes && !member.isOn($0.store) } ?? false
+    /// Whether the member's disk was lost, and its node is fit to get the replica back on a new
+    /// disk.
+    func canRestoreReplicaOnNewDisk(_ member: Member) -> Bool {
+        hosts.look(member.node) { $0.canReceiveReplicas && !member.isOn($0.store) } ?? false
     }
 
-    /// Whether a learner can become a replica.
-    func canBecomeReplica(_ member: Member) -> Bool {
+    /// Whether the learner's node is fit to hold a voting replica.
+    func canPromoteLearner(_ member: Member) -> Bool {
         hosts.look(member.node) {
-            $0.takes && member.isOn($0.store) && $0.disk?.isNearlyFull != true
+            $0.canReceiveReplicas && member.isOn($0.store) && $0.disk?.isNearlyFull != true
         } ?? false
     }
 
-    /// Whether a member belongs to the group as it is.
-    func isWanted(_ member: Member) -> Bool {
-        if member.role == .voter { return keeps(member) }
+    /// Whether the member may stay in its group with its current role.
+    func shouldStayInGroup(_ member: Member) -> Bool {
+        if member.role == .voter { return mayKeepReplicas(member) }
         return hosts.look(member.node) { $0.keepsLearners && member.isOn($0.store) } ?? true
     }
 
     /// Whether the member can vote: its node is up, with the member's disk.
-    func votes(_ member: Member) -> Bool {
-        hosts.look(member.node) { $0.votes(as: member) } ?? false
+    func canVote(_ member: Member) -> Bool {
+        hosts.look(member.node) { $0.canVote(as: member) } ?? false
     }
 
     func zone(of node: NodeID) -> String { hosts.look(node) { $0.zone } ?? "" }
 
-    func excess(of node: NodeID) -> Int { hosts.look(node) { $0.excess } ?? 0 }
+    func loadAboveFairShare(of node: NodeID) -> Int {
+        hosts.look(node) { $0.loadAboveFairShare } ?? 0
+    }
 
-    /// The best node for a replica; nil if none can take it. The lowest rank wins. Among equal ranks, the zone with
-    /// the fewest remaining replicas wins, and then the node with the lowest `excess`.
+    /// The best node for a new replica; nil if no node can take it. The lowest `rank` wins. Ties go
+    /// to the zone with the fewest remaining replicas, then to the node furthest below its fair
+    /// share, then to the lowest name.
     ///
-    /// - Parameter rank: returns nil to leave the node out.
-    func newcomer(
-        beside rest: [NodeID], to replicaNodes: [NodeID], _ demand: Demand,
+    /// - Parameter rank: the caller's preference for a node; nil excludes the node.
+    func bestTarget(
+        remaining remainingReplicas: [NodeID], current replicaNodes: [NodeID],
+        _ requirements: TargetRequirements,
         rank: (NodeID, borrowing Host) -> Int?
     ) -> NodeID? {
-        let zones = rest.map(zone)
+        let zones = remainingReplicas.map(zone)
         var best: (node: NodeID, order: (Int, Int, Int))?
         for (index, node) in hosts.keys.enumerated() {
             let order = hosts.look(at: index) { host -> (Int, Int, Int)? in
-                guard host.accepts(bytes: demand.bytes), let rank = rank(node, host) else {
-                    return nil
-                }
+                guard host.canAcceptReplica(bytes: requirements.bytes), let rank = rank(node, host)
+                else { return nil }
                 let zone = host.zone
-                return (rank, zones.count { $0 == zone }, host.excess)
+                return (rank, zones.count { $0 == zone }, host.loadAboveFairShare)
             }
-            guard let order, !replicaNodes.contains(node), node != demand.failed else { continue }
+            guard let order, !replicaNodes.contains(node), node != requirements.excludedNode else {
+                continue
+            }
             if let best, best.order <= order { continue }
             best = (node, order)
         }

@@ -2,9 +2,11 @@ internal import MusterModel
 package import MusterVerdicts
 
 extension NodeChange {
-    /// Ends a change that a release without seats was taking back; nil for all others.
-    package var endOfOldForm: Events? {
-        if let refusal = change.oldFailure { return ChangeRecovery(self).giveUp(refusal) }
+    /// Ends a change that an old release was rolling back; nil for all other changes.
+    package var eventsEndingLegacyRollback: NonEmptyEvents? {
+        if let refusal = change.oldFailure {
+            return ChangeRecovery(self).eventsUndoingChange(refusal)
+        }
         guard change.isCancelledRemoval else { return nil }
         return ChangeRequests(allocator).cancelRemovalAndRejoin(change, .superseded(change.node))
     }

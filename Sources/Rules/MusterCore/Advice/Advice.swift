@@ -2,14 +2,14 @@ package import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-/// A request that helps with a refusal or a problem.
+/// A request that Muster suggests to an operator, to resolve a refusal or a problem.
 package struct Advice: Hashable, Sendable {
     package var action: Request.Action
     /// The policies that the request overrides.
     package var overrides: [Request.Override]
-    /// The protected groups whose loss it accepts.
+    /// The protected groups whose loss the request accepts.
     package var riskedGroups: [String] = []
-    /// The words that follow "to" in a sentence, such as "end the pause".
+    /// What the request achieves, as a verb phrase such as "end the pause".
     package var purpose: String
 
     package init(
@@ -22,38 +22,38 @@ package struct Advice: Hashable, Sendable {
 }
 
 extension ClusterState {
-    /// The requests that help with a refusal now, the best first; empty if none does.
+    /// The requests that would resolve a refusal, best first; empty if there are none.
     ///
-    /// A manager would accept each of them at this moment. If a request was refused, it is accepted
-    /// after the advice was followed, or refused for another reason.
+    /// A dry run has shown that a manager would accept each of them now.
     ///
-    /// - Parameter asked: the request or the automatic change that was refused; nil: none.
+    /// - Parameter refusedRequest: the request or automatic change that was refused, if any.
     package func advice(
-        on refusal: Refusal, to asked: Advice? = nil, evidence: Evidence, at moment: Timestamp
+        on refusal: Refusal, to refusedRequest: Advice? = nil, evidence: Evidence,
+        at moment: Timestamp
     ) -> [Advice] {
         let adviser = Adviser(self, evidence, at: moment)
-        return adviser.candidates(for: refusal, asked).filter { advice in
+        return adviser.candidateAdvice(for: refusal, refusedRequest).filter { advice in
             guard let events = adviser.eventsIfAccepted(advice) else { return false }
-            guard let asked, advice.isPreparation else { return true }
+            guard let refusedRequest, advice.isPrerequisiteOfRefusedRequest else { return true }
             let next = Adviser(applying(events, at: adviser.now), evidence, at: adviser.now)
-            let after = next.answer(to: asked, id: "again")
+            let after = next.dryRunEvents(for: refusedRequest, id: "again")
             return after.lazy.compactMap(\.rejection).first?.code != refusal.code
         }
     }
 
-    /// The request itself if a manager would accept it now, otherwise the requests that help with its
-    /// refusal.
-    package func ways(
-        to asked: Advice, evidence: Evidence, at moment: Timestamp
+    /// The request itself if a manager would accept it now, otherwise the requests that help with
+    /// its refusal.
+    package func requestOrRemedies(
+        for refusedRequest: Advice, evidence: Evidence, at moment: Timestamp
     ) -> [Advice] {
         let adviser = Adviser(self, evidence, at: moment)
-        guard let refusal = adviser.refusal(of: asked) else { return [asked] }
-        return advice(on: refusal, to: asked, evidence: evidence, at: moment)
+        guard let refusal = adviser.refusal(of: refusedRequest) else { return [refusedRequest] }
+        return advice(on: refusal, to: refusedRequest, evidence: evidence, at: moment)
     }
 
-    /// The request with which a node becomes a new member, whatever its disk contains.
-    func replacementInPlace(of node: NodeID) -> Advice {
-        let isEmpty = nodes[node].map { $0.blank && mustRejoin($0) } ?? false
+    /// The request that makes a node rejoin as a new member, with its disk cleared if necessary.
+    func adviceToReplaceDisk(of node: NodeID) -> Advice {
+        let isEmpty = nodes[node].map { $0.blank && mustRejoinAsNewMember($0) } ?? false
         let purpose =
             isEmpty
             ? "replace the lost disk of \(node.text)"
@@ -63,8 +63,8 @@ extension ClusterState {
 }
 
 extension Advice {
-    /// Whether it does not replace the refused request, but makes it possible.
-    fileprivate var isPreparation: Bool {
+    /// Whether the refused request has to be repeated after this advice was followed.
+    fileprivate var isPrerequisiteOfRefusedRequest: Bool {
         switch action {
         case .configure, .adopt, .release, .resume: true
         case .add, .remove, .cancel, .promote, .demote, .transfer, .replace, .extend, .hold,

@@ -6,12 +6,12 @@ internal import MusterVerdicts
 
 /// Which request would help with a refusal?
 ///
-/// Advice is never only a sentence. It is a request that the rules have just decided as a dry run, so a manager
+/// Each piece of advice is a request that the rules have just decided as a dry run, so a manager
 /// would accept it at this moment. If no request would be accepted, there is no advice.
 ///
-/// For example, the removal of n3 is refused, because the group would become too small. The advice is the
-/// first replacement of n3 that would be accepted, and the same removal with an override.
-struct Adviser: AllocatingComponent {
+/// For example, the removal of n3 is refused, because the group would become too small. The advice
+/// is the first replacement of n3 that would be accepted, and the same removal with an override.
+struct Adviser: ComponentWithAllocator {
     let allocator: Allocator
 
     init(_ state: ClusterState, _ evidence: Evidence, at moment: Timestamp) {
@@ -19,10 +19,11 @@ struct Adviser: AllocatingComponent {
     }
 
     /// Whether a manager would accept the request now.
-    func accepts(_ advice: Advice) -> Bool { eventsIfAccepted(advice) != nil }
+    func wouldBeAccepted(_ advice: Advice) -> Bool { eventsIfAccepted(advice) != nil }
 
-    /// The request, with the override of the policy that refuses it, if one does.
-    func overridingPolicy(_ advice: Advice) -> Advice {
+    /// The same advice, with an override added if a policy would refuse it. The override that risks
+    /// protected data is never added.
+    func addingOverrideIfNeeded(_ advice: Advice) -> Advice {
         guard let override = refusal(of: advice)?.override, override != .protected else {
             return advice
         }
@@ -33,66 +34,71 @@ struct Adviser: AllocatingComponent {
 
     /// The events of the request; nil if it would be refused.
     func eventsIfAccepted(_ advice: Advice) -> [Event]? {
-        let events = answer(to: advice)
+        let events = dryRunEvents(for: advice)
         return events.contains { $0.rejection != nil } ? nil : events
     }
 
     func refusal(of advice: Advice) -> Refusal? {
-        answer(to: advice).lazy.compactMap(\.rejection).first
+        dryRunEvents(for: advice).lazy.compactMap(\.rejection).first
     }
 
     /// Decides the advice as a dry run.
     ///
     /// - Parameter id: must be unused in the state, because a known id is not decided again.
-    func answer(to advice: Advice, id: String = "advice") -> [Event] {
+    func dryRunEvents(for advice: Advice, id: String = "advice") -> [Event] {
         var request = Request(
             id: RequestID(unchecked: id), principal: Principal(unchecked: "muster"),
             reason: "", validFor: Request.validityDefault, onlyAt: nil,
             overrides: advice.overrides, action: advice.action)
         request.riskedGroups = advice.riskedGroups
-        return RequestDesk(allocator).answer(request, said: nil)
+        return RequestDispatcher(allocator).eventsAnswering(request, appendedAt: nil)
     }
 
-    /// The requests that may help, before they are checked.
-    func candidates(for refusal: Refusal, _ asked: Advice?) -> [Advice] {
-        var found = refusal.nodes.first.map { remedies(for: refusal, of: $0) } ?? []
+    /// The requests that might resolve the refusal. The caller checks which of them would be
+    /// accepted.
+    func candidateAdvice(for refusal: Refusal, _ refusedRequest: Advice?) -> [Advice] {
+        var suggestions = refusal.nodes.first.map { remedies(for: refusal, of: $0) } ?? []
         switch refusal.code {
         case .standalone:
-            found.append(Advice(.configure(PolicyPatch()), to: "manage it with the default policy"))
-        case .paused: found.append(Advice(.resume, to: "end the pause"))
+            suggestions.append(
+                Advice(.configure(PolicyPatch()), to: "manage it with the default policy"))
+        case .paused: suggestions.append(Advice(.resume, to: "end the pause"))
         case .quorumLost:
-            // The new disks may have been restored from a backup.
+            // The voters' new disks may hold a restored backup, so suggest adopting that data.
             let foreign = nodes.values.lazy.compactMap(cluster.refusalIfForeignData).first
-            found += foreign.map { candidates(for: $0, nil) } ?? []
-        case .floor where cluster.learnsGroupSizes:
-            // The minimum may follow from the target size of the group.
-            found.append(
+            suggestions += foreign.map { candidateAdvice(for: $0, nil) } ?? []
+        case .floor where cluster.allocation.derivesTargetSizeFromMembers:
+            // The minimum size depends on the group's target size, so lowering the target size may
+            // help.
+            suggestions.append(
                 Advice(
                     .adopt(node: nil),
                     to: "make the present number of voters the target size of each group"))
         default: break
         }
-        if let asked, let override = refusal.override, !asked.overrides.contains(override) {
-            found.append(overriding(override, in: asked))
+        if let refusedRequest, let override = refusal.override,
+            !refusedRequest.overrides.contains(override)
+        {
+            suggestions.append(addingOverride(override, in: refusedRequest))
         }
-        return found
+        return suggestions
     }
 
-    /// The request that accepts the risk. If naming the groups at risk gets it accepted, it names them. Otherwise it
-    /// gets the override, which also gives up groups that nobody has seen yet.
-    func overriding(_ override: Request.Override, in asked: Advice) -> Advice {
-        var advice = asked
-        advice.purpose = override.purpose(
-            asked.purpose.isEmpty ? "do it nevertheless" : asked.purpose)
-        switch asked.action {
+    /// Adds an override to the request. For protected groups, it names the groups at risk instead
+    /// if that suffices, because the blanket override would also cover unknown groups.
+    func addingOverride(_ override: Request.Override, in refusedRequest: Advice) -> Advice {
+        var advice = refusedRequest
+        advice.purpose = override.purposeWithWarning(
+            refusedRequest.purpose.isEmpty ? "do it nevertheless" : refusedRequest.purpose)
+        switch refusedRequest.action {
         case .remove(let node) where override == .protected,
             .replace(let node, _) where override == .protected:
             var named = advice
-            let earlier = LastCopyGuard(situation, of: node)?.atStake.harms ?? []
+            let earlier = LastCopyGuard(situation, of: node)?.copiesAtRisk.harms ?? []
             named.riskedGroups += (earlier + ProtectedCopies(situation).harms(ofRemoving: node))
                 .riskedGroups
-                .filter { !asked.riskedGroups.contains($0) }
-            if named != advice, accepts(named) { return named }
+                .filter { !refusedRequest.riskedGroups.contains($0) }
+            if named != advice, wouldBeAccepted(named) { return named }
         default: break
         }
         advice.overrides.append(override)
@@ -113,7 +119,8 @@ struct Adviser: AllocatingComponent {
         case .stray: return remedies(forStrayOf: node)
         case .tombstoned, .notListed:
             let role = nodes[node]?.role ?? .voter
-            // Its join would wait, and the advice on that would be to remove another learner.
+            // Do not suggest adding the node if no learner slot is free, because the join would
+            // only wait.
             if lacksLearnerSlot(node) { return [] }
             return [
                 Advice(
@@ -127,7 +134,7 @@ struct Adviser: AllocatingComponent {
             ]
         case .held: return [Advice(.release(node: node), to: "end the hold of \(name)")]
         case .floor:
-            // Replicas come first.
+            // Prefer nodes that are already learners as the successor.
             let others = nodes.filter { $0.key != node && $0.value.liveness == .up }
                 .sorted {
                     ($0.value.role != .replica ? 1 : 0) < ($1.value.role != .replica ? 1 : 0)
@@ -135,16 +142,16 @@ struct Adviser: AllocatingComponent {
             let replacements = others.lazy.map {
                 Advice(.replace(node: node, with: $0.key), to: "replace \(name) by \($0.key.text)")
             }
-            return replacements.first(where: accepts).map { [$0] } ?? []
+            return replacements.first(where: wouldBeAccepted).map { [$0] } ?? []
         case .storeChanged where refusal.text.isEmpty:
-            return [cluster.replacementInPlace(of: node)]
+            return [cluster.adviceToReplaceDisk(of: node)]
                 + (nodes[node]?.blank == false
-                    ? moreVoters(in: cluster.groupsRelying(on: node)) : [])
+                    ? adviceToAddVoter(in: DiskDependents(cluster).groupsRelying(on: node)) : [])
         default: return []
         }
     }
 
-    /// Only the node that leads a separate group can be adopted.
+    /// Advice for a node that leads a separate group: adopt that group, or forget the node.
     private func remedies(forStrayOf node: NodeID) -> [Advice] {
         if nodes[node]?.strays.isEmpty != false { return [] }
         let purpose = "go on with the group of \(node), if it was recovered or rebuilt on purpose"
@@ -154,7 +161,8 @@ struct Adviser: AllocatingComponent {
         ]
     }
 
-    /// Whether nodes that are to remain learners have all learner slots of a group, or wait for them.
+    /// Whether permanent learners occupy, or are about to occupy, all learner slots of a group that
+    /// the node would join.
     private func lacksLearnerSlot(_ node: NodeID) -> Bool {
         let lasting = nodes.filter { $0.key != node && $0.value.role != .voter }.map(\.key)
         if lasting.isEmpty { return false }
@@ -164,12 +172,13 @@ struct Adviser: AllocatingComponent {
                     || seats[other, group]?.want == .voterOrLearner
             }
             return !state.has(node) && taken > 0
-                && taken >= situation.learnerSlots(of: group, for: node)
+                && taken >= situation.maximumLearners(of: group, for: node)
         }
     }
 
-    /// A request that makes another member of the cluster a voter of the first of these groups.
-    func moreVoters(in relying: [GroupID]) -> [Advice] {
+    /// Suggests adding or promoting a voter in the first of these groups; empty if no such request
+    /// would be accepted.
+    func adviceToAddVoter(in relying: [GroupID]) -> [Advice] {
         guard let group = relying.first else { return [] }
         let others = nodes.filter {
             cluster.isMember($0.key) && !cluster.isVoter($0.key, in: group)
@@ -187,13 +196,14 @@ struct Adviser: AllocatingComponent {
             .map {
                 Advice(.promote(node: $0), to: "make \($0.text) a voter of all its groups")
             }
-        return (joins + promotions).first(where: accepts).map { [$0] } ?? []
+        return (joins + promotions).first(where: wouldBeAccepted).map { [$0] } ?? []
     }
 }
 
 extension Request.Override {
-    /// What a request with this override does. Advice that can lose data says so.
-    func purpose(_ plain: String) -> String {
+    /// The purpose of a request with this override, followed by a warning if the override can lose
+    /// data.
+    func purposeWithWarning(_ plain: String) -> String {
         self == .protected ? plain + ", only if you can do without these groups" : plain
     }
 }

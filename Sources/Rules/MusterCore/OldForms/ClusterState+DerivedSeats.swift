@@ -4,48 +4,54 @@ internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-// Releases without seats keep the steps of a change in its record. A manager derives the seats with
-// its first decision, so the rules never see an old step.
+// Old releases stored steps inside a change, and not in seats. A manager migrates them with its
+// first decision, so the rules see only seats.
 
 extension ClusterState {
-    /// The state with seats instead of old steps.
-    var withDerivedSeats: ClusterState {
-        hasOldSteps ? decider(Evidence(), at: at).cluster : self
+    /// This state, with the steps of old releases converted to seats.
+    var withLegacyStepsMigrated: ClusterState {
+        hasLegacySteps ? decider(Evidence(), at: at).cluster : self
     }
 
-    /// A decider for the state with derived seats.
+    /// A decider that works on the migrated state, and records the migration with its first
+    /// decision.
     @inline(never)
-    func deciderWithDerivedSeats(_ evidence: Evidence, at moment: Timestamp) -> Decider {
+    func deciderMigratingLegacySteps(_ evidence: Evidence, at moment: Timestamp) -> Decider {
         var bare = self
         bare.apply(OldEvent.seatsDerived([]))
         let wanted = WantedSeats(bare.decider(Evidence(), at: at).situation)
-        // A running change may have taken the newcomer of a stalled one. The later seat counts.
+        // A stalled and a running change may have the same successor. Put running changes last, so
+        // that their seats win.
         let ordered = changes.values.filter(\.isStalled) + changes.values.filter { !$0.isStalled }
         let seats =
-            ordered.flatMap { wanted.derivedSeats($0, .change($0.node)) }
-            + movesByGroup.flatMap { wanted.derivedSeats($1.change, .move($0)) }
+            ordered.flatMap { wanted.seatsForLegacySteps($0, .change($0.node)) }
+            + movesByGroup.flatMap { wanted.seatsForLegacySteps($1.change, .move($0)) }
         let event = OldEvent.seatsDerived(Seats(seats).all)
         bare.apply(event)
-        return Decider(Situation(bare, evidence: evidence, at: moment), unrecorded: .old(event))
+        return Decider(
+            Situation(bare, evidence: evidence, at: moment), unrecordedEvent: .old(event))
     }
 }
 
 extension WantedSeats {
-    /// The seats that the change wants now. The one that its step is about continues that step.
-    fileprivate func derivedSeats(_ change: Change, _ owner: Seat.Owner) -> [Seat] {
+    /// Converts the steps that an old release stored in a change to seats. Each step continues in
+    /// the seat of the node that it affects.
+    fileprivate func seatsForLegacySteps(_ change: Change, _ owner: Seat.Owner) -> [Seat] {
         var result: [Seat] = []
         if let step = change.oldSteps.whole {
             let want: Seat.Want =
                 step.name == .clear || change.kind == .join && change.oldFailure == nil
                 ? .blank : .stopped
-            result.append(Seat(change.subject(of: .stop), in: nil, want, owner: owner, step: step))
+            result.append(
+                Seat(change.affectedNode(of: .stop), in: nil, want, owner: owner, step: step))
         }
         for (group, step) in change.oldSteps.byGroup {
-            for var seat in allSeats(of: change, in: group, after: step, owner: owner) {
-                if seat.node == change.subject(of: step.name).node || step.name == .done {
+            for var seat in seatsIncludingFinished(of: change, in: group, after: step, owner: owner)
+            {
+                if seat.node == change.affectedNode(of: step.name).node || step.name == .done {
                     seat.step = step
                 }
-                seat.step.added = step.added && seat.node == change.joiner.node
+                seat.step.added = step.added && seat.node == change.joiningNode.node
                 seat.step.removed = step.removed && seat.node == change.node
                 result.append(seat)
             }
@@ -55,13 +61,14 @@ extension WantedSeats {
 }
 
 extension Change {
-    /// The node of a step. In a replacement that is the newcomer, except for steps that remove the
-    /// old member.
-    fileprivate func subject(of step: Step.Name) -> Newcomer {
+    /// The node that a step acts on. In a replacement that is the successor, except for the steps
+    /// that remove the old member.
+    fileprivate func affectedNode(of step: Step.Name) -> NodeOnDisk {
         switch step {
         case .transfer, .remove: own
-        case .stop: oldFailure == nil ? own : joiner
-        case .clear, .seed, .start, .learner, .catchUp, .promote, .demote, .takeBack, .done: joiner
+        case .stop: oldFailure == nil ? own : joiningNode
+        case .clear, .seed, .start, .learner, .catchUp, .promote, .demote, .takeBack, .done:
+            joiningNode
         }
     }
 }

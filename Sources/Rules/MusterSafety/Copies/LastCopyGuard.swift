@@ -2,172 +2,186 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// Rule 4.12: which last copies does a node have on its disks, and has a person given them up?
+/// Rule 4.12: does a disk of this node have the last copy of some data, and has an operator
+/// accepted its loss?
 ///
-/// A node that starts with an empty folder may have lost its disk, or only failed to mount it. Muster
-/// cannot tell which. So it remembers the protected groups that only the earlier disk had, and does nothing
-/// with the node that would let the engine forget them.
+/// A node that starts with an empty folder may have lost its disk, or only failed to mount it.
+/// Muster cannot tell which. So it remembers the protected groups that only the earlier disk had,
+/// and does nothing with the node that would let the engine forget them.
 ///
-/// For example, n1 alone has the stream `audit`, and shares the stream `orders` with n2 and n3. After n1
-/// has started empty, `audit` is missing. That ends when n1 starts with its earlier disk, or when a request
-/// accepts the loss. `orders` is missing only while neither n2 nor n3 shows a working copy.
+/// For example, n1 alone has the stream `audit`, and shares the stream `orders` with n2 and n3.
+/// After n1 has started empty, `audit` is missing. That ends when n1 starts with its earlier disk,
+/// or when a request accepts the loss. `orders` is missing only while neither n2 nor n3 shows a
+/// working copy.
 package struct LastCopyGuard: RuleComponent {
     package let situation: Situation
-    private let known: NodeState
+    private let nodeState: NodeState
 
-    package init(_ situation: Situation, _ known: NodeState) {
+    package init(_ situation: Situation, _ nodeState: NodeState) {
         self.situation = situation
-        self.known = known
+        self.nodeState = nodeState
     }
 
     /// Nil if the node is unknown.
     package init?(_ situation: Situation, of node: NodeID) {
-        guard let known = situation.cluster.nodes[node] else { return nil }
-        self.init(situation, known)
+        guard let nodeState = situation.cluster.nodes[node] else { return nil }
+        self.init(situation, nodeState)
     }
 
-    private var node: NodeID { known.identity.node }
-    /// What the journal has recorded as missing.
-    private var missing: [LastCopies.Disk] { known.lastCopies?.missing ?? [] }
+    private var node: NodeID { nodeState.identity.node }
+    /// The node's former disks that, according to the journal, have the last copy of some group.
+    private var recordedMissingCopies: [LastCopies.Disk] { nodeState.lastCopies?.missing ?? [] }
 
-    /// All last copies that the earlier disks of the node may have.
-    package var atStake: [LastCopies.Disk] { missing + unproved }
+    /// The node's former disks, each with the groups whose last copy may be on that disk.
+    package var copiesAtRisk: [LastCopies.Disk] { recordedMissingCopies + groupsWithoutWorkingCopy }
 
-    /// The groups that the engine still expects on the earlier disk, and of which no server shows a working
-    /// copy. The first report about such a group may come after the node has started with another disk.
-    private var unproved: [LastCopies.Disk] {
-        guard cluster.refusalIfMemberOnOtherDisk(known.identity) != nil,
+    /// The groups that the engine still expects on the node's former disk, and that have no working
+    /// copy anywhere. They may be absent from `recordedMissingCopies`, if they were first reported
+    /// after the disk changed.
+    private var groupsWithoutWorkingCopy: [LastCopies.Disk] {
+        guard cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil,
             let store = groups.values.lazy.compactMap({ $0.member(node)?.store })
-                .first(where: { $0 != known.identity.store })
+                .first(where: { $0 != nodeState.identity.store })
         else { return [] }
-        let accepted = AcceptedRisks(groups: known.lastCopies?.risks.groups ?? [])
+        let accepted = AcceptedRisks(groups: nodeState.lastCopies?.risks.groups ?? [])
         let groups = ProtectedCopies(situation).groups(on: node).filter { groups in
-            groups.copies.isEmpty && groups.storage != .memory && groups.isLostWithItsDisks
+            groups.copies.isEmpty && groups.storage != .memory && groups.canLoseUserDataByRemoval
                 && !accepted.covers(groups.harm(.loss))
         }
-        // Several nodes report each group.
-        let distinct = groups.reduce([ProtectedGroups]()) { $0.adding([$1]) }
+        // Remove duplicates, because several nodes report each group.
+        let distinct = groups.reduce([ProtectedGroups]()) { $0.appendingDistinct([$1]) }
         return distinct.isEmpty ? [] : [LastCopies.Disk(store, groups: distinct)]
     }
 
     // MARK: Missing copies
 
-    /// The events that follow the node's start with another disk than its present one.
+    /// The events that update the missing last copies when the node restarts with a different disk.
     package func events(afterStartOn store: StoreID) -> [Event] {
         if DeliberateBug.lastCopiesForgotten.isOn { return [] }
-        var disks = missing.filter { $0.store != store }
-        // The copies on a removed disk were given up with its removal.
-        if tombstones[known.identity.store] == nil {
+        var disks = recordedMissingCopies.filter { $0.store != store }
+        // Skip a disk that was already removed, because the loss of its copies was accepted then.
+        if tombstones[nodeState.identity.store] == nil {
             let durable = cluster.protectedGroups(on: node) { other in
-                other.identity.node == node || ServerSigns(situation).isStopped(other)
-            }.filter { $0.storage != .memory && $0.isLostWithItsDisks }
-            disks += stillLast([LastCopies.Disk(known.identity.store, groups: durable)])
+                other.identity.node == node || ServerLiveness(situation).isStopped(other)
+            }.filter { $0.storage != .memory && $0.canLoseUserDataByRemoval }
+            disks += withoutGroupsCopiedElsewhere([
+                LastCopies.Disk(nodeState.identity.store, groups: durable)
+            ])
         }
-        var events: [NodeEvent] = disks == missing ? [] : [.copiesMissed(node, disks)]
-        // They are protected from now on, also before the server of the returned disk has reported them.
-        if let returned = missing.first(where: { $0.store == store }) {
-            var inventory = known.inventory ?? Inventory()
+        var events: [NodeEvent] = disks == recordedMissingCopies ? [] : [.copiesMissed(node, disks)]
+        // A missing disk is back. Protect its groups at once, without waiting for its server to
+        // report them.
+        if let returned = recordedMissingCopies.first(where: { $0.store == store }) {
+            var inventory = nodeState.inventory ?? Inventory()
             inventory.protected = returned.groups
             events.append(.inventoryChanged(node, inventory))
         }
         return events.map(Event.node)
     }
 
-    /// The events that record the last copies for which the engine has vetoed the removal of a disk. A
-    /// group that was created just before its server died is in no report, so only the veto tells of it.
+    /// The events that record the last copies on a disk, after the engine has refused to remove the
+    /// disk because of them. That refusal may be the only sign of a group that was created just
+    /// before its server died.
     package func events(after failure: CommandFailure, of command: Command) -> [Event] {
         let lost = failure.harms.filter { $0.effect == .loss }.merged.map {
             ProtectedGroups(lastCopies: $0, on: node)
         }
         guard command.action == .removeMember, !lost.isEmpty else { return [] }
-        if command.store != known.identity.store {
-            let disk = missing.first { $0.store == command.store }
-            let groups = (disk?.groups ?? []).adding(lost)
-            let disks = missing.filter { $0 != disk } + [.init(command.store, groups: groups)]
-            return disks == missing ? [] : [.node(.copiesMissed(node, disks))]
+        if command.store != nodeState.identity.store {
+            let disk = recordedMissingCopies.first { $0.store == command.store }
+            let groups = (disk?.groups ?? []).appendingDistinct(lost)
+            let disks =
+                recordedMissingCopies.filter { $0 != disk } + [.init(command.store, groups: groups)]
+            return disks == recordedMissingCopies ? [] : [.node(.copiesMissed(node, disks))]
         }
-        // The agent of a server that runs reports them itself.
-        guard ServerSigns(situation).isDead(node) else { return [] }
-        var inventory = known.inventory ?? Inventory()
-        inventory.protected = inventory.protected.adding(lost)
-        return inventory == known.inventory ? [] : [.node(.inventoryChanged(node, inventory))]
+        // If the server is running, its agent will report these groups, so nothing has to be
+        // recorded here.
+        guard ServerLiveness(situation).isDead(node) else { return [] }
+        var inventory = nodeState.inventory ?? Inventory()
+        inventory.protected = inventory.protected.appendingDistinct(lost)
+        return inventory == nodeState.inventory ? [] : [.node(.inventoryChanged(node, inventory))]
     }
 
-    /// The event that strikes out the groups of which another node has shown a copy since; nil if none has.
-    package var copiesFoundElsewhere: Event? {
-        let rest = stillLast(missing)
-        return rest == missing ? nil : .node(.copiesMissed(node, rest))
+    /// The event that takes groups off the list of missing copies, because another node now reports
+    /// a working copy. Nil if there is no such group.
+    package var eventIfCopiesFoundElsewhere: Event? {
+        let remaining = withoutGroupsCopiedElsewhere(recordedMissingCopies)
+        return remaining == recordedMissingCopies ? nil : .node(.copiesMissed(node, remaining))
     }
 
-    /// Why nothing may be done with the node; nil if no copy is missing, or these risks name all.
-    /// Scripts pass `--risk-protected` out of habit, so it does not count here.
-    func refusal(accepting risks: AcceptedRisks = AcceptedRisks()) -> Refusal? {
-        let harms = atStake.harms
+    /// The refusal if a former disk of the node has the last copy of a group that `risks` does not
+    /// name. The blanket option `--risk-protected` is ignored here, because scripts tend to pass it
+    /// always.
+    func refusalIfCopiesAreMissing(accepting risks: AcceptedRisks = AcceptedRisks()) -> Refusal? {
+        let harms = copiesAtRisk.harms
         return harms.allSatisfy(AcceptedRisks(groups: risks.groups).covers)
             ? nil : .missesCopy(node, 1, harms.subject)
     }
 
-    private func stillLast(_ disks: [LastCopies.Disk]) -> [LastCopies.Disk] {
+    private func withoutGroupsCopiedElsewhere(_ disks: [LastCopies.Disk]) -> [LastCopies.Disk] {
         disks.compactMap { disk in
             let last = disk.groups.filter { groups in
-                !groups.copies.contains { $0 != node && showsCopy($0, of: groups) }
+                !groups.copies.contains { $0 != node && reportsWorkingCopy($0, of: groups) }
             }
             return last.isEmpty ? nil : LastCopies.Disk(disk.store, groups: last)
         }
     }
 
-    /// Whether a node that had a working copy says itself that it still has one. It may have started
-    /// with an empty folder, too.
-    private func showsCopy(_ holder: NodeID, of groups: ProtectedGroups) -> Bool {
-        // A server without an agent cannot say anything, so the engine's word stands.
-        guard let other = nodes[holder] else { return true }
+    /// Whether `nodeWithCopy` itself confirms that it still has a working copy. Older reports are
+    /// not enough, because that node may have lost its disk too.
+    private func reportsWorkingCopy(_ nodeWithCopy: NodeID, of groups: ProtectedGroups) -> Bool {
+        // This server has no agent that could confirm the copy, so believe the engine's report.
+        guard let other = nodes[nodeWithCopy] else { return true }
         guard other.liveness == .up, !other.stopAnnounced,
             tombstones[other.identity.store] == nil,
             cluster.refusalIfMemberOnOtherDisk(other.identity) == nil,
-            !other.problems.contains(where: \.code.isAgainstServer)
+            !other.problems.contains(where: \.code.meansServerFailure)
         else { return false }
-        return (other.inventory?.protected ?? []).contains { own in
-            own.copies.contains(holder) && own.kind == groups.kind
-                && (own.isOn(node) || own.names.contains(where: groups.names.contains))
+        return (other.inventory?.protected ?? []).contains { reported in
+            reported.copies.contains(nodeWithCopy) && reported.kind == groups.kind
+                && (reported.isOn(node) || reported.names.contains(where: groups.names.contains))
         }
     }
 
-    // MARK: Giving up
+    // MARK: Accepting losses
 
-    /// The events of a request that only gives up what the earlier disks had.
-    package func giveUp(by request: Request) throws(Obstacle) -> Events {
-        try refuse(refusal(accepting: request.risks))
-        let waiver = LastCopies.Waiver(atStake, by: request.principal, risks: request.risks)
-        return request.completed.after([.node(.copiesGivenUp(node, waiver))])
+    /// The events for a request that accepts the loss of the last copies on the node's former
+    /// disks, and changes no members.
+    package func eventsAcceptingLoss(by request: Request) throws(RefusalError) -> NonEmptyEvents {
+        try throwIfRefused(refusalIfCopiesAreMissing(accepting: request.risks))
+        let waiver = LastCopies.Waiver(copiesAtRisk, by: request.principal, risks: request.risks)
+        return request.completionEvents.prepending([.node(.copiesGivenUp(node, waiver))])
     }
 
-    /// The event that records the last copies which a change costs, once it is under way; nil if the
-    /// journal has them.
-    package func waiver(by change: Change) -> Event? {
-        guard seats.hasBegunToTakeOut(change.node) || !cluster.isInAnyGroup(node) else {
+    /// The event that records which last copies the change destroys with an operator's consent. Nil
+    /// before the node begins to leave its groups, or if nothing new has to be recorded.
+    package func eventRecordingAcceptedLoss(by change: Change) -> Event? {
+        guard seats.hasBegunRemoval(change.node) || !cluster.isInAnyGroup(node) else {
             return nil
         }
         let disks =
-            (refusal(accepting: change.risks) == nil ? atStake : [])
+            (refusalIfCopiesAreMissing(accepting: change.risks) == nil ? copiesAtRisk : [])
             + lastCopiesOnPresentDisk(lostBy: change).filter {
                 [$0].harms.allSatisfy(change.risks.covers)
             }
-        // An agent may know of more copies. It reads what is accepted, also after the node's removal.
-        let recorded = known.lastCopies?.risks ?? AcceptedRisks()
-        let acceptsMore = known.inventory != nil && recorded.joined(with: change.risks) != recorded
-        guard !disks.isEmpty || acceptsMore && change.kind.takesOut else { return nil }
+        // Record newly accepted risks even if no last copy is known here. The agent may know of
+        // further copies, and reads these risks to decide about them.
+        let recorded = nodeState.lastCopies?.risks ?? AcceptedRisks()
+        let acceptsMore =
+            nodeState.inventory != nil && recorded.joined(with: change.risks) != recorded
+        guard !disks.isEmpty || acceptsMore && change.kind.removesMember else { return nil }
         let waiver = LastCopies.Waiver(disks, by: change.principal, risks: change.risks)
         return .node(.copiesGivenUp(node, waiver))
     }
 
     private func lastCopiesOnPresentDisk(lostBy change: Change) -> [LastCopies.Disk] {
-        let store = known.identity.store
+        let store = nodeState.identity.store
         let clears = seats[node, nil]?.step.name == .clear
-        guard change.store == store, change.kind.takesOut || clears else { return [] }
-        let recorded = (known.lastCopies?.givenUp ?? []).filter { $0.store == store }
+        guard change.store == store, change.kind.removesMember || clears else { return [] }
+        let recorded = (nodeState.lastCopies?.givenUp ?? []).filter { $0.store == store }
             .flatMap(\.groups).flatMap(\.names)
         let last = ProtectedCopies(situation).groups(on: node).filter { groups in
-            groups.isLostWithItsDisks && groups.copies.allSatisfy { $0 == node }
+            groups.canLoseUserDataByRemoval && groups.copies.allSatisfy { $0 == node }
                 && !groups.names.allSatisfy(recorded.contains)
         }
         return last.isEmpty ? [] : [LastCopies.Disk(store, groups: last)]
@@ -175,19 +189,20 @@ package struct LastCopyGuard: RuleComponent {
 }
 
 extension [ProtectedGroups] {
-    fileprivate func adding(_ others: [ProtectedGroups]) -> [ProtectedGroups] {
+    fileprivate func appendingDistinct(_ others: [ProtectedGroups]) -> [ProtectedGroups] {
         self + others.filter { !contains($0) }
     }
 }
 
 extension ProtectedGroups {
-    /// The groups that would suffer that loss, because only the disk of the node has them.
+    /// Describes the groups named in `loss` as having their only copy on the disk of `node`.
     fileprivate init(lastCopies loss: Harm, on node: NodeID) {
         self.init(loss.kind, copies: [node])
         (names, count, kind, storage) = (loss.names, loss.count, loss.kind, .disk)
         isProved = true
     }
 
-    /// Whether the groups hold the data of users, and a change of Muster can make the engine drop a copy.
-    fileprivate var isLostWithItsDisks: Bool { !outlivesRemoval && !belongsToEngine }
+    /// Whether these groups hold user data, and the engine drops a node's copy of them when Muster
+    /// removes the node.
+    fileprivate var canLoseUserDataByRemoval: Bool { !outlivesRemoval && !belongsToEngine }
 }

@@ -2,18 +2,19 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// The conditions of each kind of change in one group. `QuorumProver` explains the proof as a whole.
+/// Checks the safety conditions for each kind of membership change in one group. `QuorumProver`
+/// describes the whole proof.
 package struct ChangeConditions: RuleComponent {
     private let group: ObservedGroup
 
     package init(_ group: ObservedGroup) { self.group = group }
 
     package var situation: Situation { group.situation }
-    private var id: GroupID { group.id }
+    private var groupID: GroupID { group.id }
 
     /// The proof of a change. Its refusal is nil if the change is allowed.
     func prove(_ change: Proof.Change, of node: NodeID, overrides: [Request.Override]) -> Proof {
-        var proof = numbers(for: change, of: node)
+        var proof = proofWithCountsOnly(for: change, of: node)
         proof.missing = group.missingEvidence
         proof.refusal = refusalIfUnsafe(proof)
         if proof.refusal != nil { return proof }
@@ -28,41 +29,47 @@ package struct ChangeConditions: RuleComponent {
         return proof
     }
 
-    /// The numbers of a proof, without its result.
-    package func numbers(for change: Proof.Change, of node: NodeID) -> Proof {
-        let (voters, healthy, seen) = (group.voters, group.healthyVoters, group.observation)
+    /// A proof with the voter counts before and after the change filled in, but with no condition
+    /// checked yet.
+    package func proofWithCountsOnly(for change: Proof.Change, of node: NodeID) -> Proof {
+        let (voters, healthy, leaderReport) = (
+            group.voters, group.healthyVoters, group.latestLeaderReport
+        )
         let staying = change.gain < 0 ? healthy.filter { $0 != node } : healthy
-        let after = Quorum(
+        let after = VoterCounts(
             voters: max(0, voters.count + change.gain),
             healthy: staying.count + (change == .promote ? 1 : 0))
-        let isOld = DeliberateBug.majorityOfOldConfiguration.isOn
+        let usesOldMajority = DeliberateBug.majorityOfOldConfiguration.isOn
         return Proof(
-            group: id, change: change, node: node, voters: voters, healthy: healthy,
+            group: groupID, change: change, node: node, voters: voters, healthy: healthy,
             needed: UInt32(Proof.quorum(of: voters.count)), votersAfter: UInt32(after.voters),
             healthyAfter: UInt32(after.healthy),
-            neededAfter: UInt32(Proof.quorum(of: isOld ? voters.count : after.voters)),
-            floor: UInt32(MinimumVoters(group).count(for: change, of: node, after: after)),
-            leader: seen?.leader.node, term: group.term, version: seen?.view.version,
-            age: seen.map { max(.zero, now - $0.heard.appended) }, refusal: nil, overridden: [])
+            neededAfter: UInt32(Proof.quorum(of: usesOldMajority ? voters.count : after.voters)),
+            floor: UInt32(
+                MinimumVoters(group).votersThatMustRemain(for: change, of: node, after: after)),
+            leader: leaderReport?.leader.node, term: group.term,
+            version: leaderReport?.view.version,
+            age: leaderReport.map { max(.zero, now - $0.heard.appended) }, refusal: nil,
+            overridden: [])
     }
 
     private func refusalIfUnsafe(_ proof: Proof) -> Refusal? {
         let (change, node) = (proof.change, proof.node)
         let unprovable = group.refusalIfQuorumIsLost ?? group.refusalIfViewIsUnusable
         // Rule 6.9: a removed server may prevent elections, so its stop does not wait for a leader.
-        if change == .stop, group.recorded.configuration != nil,
-            unprovable?.code.isOnlyChangeInFlight != true
+        if change == .stop, group.recordedState.configuration != nil,
+            unprovable?.code.isCausedByChangeInFlight != true
         {
             return refusalToStop(node)
         }
         if let unprovable { return unprovable }
         if proof.healthy.count < Int(proof.needed) {
             return .quorumNow(
-                in: id, proof.healthy, proof.healthy.count, proof.voters.count, proof.needed)
+                in: groupID, proof.healthy, proof.healthy.count, proof.voters.count, proof.needed)
         }
         let needsProgress = change == .promote || change.gain < 0 && proof.healthy.contains(node)
         if needsProgress && group.missingEvidence[.progress] {
-            return .evidenceMissing(in: id, node, MissingEvidence.Value.progress.rawValue)
+            return .evidenceMissing(in: groupID, node, MissingEvidence.Value.progress.rawValue)
         }
         switch change {
         case .addLearner: return refusalToAddLearner(node, proof)
@@ -71,7 +78,8 @@ package struct ChangeConditions: RuleComponent {
         case .removeVoter: return refusalToRemoveVoter(node, proof)
         case .demote:
             return group.capabilities().demote
-                ? refusalToRemoveVoter(node, proof) : Refusal.unsupported(in: id, nil, "demote")
+                ? refusalToRemoveVoter(node, proof)
+                : Refusal.unsupported(in: groupID, nil, "demote")
         case .replaceVoter: return refusalToReplaceVoter(node, proof)
         case .transfer: return LeadershipTargets(group).refusalToLead(node)
         case .removeLearner: return nil
@@ -82,174 +90,183 @@ package struct ChangeConditions: RuleComponent {
         }
     }
 
-    // MARK: Members that come
+    // MARK: Adding members
 
-    /// Rule 4.7: a copy that stops writes on its source needs a spare voter. Groups of one or two voters
-    /// never have one, so they are copied nevertheless.
+    /// Rule 4.7: on some engines, the source of a data copy accepts no writes meanwhile, so the
+    /// group needs one healthy voter more than a majority. Groups of one or two voters are exempt,
+    /// because they can never have that.
     private func refusalToCopy(to node: NodeID, _ proof: Proof) -> Refusal? {
         guard group.capabilities(for: node).copyStopsWrites, proof.voters.count > 2,
             proof.healthy.count == Int(proof.needed)
         else { return nil }
         return .noSpare(
-            in: id, proof.unhealthy, proof.healthy.count, proof.voters.count, proof.needed)
+            in: groupID, proof.unhealthy, proof.healthy.count, proof.voters.count, proof.needed)
     }
 
     private func refusalToAddLearner(_ node: NodeID, _ proof: Proof) -> Refusal? {
         if let refusal = refusalIfNameOrAddressIsTaken(node) { return refusal }
-        let (slots, learners) = (situation.learnerSlots(of: id, for: node), group.learners)
-        if learners.count >= slots { return .learnerSlot(in: id, learners, slots) }
+        let (slots, learners) = (situation.maximumLearners(of: groupID, for: node), group.learners)
+        if learners.count >= slots { return .learnerSlot(in: groupID, learners, slots) }
         if learners.count + 1 == slots && nodes[node]?.role == .readonly {
-            return .lastLearnerSlot(in: id, learners, slots)
+            return .lastLearnerSlot(in: groupID, learners, slots)
         }
         let needsAllVoters = group.capabilities(for: node).addNeedsAllVoters
         if !needsAllVoters || proof.unhealthy.isEmpty { return nil }
-        return .allVotersNeeded(in: id, proof.unhealthy)
+        return .allVotersNeeded(in: groupID, proof.unhealthy)
     }
 
     private func refusalToAddVoter(_ node: NodeID, _ proof: Proof) -> Refusal? {
         if let refusal = refusalIfNameOrAddressIsTaken(node) { return refusal }
-        if proof.voters.count > 1 { return refusalIfGroupWouldDepend(on: node, proof) }
+        if proof.voters.count > 1 { return refusalIfQuorumWouldDepend(on: node, proof) }
         // A group of two needs both voters, so the server of the second one has to run already.
-        let own = group.reports.own(node)
-        let isRunning = own != nil && own?.state != .stopped
+        let selfReport = group.reports.selfReport(node)
+        let isRunning = selfReport != nil && selfReport?.state != .stopped
         return isRunning || hasSharedServer(node) || group.capabilities(for: node).votesOnStart
-            ? nil : Refusal.notSeeded(in: id, node)
+            ? nil : Refusal.notSeeded(in: groupID, node)
     }
 
     private func refusalToPromote(_ node: NodeID, _ proof: Proof) -> Refusal? {
         guard let view = group.view(of: node), view.member.role == .learner else {
-            return .notMember(in: id, node)
+            return .notMember(in: groupID, node)
         }
-        guard let known = nodes[node], group.isReliable(view) else {
-            return .notHealthy(in: id, node)
+        guard let nodeState = nodes[node], group.isHealthyApartFromLag(view) else {
+            return .notHealthy(in: groupID, node)
         }
-        if let returned = known.returned, now < returned + policy.trustDelay {
-            return .returning(in: id, node, (returned + policy.trustDelay - now))
+        if let returned = nodeState.returned, now < returned + policy.trustDelay {
+            return .returning(in: groupID, node, (returned + policy.trustDelay - now))
         }
-        return group.refusalIfNotCaughtUp(node) ?? refusalIfGroupWouldDepend(on: node, proof)
+        return group.refusalIfNotCaughtUp(node) ?? refusalIfQuorumWouldDepend(on: node, proof)
     }
 
     private func refusalIfNameOrAddressIsTaken(_ node: NodeID) -> Refusal? {
-        if group.view(of: node) != nil { return .alreadyMember(in: id, node) }
+        if group.view(of: node) != nil { return .alreadyMember(in: groupID, node) }
         return group.members.first { nodes.shareAddress($0.member.node, node) }.map {
-            .addressTaken(in: id, node, $0.member.node)
+            .addressTaken(in: groupID, node, $0.member.node)
         }
     }
 
-    /// Whether the node's server runs for other groups, and serves this one as soon as it is a member.
+    /// Whether the node already runs a server that hosts all its groups, so that no server has to
+    /// be started for this group.
     private func hasSharedServer(_ node: NodeID) -> Bool {
-        guard situation.isHeard(node), group.capabilities(for: node).sharesServer,
+        guard situation.hasRecentHeartbeat(node), group.capabilities(for: node).sharesServer,
             let store = nodes[node]?.identity.store
         else { return false }
-        return cluster.isServing(Change.Newcomer(node: node, store: store))
+        return cluster.hasRunningServer(Change.NodeOnDisk(node: node, store: store))
     }
 
     /// The refusal if the group would have no majority without its new voter.
-    private func refusalIfGroupWouldDepend(on node: NodeID, _ proof: Proof) -> Refusal? {
+    private func refusalIfQuorumWouldDepend(on node: NodeID, _ proof: Proof) -> Refusal? {
         if proof.voters.count == 1 || proof.healthy.count >= Int(proof.neededAfter) { return nil }
         return .criticalNewcomer(
-            in: id, node, proof.unhealthy, proof.votersAfter, proof.neededAfter, proof.healthy.count
+            in: groupID, node, proof.unhealthy, proof.votersAfter, proof.neededAfter,
+            proof.healthy.count
         )
     }
 
-    // MARK: Members that go
+    // MARK: Removing members
 
     private func refusalToRemoveVoter(_ node: NodeID, _ proof: Proof) -> Refusal? {
-        guard group.isVoter(node) else { return .notMember(in: id, node) }
-        if proof.voters.count < 2 { return .lastVoter(in: id, node) }
-        let rest = proof.healthy.filter { $0 != node }
-        if rest.count >= Int(proof.neededAfter) { return nil }
+        guard group.isVoter(node) else { return .notMember(in: groupID, node) }
+        if proof.voters.count < 2 { return .lastVoter(in: groupID, node) }
+        let remaining = proof.healthy.filter { $0 != node }
+        if remaining.count >= Int(proof.neededAfter) { return nil }
         return .quorumAfter(
-            in: id, node, rest + proof.unhealthy.filter { $0 != node }, proof.votersAfter,
-            rest.count, proof.neededAfter)
+            in: groupID, node, remaining + proof.unhealthy.filter { $0 != node }, proof.votersAfter,
+            remaining.count, proof.neededAfter)
     }
 
-    /// If the group is below its minimum size without the member, it must be possible to promote
-    /// the newcomer immediately, even if the newcomer fails at once.
+    /// Checks the removal of a voter that has a successor. If removing a live voter takes the group
+    /// below its minimum size, the remaining healthy voters must be enough to promote the successor
+    /// safely.
     private func refusalToReplaceVoter(_ node: NodeID, _ proof: Proof) -> Refusal? {
         if let refusal = refusalToRemoveVoter(node, proof) { return refusal }
-        let rest = Quorum(voters: Int(proof.votersAfter), healthy: Int(proof.healthyAfter))
-        if rest.voters >= cluster.minimumVoters(of: id) || group.isDead(node) || rest.canGrow {
+        let remaining = VoterCounts(
+            voters: Int(proof.votersAfter), healthy: Int(proof.healthyAfter))
+        if remaining.voters >= cluster.minimumVoters(of: groupID) || group.isDead(node)
+            || remaining.canSafelyAddVoter
+        {
             return nil
         }
-        return .othersUnhealthy(in: id, node, proof.unhealthy.filter { $0 != node })
+        return .othersUnhealthy(in: groupID, node, proof.unhealthy.filter { $0 != node })
     }
 
-    /// Rule 6.14: the refusal if the member still runs, and the agent of its successor reports that it
-    /// could not start its server.
+    /// Rule 6.14: the refusal to replace a running member by a successor whose agent reports that
+    /// its server cannot start.
     package func refusalIfCannotStart(_ successor: NodeID, insteadOf node: NodeID) -> Refusal? {
         guard successor != node,
-            let problem = nodes.problemAtStart(of: successor, insteadOf: node),
-            stillRuns(node), !group.isRunning(successor)
+            let problem = nodes.problemPreventingStart(of: successor, insteadOf: node),
+            isServerRunningWithData(node), !group.isRunning(successor)
         else { return nil }
-        return .cannotStart(in: id, successor, node, problem.sentence)
+        return .cannotStart(in: groupID, successor, node, problem.sentence)
     }
 
-    /// Whether the server of a member runs with its data. Its own agent knows that best. If the agent
-    /// says nothing, the leader's contact counts.
-    private func stillRuns(_ node: NodeID) -> Bool {
+    /// Whether the member's server is running with its data. This uses the report of the member's
+    /// own agent, or the leader's last contact if that agent is silent.
+    private func isServerRunningWithData(_ node: NodeID) -> Bool {
         guard let view = group.view(of: node), !group.hasLostData(node, on: view.member.store)
-        else {
-            return false
-        }
-        if let state = group.ownState(node) { return state != .stopped }
+        else { return false }
+        if let state = group.selfReportedState(node) { return state != .stopped }
         return view.contactAge.map { $0 <= policy.lease } ?? false
     }
 
     // MARK: Commands for the node's own agent
 
-    /// The disk of a member is never cleared. Another disk with data is cleared only if it was removed, or
-    /// a person has asked for it.
+    /// The disk of a member is never cleared. The disk of any other node may be cleared if it is
+    /// empty or was removed, or if an operator has asked for that.
     private func refusalToClearDisk(of node: NodeID) -> Refusal? {
-        guard let known = nodes[node] else { return .unknownNode(node) }
-        if cluster.isMember(known.identity, of: id) { return .alreadyMember(in: id, node) }
-        let isAskedFor = cluster.record(of: seats[node, nil]?.owner)?.principal != nil
-        let isRemoved = tombstones[known.identity.store] != nil
-        return isRemoved || known.blank || isAskedFor ? nil : Refusal.alreadyMember(node)
+        guard let nodeState = nodes[node] else { return .unknownNode(node) }
+        if cluster.isMember(nodeState.identity, of: groupID) {
+            return .alreadyMember(in: groupID, node)
+        }
+        let isAskedFor = cluster.owningChange(of: seats[node, nil]?.owner)?.principal != nil
+        let isRemoved = tombstones[nodeState.identity.store] != nil
+        return isRemoved || nodeState.blank || isAskedFor ? nil : Refusal.alreadyMember(node)
     }
 
     /// The server of a member is never stopped.
     private func refusalToStop(_ node: NodeID) -> Refusal? {
-        guard let known = nodes[node] else { return .unknownNode(node) }
-        return cluster.isMember(known.identity, of: id) ? .alreadyMember(in: id, node) : nil
+        guard let nodeState = nodes[node] else { return .unknownNode(node) }
+        return cluster.isMember(nodeState.identity, of: groupID)
+            ? .alreadyMember(in: groupID, node) : nil
     }
 
-    /// A server starts only on the disk that the group has or will have for the node.
+    /// Refuses to start a server if the group lists the node with another disk, or if the engine
+    /// needs the member to be added first.
     private func refusalToStart(_ node: NodeID) -> Refusal? {
-        guard let known = nodes[node] else { return .unknownNode(node) }
-        if cluster.hasMemberOnOtherDisk(group.recorded, known.identity) {
-            return .storeChanged(in: id, node)
+        guard let nodeState = nodes[node] else { return .unknownNode(node) }
+        if cluster.hasMemberOnOtherDisk(group.recordedState, nodeState.identity) {
+            return .storeChanged(in: groupID, node)
         }
         let mustBeMember = group.capabilities(for: node).startsAfterAdd
-        return mustBeMember && !cluster.isMember(known.identity, of: id)
-            ? .notMember(in: id, node) : nil
+        return mustBeMember && !cluster.isMember(nodeState.identity, of: groupID)
+            ? .notMember(in: groupID, node) : nil
     }
 
     // MARK: Policies
 
     /// The policies that forbid a safe change, the most important first.
     private func refusalsByPolicy(_ proof: Proof) -> [Refusal] {
-        let damped = automation.refusalIfDamped(proof.node)
+        let damped = automation.refusalIfFlapping(proof.node)
         let held = automation.refusalIfHeld(proof.node)
-        let found: [Refusal?]
+        let refusals: [Refusal?]
         switch proof.change {
-        case .addVoter: found = [refusalIfTooManyVoters(proof)]
-        case .promote: found = [held, damped, refusalIfTooManyVoters(proof)]
+        case .addVoter: refusals = [refusalIfTooManyVoters(proof)]
+        case .promote: refusals = [held, damped, refusalIfTooManyVoters(proof)]
         case .removeVoter, .demote, .replaceVoter:
-            found = [cluster.refusalIfRemovalsAreSuspended, refusalIfTooFewVoters(proof)]
-        case .transfer: found = [held, damped]
-        case .addLearner, .removeLearner, .sync, .prepare, .start, .stop: found = []
+            refusals = [cluster.refusalIfRemovalsAreSuspended, refusalIfTooFewVoters(proof)]
+        case .transfer: refusals = [held, damped]
+        case .addLearner, .removeLearner, .sync, .prepare, .start, .stop: refusals = []
         }
-        return found.compactMap { $0 }
+        return refusals.compactMap { $0 }
     }
 
     private func refusalIfTooFewVoters(_ proof: Proof) -> Refusal? {
         guard proof.votersAfter < proof.floor, !DeliberateBug.floorIgnored.isOn else { return nil }
-        return .floor(in: id, proof.node, proof.votersAfter, proof.floor)
+        return .floor(in: groupID, proof.node, proof.votersAfter, proof.floor)
     }
 
     private func refusalIfTooManyVoters(_ proof: Proof) -> Refusal? {
         guard proof.votersAfter > policy.votersMax else { return nil }
-        return .votersMax(in: id, proof.votersAfter, policy.votersMax)
+        return .votersMax(in: groupID, proof.votersAfter, policy.votersMax)
     }
 }

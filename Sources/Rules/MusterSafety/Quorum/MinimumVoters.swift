@@ -4,9 +4,11 @@ internal import MusterVerdicts
 
 /// Rule 4.3: how many voters have to remain in a group when one leaves?
 ///
-/// The answer is the minimum size of the group, less the places that are about to be filled. Without
-/// that reduction, a group of three with a dead voter could never replace it on an engine that adds no
-/// member while one is dead.
+/// The answer is the group's minimum size, reduced for new voters that are about to join.
+///
+/// For example, a group of three has a dead voter, and its engine adds no member while a voter is
+/// dead. The group may shrink to two if a successor is waiting. Otherwise the dead voter could
+/// never be replaced.
 struct MinimumVoters: RuleComponent {
     private let group: ObservedGroup
 
@@ -15,58 +17,64 @@ struct MinimumVoters: RuleComponent {
     var situation: Situation { group.situation }
 
     /// The number of voters that must remain after this change.
-    func count(for change: Proof.Change, of node: NodeID, after: Quorum) -> Int {
+    func votersThatMustRemain(for change: Proof.Change, of node: NodeID, after: VoterCounts) -> Int
+    {
         let minimum = cluster.minimumVoters(of: group.id)
         if change.gain >= 0 { return minimum }
-        // If this is a replacement, its step has checked that the successor is ready.
+        // In a replacement, the planner has already checked that the successor is ready.
         let successor = seats[node, group.id]?.instead
-        // The minimum of a placed group grows with its voters. The vote of a successor must not raise it.
-        if cluster.isPlaced, successor != node, group.isVoter(successor),
+        // With replica placement, the minimum depends on the present number of voters. A successor
+        // that already votes must not raise the minimum and so block the old member's removal.
+        if !cluster.allocation.derivesTargetSizeFromMembers, successor != node,
+            group.isVoter(successor),
             seats[node, group.id]?.owner == .change(node)
         {
             return min(minimum, after.voters)
         }
         let successorVotes = successor != node && group.isVoter(successor)
         let ownSuccessors = change == .replaceVoter && !successorVotes ? 1 : 0
-        let coming = group.wantedSeats.filter {
-            $0.instead != node && $0.node != node && isOnItsWayToVote($0)
+        let incomingVoters = group.wantedSeats.filter {
+            $0.instead != node && $0.node != node && willBecomeAdditionalVoter($0)
         }
-        let ready =
+        let readySuccessors =
             ownSuccessors
-            + coming.count {
+            + incomingVoters.count {
                 group.view(of: $0.node) != nil && group.refusalIfNotCaughtUp($0.node) == nil
             }
-        var placesToBeFilled = ready > 0 && after.canGrow ? 1 : 0
-        // A dead voter makes the group no stronger. It stays only while others can come in beside it.
+        var placesToBeFilled = readySuccessors > 0 && after.canSafelyAddVoter ? 1 : 0
+        // A dead voter adds no fault tolerance. It may leave early if a successor is ready, or if
+        // its presence prevents the successor from joining.
         if group.isDead(node) {
             let mayGo =
-                ready > 0 || group.capabilities().addNeedsAllVoters
+                readySuccessors > 0 || group.capabilities().addNeedsAllVoters
                 || successor.map { nodes.shareAddress($0, node) } ?? false
-            placesToBeFilled = mayGo ? ownSuccessors + coming.count : 0
+            placesToBeFilled = mayGo ? ownSuccessors + incomingVoters.count : 0
         }
         return max(0, minimum - min(placesToBeFilled, max(ownSuccessors, minimum - after.voters)))
     }
 
-    /// The refusal if too few voters would remain in the end, because others are leaving too. Such a
-    /// change could never finish.
+    /// The refusal if too few voters would remain in the end, because others are leaving too. Such
+    /// a change could never finish.
     func refusalIfOthersLeaveToo(after proof: Proof) -> Refusal? {
         guard proof.change == .removeVoter || proof.change == .demote else { return nil }
-        // A successor that does not vote yet may have lowered the minimum, but it fills only one place.
+        // If the minimum was already lowered for an incoming voter, count all members that are
+        // being replaced as leaving. Otherwise one successor would justify two removals.
         let isLowered = proof.floor < cluster.minimumVoters(of: group.id)
-        let going = group.wantedSeats.filter { seat in
-            seat.node != proof.node && seat.isExit && cluster.isOpen(seat)
+        let leavingVoters = group.wantedSeats.filter { seat in
+            seat.node != proof.node && seat.isExit && cluster.isInProgress(seat)
                 && group.isVoter(seat.node)
                 && seat.instead.map { $0 != seat.node && (isLowered || group.isVoter($0)) } ?? true
         }
-        guard Int(proof.votersAfter) - going.count < Int(proof.floor) else { return nil }
-        return going.first.map { .slotTaken($0.node) }
+        guard Int(proof.votersAfter) - leavingVoters.count < Int(proof.floor) else { return nil }
+        return leavingVoters.first.map { .slotTaken($0.node) }
     }
 
-    /// Whether the node of the seat will get a vote that is not needed to replace a failed voter.
-    private func isOnItsWayToVote(_ seat: Seat) -> Bool {
-        guard seat.want == .voter, cluster.isOpen(seat), let known = nodes[seat.node],
-            known.liveness == .up, known.identity.store == seat.store,
-            cluster.refusalIfIdentityIsInvalid(known) == nil, !group.isVoter(seat.node)
+    /// Whether the seat's node is about to become a voter, other than as the successor of an
+    /// unhealthy voter.
+    private func willBecomeAdditionalVoter(_ seat: Seat) -> Bool {
+        guard seat.want == .voter, cluster.isInProgress(seat), let nodeState = nodes[seat.node],
+            nodeState.liveness == .up, nodeState.identity.store == seat.store,
+            cluster.refusalIfIdentityIsInvalid(nodeState) == nil, !group.isVoter(seat.node)
         else { return false }
         return seat.instead.map { !group.isVoter($0) || group.healthyVoters.contains($0) } ?? true
     }

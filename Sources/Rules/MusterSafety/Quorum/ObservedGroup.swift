@@ -2,70 +2,76 @@ package import MusterModel
 package import MusterState
 package import MusterVerdicts
 
-/// What is known about one group at this moment: its members, its leader, and which voters are healthy.
+/// What is known about one group at this moment: its members, its leader, and which voters are
+/// healthy.
 ///
-/// There are two sources. The journal has the *recorded* configuration. The evidence has the newest *view*
-/// of a leader, and what each member's own agent says. A proof needs both to agree.
+/// There are two sources. The journal has the *recorded* configuration. The evidence has the newest
+/// *view* of a leader, and what each member's own agent says. A proof needs both to agree.
 ///
-/// A member can be in three grades (rule 4.1). Each includes the one before:
+/// Rule 4.1 has three levels of health. Each level includes the previous level:
 ///
-/// | grade | meaning |
+/// | level | meaning |
 /// |---|---|
-/// | takes part | the leader reaches it, and nothing speaks against it |
-/// | reliable | also, its agent is heard, and it is neither held nor damped |
+/// | participating | the leader reaches the member, and its own agent reports no failure |
+/// | healthy apart from lag | also, its agent sends heartbeats, and it is neither held nor flapping |
 /// | healthy | also, it has all entries that were committed at the leader's previous view |
 ///
-/// Proofs count healthy voters. People are shown those that take part and are not known to lag.
+/// Proofs count healthy voters. Operators are shown the voters that participate and are not known
+/// to lag.
 ///
-/// It is a class, because several conditions need the same lists, which are computed once.
+/// This type is a class, because several conditions need the same lists, which are computed once.
 package final class ObservedGroup: RuleComponent {
     package let situation: Situation
     package let id: GroupID
-    /// What the journal has about the group.
-    package let recorded: GroupState
+    /// The state of the group as the journal has recorded it.
+    package let recordedState: GroupState
     /// What agents have reported about the group.
     package let reports: GroupEvidenceReader
-    /// The node whose change asks. The command in progress for its own seat does not block it.
-    private let asker: NodeID?
-    /// The node that a proof is about. A held or damped node counts only in proofs about itself.
-    private let subject: NodeID?
-    /// Whether damped nodes also count in proofs about others.
-    private let reliesOnDamped: Bool
+    /// The node whose change is being evaluated. A command in progress for this node does not count
+    /// as a conflicting change.
+    private let requestingNode: NodeID?
+    /// The node that the proved change is about. Unlike other nodes, it can count as healthy while
+    /// it is held for maintenance or flapping.
+    private let nodeBeingChanged: NodeID?
+    /// Whether flapping voters can count as healthy.
+    private let countsFlappingVoters: Bool
 
     package init(
-        _ situation: Situation, _ id: GroupID, askedBy asker: NodeID? = nil, subject: NodeID? = nil,
-        reliesOnDamped: Bool = false
+        _ situation: Situation, _ id: GroupID, askedBy requestingNode: NodeID? = nil,
+        nodeBeingChanged: NodeID? = nil,
+        countsFlappingVoters: Bool = false
     ) {
         self.situation = situation
         self.id = id
-        self.asker = asker
-        self.subject = subject
-        self.reliesOnDamped = reliesOnDamped
-        recorded = situation.cluster.groups[id] ?? GroupState()
+        self.requestingNode = requestingNode
+        self.nodeBeingChanged = nodeBeingChanged
+        self.countsFlappingVoters = countsFlappingVoters
+        recordedState = situation.cluster.groups[id] ?? GroupState()
         reports = situation.evidence.group(id)
     }
 
     // MARK: Members and leader
 
-    /// The newest view of a leader; nil before the first.
-    package private(set) lazy var observation = reports.view
-    /// The members of the newest view. Before the first view, they are those of the recorded configuration.
+    /// The newest report of a leader about the group; nil if no leader has reported yet.
+    package private(set) lazy var latestLeaderReport = reports.view
+    /// The members of the newest view. Before the first view, they are those of the recorded
+    /// configuration.
     private(set) lazy var members: [MemberView] =
-        observation?.view.members
-        ?? (recorded.configuration?.members ?? []).map {
+        latestLeaderReport?.view.members
+        ?? (recordedState.configuration?.members ?? []).map {
             MemberView(member: $0, match: nil, contactAge: nil)
         }
 
-    package private(set) lazy var voters = names { $0.member.role == .voter }
-    package private(set) lazy var learners = names { $0.member.role == .learner }
-    package private(set) lazy var healthyVoters = names {
+    package private(set) lazy var voters = memberNames { $0.member.role == .voter }
+    package private(set) lazy var learners = memberNames { $0.member.role == .learner }
+    package private(set) lazy var healthyVoters = memberNames {
         $0.member.role == .voter && isHealthy($0)
     }
 
-    /// The leader of the newest view, if its node has not restarted since. A learner never leads: an
-    /// agent that says so asks the server of another node.
+    /// The leader that sent the newest report; nil if its node has restarted since. Also nil if the
+    /// report lists that node as a learner, which means that its agent watches the wrong server.
     package private(set) lazy var leader: NodeIdentity? = {
-        guard let leader = observation?.leader else { return nil }
+        guard let leader = latestLeaderReport?.leader else { return nil }
         let isCurrent = nodes.look(leader.node) {
             $0.identity.store == leader.store && $0.identity.start <= leader.start
                 && $0.conflict == nil
@@ -74,15 +80,18 @@ package final class ObservedGroup: RuleComponent {
     }()
 
     /// The highest known term.
-    package var term: Term { max(recorded.term, reports.termMax) }
+    package var term: Term { max(recordedState.term, reports.termMax) }
 
-    /// The seats that changes want in this group.
+    /// The roles that running changes want nodes to have in this group.
     package var wantedSeats: ArraySlice<Seat> { seats.of(id) }
 
-    /// What the engine cannot tell about its members.
-    package var missingEvidence: MissingEvidence { observation?.view.missing ?? MissingEvidence() }
+    /// The values that this engine cannot report about its members, such as their match index.
+    package var missingEvidence: MissingEvidence {
+        latestLeaderReport?.view.missing ?? MissingEvidence()
+    }
 
-    /// The capabilities of the engine. The agent of the newcomer is asked if no member's agent has said them.
+    /// What the group's engine supports. If no member's agent has reported that, the report of
+    /// `newcomer` is used.
     package func capabilities(for newcomer: NodeID? = nil) -> Capabilities {
         situation.capabilities(of: id, for: newcomer)
     }
@@ -93,94 +102,106 @@ package final class ObservedGroup: RuleComponent {
     /// Whether the newest view has the node as a voter.
     package func isVoter(_ node: NodeID?) -> Bool { node.flatMap(view)?.member.role == .voter }
 
-    private func names(where isWanted: (MemberView) -> Bool) -> [NodeID] {
-        var found: [NodeID] = []
-        found.reserveCapacity(members.count)
-        for view in members where isWanted(view) { found.append(view.member.node) }
-        return found
+    private func memberNames(where isWanted: (MemberView) -> Bool) -> [NodeID] {
+        var nodeIDs: [NodeID] = []
+        nodeIDs.reserveCapacity(members.count)
+        for view in members where isWanted(view) { nodeIDs.append(view.member.node) }
+        return nodeIDs
     }
 
     // MARK: What members say about themselves
 
-    /// How long a report shows what a group or a server does.
+    /// The age up to which a report counts as current.
     var reportAgeMax: Duration { max(policy.observationAgeMax, policy.lease) }
 
     /// Whether the last report of the node's current agent says that its server of the group runs.
     package func isRunning(_ node: NodeID) -> Bool {
-        guard let own = reports.own(node) else { return false }
-        return own.state != .stopped && nodes.isCurrent(own.identity)
+        guard let selfReport = reports.selfReport(node) else { return false }
+        return selfReport.state != .stopped && nodes.isCurrent(selfReport.identity)
     }
 
-    /// What the node's agent has recently said of its server; nil if it is silent.
-    package func ownState(_ node: NodeID) -> ServerState? { recentOwnReport(of: node)?.state }
+    /// The Raft state of the node's server according to its own agent; nil if there is no recent
+    /// report.
+    package func selfReportedState(_ node: NodeID) -> ServerState? {
+        recentSelfReport(of: node)?.state
+    }
 
     /// The recent report of the node's agent about its server; nil if it is silent.
-    package func recentOwnReport(of node: NodeID) -> MemberEvidence.OwnReport? {
-        guard let own = reports.own(node), now - own.heard.appended <= reportAgeMax,
-            nodes.look(node, { $0.identity.store }) == own.identity.store
+    package func recentSelfReport(of node: NodeID) -> MemberEvidence.OwnReport? {
+        guard let selfReport = reports.selfReport(node),
+            now - selfReport.heard.appended <= reportAgeMax,
+            nodes.look(node, { $0.identity.store }) == selfReport.identity.store
         else { return nil }
-        return own
+        return selfReport
     }
 
     // MARK: Health
 
-    /// Whether a proof may count the member.
-    package func isHealthy(_ view: MemberView) -> Bool { isReliable(view) && keepsUp(view) == true }
-
-    /// Whether a proof could count the member if it had all entries.
-    func isReliable(_ view: MemberView) -> Bool {
-        let node = view.member.node
-        let mayCount = nodes.look(node) { known in
-            // The server of an agent that has said farewell may still run, but no change may rely on it.
-            if known.stopAnnounced && asker != nil { return false }
-            if node == subject { return true }
-            return !known.isHeld(at: now) && (reliesOnDamped || !known.flaps.isDamped(at: now))
-        }
-        return mayCount == true && situation.isHeard(node) && takesPart(view)
+    /// Whether the member counts as healthy in a quorum proof.
+    package func isHealthy(_ view: MemberView) -> Bool {
+        isHealthyApartFromLag(view) && isCaughtUp(view) == true
     }
 
-    /// Whether the leader of the newest view reaches the member, and nothing speaks against the member.
-    package func takesPart(_ view: MemberView) -> Bool {
-        guard let observation, !isKnownToFail(view.member) else { return false }
-        if observation.leader.node == view.member.node {
-            return observation.view.confirmed || DeliberateBug.unconfirmedViewTrusted.isOn
+    /// Whether the member meets all conditions for being healthy, except that its log may lag.
+    func isHealthyApartFromLag(_ view: MemberView) -> Bool {
+        let node = view.member.node
+        let mayCount = nodes.look(node) { nodeState in
+            // The agent has announced that it stops. Its server may stop at any moment, so a change
+            // must not rely on it.
+            if nodeState.stopAnnounced && requestingNode != nil { return false }
+            if node == nodeBeingChanged { return true }
+            return !nodeState.isHeld(at: now)
+                && (countsFlappingVoters || !nodeState.flaps.isFlapping(at: now))
+        }
+        return mayCount == true && situation.hasRecentHeartbeat(node) && isParticipating(view)
+    }
+
+    /// Whether the leader is in contact with the member, and the member's own agent reports no
+    /// failure.
+    package func isParticipating(_ view: MemberView) -> Bool {
+        guard let latestLeaderReport, !reportsOwnFailure(view.member) else { return false }
+        if latestLeaderReport.leader.node == view.member.node {
+            return latestLeaderReport.view.confirmed || DeliberateBug.unconfirmedViewTrusted.isOn
         }
         return view.contactAge.map { $0 <= policy.lease } ?? false
     }
 
-    /// Whether the member has what was committed at the leader's previous view; nil if that is unknown.
-    package func keepsUp(_ view: MemberView) -> Bool? {
-        if observation?.leader.node == view.member.node { return true }
+    /// Whether the member has all entries that were committed at the time of the leader's previous
+    /// report; nil if that is unknown.
+    package func isCaughtUp(_ view: MemberView) -> Bool? {
+        if latestLeaderReport?.leader.node == view.member.node { return true }
         if let isCurrent = view.isCurrent {
-            return observation?.commitBefore == nil ? nil : isCurrent
+            return latestLeaderReport?.commitBefore == nil ? nil : isCurrent
         }
-        guard let match = view.match ?? reports.own(view.member.node)?.applied,
-            let commit = observation?.commitBefore
+        guard let match = view.match ?? reports.selfReport(view.member.node)?.applied,
+            let commit = latestLeaderReport?.commitBefore
         else { return nil }
         return match >= commit
     }
 
-    /// Rule 4.4: the refusal unless the member had all committed entries in every view during the
-    /// policy's `stabilization`.
+    /// Rule 4.4: refuses unless the member has been continuously caught up for
+    /// `policy.stabilization`.
     package func refusalIfNotCaughtUp(_ node: NodeID) -> Refusal? {
         let since = reports.member(node)?.caughtUpSince
         let stable = since.map { now - $0 } ?? .zero
-        if let since, situation.hasCome(since + policy.stabilization) { return nil }
-        let match: LogIndex? = view(of: node)?.match ?? reports.own(node)?.applied
-        let commit: LogIndex? = observation?.commitBefore
+        if let since, situation.hasReached(since + policy.stabilization) { return nil }
+        let match: LogIndex? = view(of: node)?.match ?? reports.selfReport(node)?.applied
+        let commit: LogIndex? = latestLeaderReport?.commitBefore
         return .notCaughtUp(
             in: id, node, match ?? LogIndex(0), commit ?? LogIndex(0), stable, policy.stabilization)
     }
 
-    /// Whether the member's own node shows that it does not work. A leader notices a failure only after
-    /// a while, and some leaders never do.
-    private func isKnownToFail(_ member: Member) -> Bool {
+    /// Whether the reports of the member's own agent show that it does not work. This is checked
+    /// because a leader notices a failure late, or on some engines never.
+    private func reportsOwnFailure(_ member: Member) -> Bool {
         let group = id
-        let isBroken = nodes.look(member.node) { known in
-            if !member.isOn(known.identity.store) { return true }
-            if cluster.refusalIfIdentityIsInvalid(known) != nil { return true }
-            if known.strays.contains(where: { $0.group == group }) { return true }
-            return known.problems.contains { $0.code.isAgainstServer && $0.group ?? group == group }
+        let isBroken = nodes.look(member.node) { nodeState in
+            if !member.isOn(nodeState.identity.store) { return true }
+            if cluster.refusalIfIdentityIsInvalid(nodeState) != nil { return true }
+            if nodeState.strays.contains(where: { $0.group == group }) { return true }
+            return nodeState.problems.contains {
+                $0.code.meansServerFailure && $0.group ?? group == group
+            }
         }
         guard let isBroken else { return false }
         return isBroken
@@ -188,17 +209,18 @@ package final class ObservedGroup: RuleComponent {
     }
 
     private func isStoppedOrLeaderless(_ node: NodeID) -> Bool {
-        let state = ownState(node)
+        let state = selfReportedState(node)
         return state == .stopped || state == .candidate
     }
 
     /// Whether the disk of a member was lost, or has lost acknowledged entries.
     ///
-    /// - Parameter store: the disk that the group has for the member; nil if the view does not name it.
+    /// - Parameter store: the disk that the group has for the member; nil if the view does not name
+    ///   it.
     func hasLostData(_ node: NodeID, on store: StoreID?) -> Bool {
-        guard let known = nodes[node] else { return false }
-        let isOnAnotherDisk = store != nil && store != known.identity.store
-        return isOnAnotherDisk || known.regressed != nil
+        guard let nodeState = nodes[node] else { return false }
+        let isOnAnotherDisk = store != nil && store != nodeState.identity.store
+        return isOnAnotherDisk || nodeState.regressed != nil
     }
 
     /// Whether a member has lost its data, or neither the manager nor the leader can reach it.
@@ -213,43 +235,50 @@ package final class ObservedGroup: RuleComponent {
     package var runningVoters: [NodeID] {
         members.filter { view in
             let node = view.member.node
-            guard view.member.role == .voter, let known = nodes[node], known.conflict == nil,
-                view.member.isOn(known.identity.store), situation.isHeard(node), isRunning(node),
-                let own = reports.own(node), now - own.heard.appended <= policy.lease
+            guard view.member.role == .voter, let nodeState = nodes[node],
+                nodeState.conflict == nil,
+                view.member.isOn(nodeState.identity.store), situation.hasRecentHeartbeat(node),
+                isRunning(node),
+                let selfReport = reports.selfReport(node),
+                now - selfReport.heard.appended <= policy.lease
             else { return false }
-            return cluster.refusalIfForeignData(known) == nil && !cluster.hasOnlyEarlierData(known)
+            return cluster.refusalIfForeignData(nodeState) == nil
+                && !DataAdoption(cluster).hasOnlyDataFromBeforeAdoption(nodeState)
         }.map(\.member.node)
     }
 
     // MARK: Changes in progress
 
-    /// Rule 6.15: whether the seat has started a server that may make itself a voter at any moment.
+    /// Rule 6.15: whether Muster has started a server for this seat that may add itself as a voter
+    /// at any moment.
     ///
-    /// A seat whose next start is refused does not count, so that the changes which would allow that
-    /// start can go first.
-    package func isAddingItself(_ seat: Seat) -> Bool {
+    /// A blocked seat does not count. Otherwise it would hold up the very changes that could
+    /// unblock it.
+    package func mayAddItselfAsVoter(_ seat: Seat) -> Bool {
         seat.step.added && (seat.step.name == .start || seat.step.name == .learner)
             && !seat.step.hasFailed
-            && !recorded.has(seat.node)
+            && !recordedState.has(seat.node)
             && capabilities(for: seat.node).votesOnStart
-            // A hold does not keep a server that runs from adding itself.
+            // A seat that is blocked only by a maintenance hold still counts, because its running
+            // server can add itself regardless.
             && (seat.step.blocked == nil
                 || seat.step.name == .learner && seat.step.blocked?.code == .held)
     }
 
-    /// Rule 6.6: whether the seat is a successor that votes without having the data, while the voter that
-    /// it was to replace is still a member.
-    package func isUselessVoter(_ seat: Seat) -> Bool {
+    /// Rule 6.6: whether the seat's node has become a voter without catching up, while the member
+    /// that it should replace is still a voter.
+    package func isSuccessorVotingWithoutData(_ seat: Seat) -> Bool {
         guard seat.instead != seat.node, cluster.isVoter(seat.node, in: id),
             let old = seat.instead, cluster.isVoter(old, in: id)
         else { return false }
-        return view(of: seat.node).flatMap(keepsUp) != true
+        return view(of: seat.node).flatMap(isCaughtUp) != true
     }
 
-    /// The refusal if the seat of another node than the asker may change the members at any moment.
+    /// The refusal if a membership change for a node other than `requestingNode` may take effect at
+    /// any moment.
     package var refusalIfChangeIsInFlight: Refusal? {
-        for seat in wantedSeats where seat.node != asker {
-            if isAddingItself(seat) {
+        for seat in wantedSeats where seat.node != requestingNode {
+            if mayAddItselfAsVoter(seat) {
                 return .changeInFlight(
                     in: id, seat.node, now - seat.step.since, "startMember \(seat.node)")
             }
@@ -268,37 +297,39 @@ package final class ObservedGroup: RuleComponent {
 
     // MARK: Whether anything can be proved
 
-    /// Rules 2.2 to 2.4: why nothing can be proved for this group now; nil if the newest view is usable.
+    /// Rules 2.2 to 2.4: why the leader's newest report cannot be used to prove a change safe; nil
+    /// if it can be used.
     package var refusalIfViewIsUnusable: Refusal? {
-        guard let observation, observation.term >= term else {
+        guard let latestLeaderReport, latestLeaderReport.term >= term else {
             return refusalIfVoterHasForeignData ?? refusalForMissingLeader
         }
-        let age = now - observation.heard.appended
+        let age = now - latestLeaderReport.heard.appended
         if age > policy.observationAgeMax {
             return refusalIfVoterHasForeignData ?? .stale(in: id, age, policy.observationAgeMax)
         }
-        if !observation.view.confirmed && !DeliberateBug.unconfirmedViewTrusted.isOn {
-            return .unconfirmed(in: id, observation.leader.node)
+        if !latestLeaderReport.view.confirmed && !DeliberateBug.unconfirmedViewTrusted.isOn {
+            return .unconfirmed(in: id, latestLeaderReport.leader.node)
         }
-        // The members are not asked about the first view of a term: they may not have reported since the
-        // election, and that view proves nothing in any case.
-        if observation.commitBefore != nil,
-            MemberPoll(situation, id).leader(beside: observation.leader.node) != nil
+        // Check whether a majority follows another leader. Skip this for a leader's first report,
+        // because the members may not have reported since the election.
+        if latestLeaderReport.commitBefore != nil,
+            FollowerReports(situation, id).majorityLeader(otherThan: latestLeaderReport.leader.node)
+                != nil
         {
-            return .unconfirmed(in: id, observation.leader.node)
+            return .unconfirmed(in: id, latestLeaderReport.leader.node)
         }
         if leader == nil {
-            return nodes[observation.leader.node]?.conflict ?? refusalForMissingLeader
+            return nodes[latestLeaderReport.leader.node]?.conflict ?? refusalForMissingLeader
         }
         if let refusal = refusalIfChangeIsInFlight { return refusal }
-        if let closed = recorded.closedAt, observation.view.version <= closed {
+        if let closed = recordedState.closedAt, latestLeaderReport.view.version <= closed {
             return .closed(in: id, "\(closed)")
         }
         if let refusal = refusalIfViewDiffersFromJournal { return refusal }
-        if observation.view.pending {
+        if latestLeaderReport.view.pending {
             return .changeInFlight(in: id, nil, nil, "a configuration not committed yet")
         }
-        if !observation.view.changePermitted {
+        if !latestLeaderReport.view.changePermitted {
             return capabilities().reconciles
                 ? .reconciled(in: id) : .changeNotPermitted(in: id, term)
         }
@@ -308,53 +339,56 @@ package final class ObservedGroup: RuleComponent {
     /// The refusal because there is no view of a current leader.
     package var refusalForMissingLeader: Refusal { .noLeader(in: id, term) }
 
-    /// The refusal if the newest view is the first of its term. That view shows which voters the leader
-    /// reaches, but not which of them keep up. Nil if the majority does not depend on that.
+    /// The refusal if the leader has reported only once in its term, which is too little to tell
+    /// which voters are caught up. Nil if that knowledge would not change whether a majority is
+    /// healthy.
     var refusalIfTermIsTooNew: Refusal? {
-        guard let observation, observation.commitBefore == nil else { return nil }
+        guard let latestLeaderReport, latestLeaderReport.commitBefore == nil else { return nil }
         let needed = Proof.quorum(of: voters.count)
-        let reached = members.count { $0.member.role == .voter && isReliable($0) }
+        let reached = members.count { $0.member.role == .voter && isHealthyApartFromLag($0) }
         guard healthyVoters.count < needed, reached >= needed else { return nil }
-        return .newTerm(in: id, observation.leader.node, observation.term)
+        return .newTerm(in: id, latestLeaderReport.leader.node, latestLeaderReport.term)
     }
 
-    /// The refusal if so many voters have lost their data that the others are no majority. No change is
-    /// safe then.
+    /// The refusal if so many voters have lost their data that the others are no majority. No
+    /// change is safe then.
     package var refusalIfQuorumIsLost: Refusal? {
         let voters = self.voters
         let needed = Proof.quorum(of: voters.count)
-        let rest = members.filter {
+        let remaining = members.filter {
             $0.member.role == .voter && !hasLostData($0.member.node, on: $0.member.store)
         }
-        if voters.isEmpty || rest.count >= needed { return nil }
-        // After a restore, the group is still known with the disks from before.
-        if cluster.isUnseenSinceAcceptance { return nil }
-        return .quorumLost(in: id, rest.map(\.member.node), rest.count, voters.count, needed)
+        if voters.isEmpty || remaining.count >= needed { return nil }
+        // Just after restored data was adopted, the recorded members still have their old disks.
+        // That is no loss of quorum.
+        if DataAdoption(cluster).awaitsReportsAfterAdoption { return nil }
+        return .quorumLost(
+            in: id, remaining.map(\.member.node), remaining.count, voters.count, needed)
     }
 
     /// The refusal if the newest view has other members than the recorded configuration.
     package var refusalIfViewDiffersFromJournal: Refusal? {
-        guard let view = observation?.view, let known = recorded.configuration else {
-            return refusalForMissingLeader
-        }
-        if let disputed = recorded.disputed, view.version <= disputed {
+        guard let view = latestLeaderReport?.view,
+            let recordedConfiguration = recordedState.configuration
+        else { return refusalForMissingLeader }
+        if let disputed = recordedState.disputed, view.version <= disputed {
             return .disputed(in: id, "\(disputed)")
         }
-        if known.agrees(with: view.members.map(\.member)) { return nil }
-        let why = view.version == known.version ? Refusal.disputed : Refusal.closed
-        return why(in: id, "\(known.version)")
+        if recordedConfiguration.agrees(with: view.members.map(\.member)) { return nil }
+        let why = view.version == recordedConfiguration.version ? Refusal.disputed : Refusal.closed
+        return why(in: id, "\(recordedConfiguration.version)")
     }
 
     /// The refusal if a voter has the data of another cluster, for example after a restore, and no
     /// majority runs with the data of this cluster.
     private var refusalIfVoterHasForeignData: Refusal? {
         if runningVoters.count >= Proof.quorum(of: voters.count) { return nil }
-        var found = voters.lazy.compactMap { [cluster] voter in
+        var refusal = voters.lazy.compactMap { [cluster] voter in
             cluster.nodes[voter].flatMap {
                 $0.liveness == .up ? cluster.refusalIfForeignData($0) : nil
             }
         }.first
-        found?.group = id
-        return found
+        refusal?.group = id
+        return refusal
     }
 }

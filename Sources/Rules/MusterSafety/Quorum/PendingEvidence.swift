@@ -2,18 +2,19 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// Rule 7.12: does a refusal only lack evidence that is about to come?
+/// Rule 7.12: is a request refused only because reports are missing that will arrive soon?
 ///
-/// After a manager's start, an election or the creation of a group, the next reports settle the matter
-/// within seconds. A request waits for them, and is decided again with each one. It never waits for
-/// something that has to be repaired, such as a group whose majority is stopped.
+/// After a manager's start, an election or the creation of a group, the missing reports come within
+/// seconds. The request waits, and is decided again with each report. A request never waits for a
+/// repair, such as the restart of a stopped majority.
 package struct PendingEvidence: RuleComponent {
     package let situation: Situation
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// Whether reports are expected that end the refusal, or replace it with a lasting one.
-    package func isAboutToCome(after refusal: Refusal) -> Bool {
+    /// Whether reports are expected soon that will either clear the refusal or show a lasting
+    /// problem.
+    package func expectsReportsSoon(after refusal: Refusal) -> Bool {
         switch refusal.code {
         case .notReported: true
         case .changeNotPermitted where refusal.isOfReconciliation: false
@@ -22,7 +23,7 @@ package struct PendingEvidence: RuleComponent {
             canLeaderReport(refusal.group)
         case .quorumNow, .quorumAfter, .criticalNewcomer, .allVotersNeeded, .notHealthy,
             .noTransferTarget, .othersUnhealthy:
-            refusal.group.map(hasUnjudgedVoter) ?? false
+            refusal.group.map(hasVoterOfUnknownHealth) ?? false
         default: false
         }
     }
@@ -32,36 +33,41 @@ package struct PendingEvidence: RuleComponent {
     /// - Parameter group: nil for any group.
     private func canLeaderReport(_ group: GroupID?) -> Bool {
         guard let group, let members = groups[group]?.configuration?.members else {
-            // Either the last reports about a deleted group become too old, or its leader reports it again.
+            // The group was reported as deleted. That will be settled soon: its last reports
+            // expire, or its leader reports it again.
             if cluster.breaks.contains(where: { $0.group == group }) { return true }
-            return nodes.hasValue { known in
-                isReporting(known) && known.groups.contains { $0.group == group ?? $0.group }
+            return nodes.hasValue { nodeState in
+                canReportOnServer(nodeState)
+                    && nodeState.groups.contains { $0.group == group ?? $0.group }
             }
         }
         let observed = ObservedGroup(situation, group)
         let reporting = members.count { member in
-            member.role == .voter && nodes[member.node].map(isReporting) == true
-                && observed.ownState(member.node) != .stopped
+            member.role == .voter && nodes[member.node].map(canReportOnServer) == true
+                && observed.selfReportedState(member.node) != .stopped
         }
         return reporting >= Proof.quorum(of: members.count { $0.role == .voter })
     }
 
-    private func isReporting(_ known: borrowing NodeState) -> Bool {
-        known.liveness == .up && !known.stopAnnounced
-            && !known.problems.contains { $0.code.isAgainstServer && $0.group == nil }
+    private func canReportOnServer(_ nodeState: borrowing NodeState) -> Bool {
+        nodeState.liveness == .up && !nodeState.stopAnnounced
+            && !nodeState.problems.contains { $0.code.meansServerFailure && $0.group == nil }
     }
 
-    /// Whether a voter is up, and counts as unhealthy only because too little was heard of it so far.
-    private func hasUnjudgedVoter(in group: GroupID) -> Bool {
+    /// Whether some voter is up, but does not count as healthy yet because too few reports about it
+    /// have arrived.
+    private func hasVoterOfUnknownHealth(in group: GroupID) -> Bool {
         let observed = ObservedGroup(situation, group)
         return observed.voters.contains { voter in
-            guard !observed.healthyVoters.contains(voter), let known = nodes[voter],
-                isReporting(known), !known.isHeld(at: now), observed.ownState(voter) != .stopped
+            guard !observed.healthyVoters.contains(voter), let nodeState = nodes[voter],
+                canReportOnServer(nodeState), !nodeState.isHeld(at: now),
+                observed.selfReportedState(voter) != .stopped
             else { return false }
             // The leader may not have reported since the voter came back.
-            let hasReturned = known.returned != nil || known.livenessSince > known.started
-            return observed.observation?.commitBefore == nil || evidence.node(voter) == nil
-                || hasReturned && !situation.hasPassed(known.livenessSince + policy.lease)
+            let hasReturned =
+                nodeState.returned != nil || nodeState.livenessSince > nodeState.started
+            return observed.latestLeaderReport?.commitBefore == nil || evidence.node(voter) == nil
+                || hasReturned && !situation.hasPassed(nodeState.livenessSince + policy.lease)
         }
     }
 }

@@ -1,36 +1,43 @@
 package import MusterModel
 
 extension ClusterState {
-    /// The maximum number of nodes whose lists of groups wait for an announcement.
-    static let announcedMax = 1024
+    /// A node with many groups sends their list in parts, before it announces itself. The state
+    /// keeps such pending lists for at most this many nodes.
+    static let pendingGroupListsMax = 1024
 
-    /// The groups that the node has stated for an announcement with that version.
-    package func announced(by identity: NodeIdentity, version: UInt64) -> [NodeGroup] {
-        guard let known = announced[identity.node], known.identity == identity,
-            known.version == version
+    /// The groups that the node has listed in advance of the announcement with this version.
+    package func pendingGroupList(of identity: NodeIdentity, version: UInt64) -> [NodeGroup] {
+        guard let pendingList = announced[identity.node], pendingList.identity == identity,
+            pendingList.version == version
         else { return [] }
-        return known.groups
+        return pendingList.groups
     }
 
-    /// Changes the list of the node, or remembers groups for the announcement that follows.
-    mutating func note(_ added: ListedGroups, of identity: NodeIdentity, version: UInt64) {
+    /// Applies one part of a node's list of groups. If the part belongs to an announcement that has
+    /// not arrived yet, the part is kept until then.
+    mutating func applyListedGroups(
+        _ added: ListedGroups, of identity: NodeIdentity, version: UInt64
+    ) {
         let node = identity.node
-        if let known = nodes[node], known.identity == identity, known.groupsVersion == version {
+        if let nodeState = nodes[node], nodeState.identity == identity,
+            nodeState.groupsVersion == version
+        {
             nodes.update(node) { $0.groups.apply(added) }
             return
         }
-        let known = announced(by: identity, version: version)
-        if announced[node] == nil, announced.count == Self.announcedMax {
+        let pendingList = pendingGroupList(of: identity, version: version)
+        if announced[node] == nil, announced.count == Self.pendingGroupListsMax {
             announced[announced.keys[0]] = nil
         }
-        announced[node] = AnnouncedGroups(identity: identity, version: version, groups: known)
+        announced[node] = AnnouncedGroups(identity: identity, version: version, groups: pendingList)
         announced.update(node) { $0.groups.apply(added) }
     }
 
-    /// Completes the list of a node that has just announced itself.
-    mutating func addAnnounced(to node: NodeID) {
-        guard announced[node] != nil, let known = nodes[node] else { return }
-        let more = announced(by: known.identity, version: known.groupsVersion)
+    /// Adds the groups that a node has listed in advance to its state, now that its announcement
+    /// has arrived.
+    mutating func mergePendingGroupList(into node: NodeID) {
+        guard announced[node] != nil, let nodeState = nodes[node] else { return }
+        let more = pendingGroupList(of: nodeState.identity, version: nodeState.groupsVersion)
         nodes.update(node) { $0.groups.merge(more) }
         announced[node] = nil
     }

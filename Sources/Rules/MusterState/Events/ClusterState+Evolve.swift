@@ -15,10 +15,11 @@ extension ClusterState {
             let offset = position.offset.next
             next.update(position.partition, default: offset) { $0 = max($0, offset) }
         case .manager(.inputsLost(let place, let from, let offset, _)):
-            // A new topic counts from its beginning again.
+            // A lower offset means that the topic was recreated, so reading starts again at that
+            // offset.
             if offset < from { next[place] = offset }
             next.update(place, default: offset) { $0 = max($0, offset) }
-        case .manager(.restored): continueAfterRestore()
+        case .manager(.restored): restartDelaysAfterRestore()
         case .timer, .manager(.skipped):
             break
         }
@@ -26,27 +27,28 @@ extension ClusterState {
         for (place, event) in decision.events.enumerated() {
             let id = CommandID(
                 sequence: head.sequence, index: UInt32(place), prefix: hash.words.0)
-            if index.isKept { applyAndIndex(event, id: id) } else { apply(event, id: id) }
+            if index.isKept { applyAndUpdateIndex(event, id: id) } else { apply(event, id: id) }
         }
         if !index.isKept, groups.count > GroupIndex.groupsUnindexed { index = GroupIndex(groups) }
     }
 
-    /// Nothing is known about the time since the backup, so silence and delays count from now on.
-    private mutating func continueAfterRestore() {
+    /// Restarts the removal delays after the log was restored from a backup. Nobody knows which
+    /// nodes sent heartbeats between the backup and now.
+    private mutating func restartDelaysAfterRestore() {
         next = SortedMap()
         (restoredAt, gapHandled) = (at, max(gapHandled, at))
         guard let delay = policy?.removalDelay else { return }
-        nodes.updateAll { [at] known in
-            guard let due = known.removal?.due else { return }
+        nodes.updateAll { [at] nodeState in
+            guard let due = nodeState.removal?.due else { return }
             let again = RemovalEvent.rescheduled(
-                known.identity.node, due: max(due, at + delay), why: .gap)
-            known.apply(again, at: at)
+                nodeState.identity.node, due: max(due, at + delay), why: .gap)
+            nodeState.apply(again, at: at)
         }
     }
 
-    /// An event changes the members, the leader or the move of its own group only, unless it is about the
-    /// identity of the cluster.
-    private mutating func applyAndIndex(_ event: Event, id: CommandID) {
+    /// Applies the event, and updates the index entry of the event's group. An event that sets the
+    /// identity of the cluster can affect all groups, so it discards the whole index.
+    private mutating func applyAndUpdateIndex(_ event: Event, id: CommandID) {
         if case .cluster(.identified) = event { index = GroupIndex() }
         guard let group = event.subject.group else { return apply(event, id: id) }
         let old = groups.look(group) { GroupIndex.Entry($0) }
@@ -67,13 +69,14 @@ extension ClusterState {
         case .proposal(let event): apply(event, id: id.sequence)
         case .removal(let event): nodes.update(event.node) { [at] in $0.apply(event, at: at) }
         case .change(let event): apply(event)
-        case .seats(let event): want(event.seats)
+        case .seats(let event): storeWantedSeats(event.seats)
         case .step(let event): apply(event)
         case .command(let event): apply(event, id: id)
         case .move(let event): apply(event)
         case .old(let event): apply(event)
         }
-        // Last, because the first event about a node or a group creates it.
+        // Add this decision to the history of its node and group only now, because the event may
+        // just have created them.
         let (node, group) = event.subject
         if let node { nodes.update(node) { $0.trail.append(id.sequence) } }
         if let group { groups.update(group) { $0.trail.append(id.sequence) } }
@@ -85,10 +88,10 @@ extension ClusterState {
         case .policyConfigured(let new):
             let old = policy
             policy = new
-            admitMembers(before: old)
+            updateAdmissionAfterPolicyChange(before: old)
             membershipVersion = membershipVersion.next
         case .identified(let identity):
-            if engine != nil && engine != identity { beginAnew(with: identity) }
+            if engine != nil && engine != identity { resetForAdoptedData(with: identity) }
             engine = identity
         case .timeGap(_, let to, _):
             gapHandled = max(gapHandled, to)
@@ -108,7 +111,7 @@ extension ClusterState {
         case .resumed:
             pause = nil
         case .forgotten:
-            // Nodes and groups end by their own events.
+            // Separate events remove the nodes and the groups.
             (policy, engine, freeze, pause, blind) = (nil, nil, nil, nil, nil)
             (proposals, proposalsPast) = ([], [])
             (announced, seats) = (SortedMap(), Seats())
@@ -116,51 +119,54 @@ extension ClusterState {
         }
     }
 
-    /// The engine's data was restored from a backup, so its terms and log indexes start from lower
-    /// values. The members stay known. If the cluster returns to data that it had left behind, the
-    /// nodes with that data do not count as removed any more.
-    private mutating func beginAnew(with identity: EngineIdentity) {
-        for known in nodes.values where known.engine == identity && isLeftBehind(known) {
-            tombstones[known.identity.store] = nil
+    /// Resets the recorded terms, leaders and versions after the cluster has adopted other data,
+    /// such as a restored backup, whose terms may be lower. The members stay known. Nodes that an
+    /// earlier adoption excluded count again if they have the data that is adopted now.
+    private mutating func resetForAdoptedData(with identity: EngineIdentity) {
+        for nodeState in nodes.values
+        where nodeState.engine == identity && DataAdoption(self).wasExcludedByAdoption(nodeState) {
+            tombstones[nodeState.identity.store] = nil
         }
         engineSince = at
-        groups.updateAll { known in
-            known.incarnation = nil
-            known.leader = nil
-            known.term = Term(0)
-            known.disputed = nil
-            known.closedAt = nil
-            known.configuration?.version = .unseen
+        groups.updateAll { groupState in
+            groupState.incarnation = nil
+            groupState.leader = nil
+            groupState.term = Term(0)
+            groupState.disputed = nil
+            groupState.closedAt = nil
+            groupState.configuration?.version = .notYetReported
         }
-        nodes.updateAll { known in
-            known.notes = []
-            (known.strays, known.overruledIn) = ([], [])
-            known.regressed = nil
-            let isOurs = known.refused?.code == .foreign && known.engine == identity
-            if isOurs || known.refused?.code == .storeRegressed { known.refused = nil }
+        nodes.updateAll { nodeState in
+            nodeState.notes = []
+            (nodeState.strays, nodeState.overruledIn) = ([], [])
+            nodeState.regressed = nil
+            let hasAdoptedData = nodeState.refused?.code == .foreign && nodeState.engine == identity
+            if hasAdoptedData || nodeState.refused?.code == .storeRegressed {
+                nodeState.refused = nil
+            }
         }
     }
 
     private mutating func apply(_ event: RequestEvent) {
         switch event {
         case .accepted(let id, let node):
-            remember(id, .accepted)
+            recordRequestOutcome(id, .accepted)
             if let node {
                 changes.update(node) { change in
                     if !change.requests.contains(id) { change.requests.append(id) }
                 }
             }
         case .rejected(let id, let refusal, _):
-            remember(id, .rejected(refusal))
+            recordRequestOutcome(id, .rejected(refusal))
         case .completed(let id, let refusal):
-            remember(id, refusal.map { .failed($0) } ?? .completed)
+            recordRequestOutcome(id, refusal.map { .failed($0) } ?? .completed)
             if !drains.isEmpty { drains.removeAll { $0.request == id } }
         case .waits(let request): waiting.append(request)
         case .waitEnded(let id, _): waiting.removeAll { $0.request.id == id }
         }
     }
 
-    private mutating func remember(_ id: RequestID, _ outcome: RequestRecord.Outcome) {
+    private mutating func recordRequestOutcome(_ id: RequestID, _ outcome: RequestRecord.Outcome) {
         if let index = requests.lastIndex(where: { $0.id == id }) {
             requests[index].outcome = outcome
             return

@@ -5,13 +5,14 @@ extension ClusterState {
         let now = at
         switch event {
         case .started(let change, _):
-            begin(change)
+            applyChangeStart(change)
             if change.kind == .join && change.reason == .request {
-                // A node that is added by request after it left should stay.
+                // An operator adds the node again, which overrides its earlier announcement that it
+                // leaves.
                 nodes.update(change.node) { $0.leaving = false }
             }
-            drop(.busy(change.node, with: change, at: now)) {
-                $0.node == change.node || $0.node == change.joiner.node
+            dropProposals(.busy(change.node, with: change, at: now)) {
+                $0.node == change.node || $0.node == change.joiningNode.node
             }
         case .stalled(let node, let refusal, let retryAt):
             changes.update(node) { $0.phase = .stalled(refusal, retryAt: retryAt) }
@@ -20,10 +21,10 @@ extension ClusterState {
         case .ended(let node, let refusal):
             guard let progress = progress(of: .change(node)) else { return }
             let change = progress.record
-            if change.kind == .replace ? hasReplaced(progress) : refusal == nil {
+            if change.kind == .replace ? hasPromotedSuccessor(progress) : refusal == nil {
                 setRoleFromChange(change)
             }
-            if change.kind.isRemoval, progress.whole?.name == .done, refusal == nil {
+            if change.kind.isRemoval, progress.nodeLevelStep?.name == .done, refusal == nil {
                 tombstones.update(change.store) { $0.stopped = true }
             }
             endChange(of: node)
@@ -31,20 +32,20 @@ extension ClusterState {
     }
 
     mutating func endChange(of node: NodeID) {
-        // The attempt of a stalled change has ended before.
+        // Record when this attempt ended. For a stalled change, that was recorded when it stalled.
         if changes.look(node, { $0.isStalled }) == false {
             nodes.update(node) { [at] in $0.repetition?.last = at }
         }
         changes[node] = nil
-        release(.change(node))
+        releaseSeats(.change(node))
     }
 
-    /// The seats of the change follow in an event of their own.
-    private mutating func begin(_ change: Change) {
-        count(change)
-        release(.change(change.node))
+    /// Stores a change that has started. A separate event adds its seats.
+    private mutating func applyChangeStart(_ change: Change) {
+        countAttempt(change)
+        releaseSeats(.change(change.node))
         changes[change.node] = change
-        // The newcomer's own join continues as part of the replacement.
+        // End the successor's own join, because the replacement now adds the successor.
         if let newcomer = change.newcomer, newcomer.node != change.node {
             endChange(of: newcomer.node)
         }
@@ -60,42 +61,43 @@ extension ClusterState {
         }
     }
 
-    /// Counts the beginning of a change. A new request begins a new series.
-    private mutating func count(_ change: Change) {
-        let isAsked =
+    /// Counts one more attempt at the change, for the backoff. A new request resets the count.
+    private mutating func countAttempt(_ change: Change) {
+        let hasNewRequest =
             change.requests.last != nil
             && change.requests.last != changes[change.node]?.requests.last
         let (now, policy) = (at, policy ?? Policy())
         nodes.update(change.node) {
-            $0.repetition = Repetition(
-                .init(change), at: now, after: isAsked ? nil : $0.repetition, policy)
+            $0.repetition = AttemptSeries(
+                .init(change), at: now, after: hasNewRequest ? nil : $0.repetition, policy)
         }
     }
 
-    /// Whether the newcomer of a replacement was promoted in a group. Then its role is voter,
-    /// however the replacement ends.
-    package func hasReplaced(_ progress: ChangeView) -> Bool {
+    /// Whether a replacement has made its successor a voter in at least one group. If so, the
+    /// successor keeps the role of voter even if the replacement fails.
+    package func hasPromotedSuccessor(_ progress: ChangeView) -> Bool {
         let change = progress.record
         return progress.steps.contains { group, step in
             (step.removed && step.name == .done || !change.isInPlace)
-                && isVoter(change.joiner.node, in: group)
+                && isVoter(change.joiningNode.node, in: group)
         }
     }
 
-    /// A role that a request has set is kept when the node starts again.
+    /// Stores the role that a promotion, demotion or replacement has given the node, so that the
+    /// role survives a restart of the node.
     mutating func setRoleFromChange(_ change: Change) {
         let role: Role
         switch change.kind {
         case .promote: role = .voter
         case .demote: role = .replica
         case .replace:
-            guard groups.contains(where: { isVoter(change.joiner.node, in: $0.key) }) else {
+            guard groups.contains(where: { isVoter(change.joiningNode.node, in: $0.key) }) else {
                 return
             }
             role = .voter
         case .join, .remove, .leave, .transfer: return
         }
-        nodes.update(change.joiner.node) {
+        nodes.update(change.joiningNode.node) {
             $0.role = role
             $0.roleIsSet = true
         }

@@ -7,60 +7,63 @@ extension ClusterState {
             let replicas = UInt32(clamping: replicas(of: group))
             let (now, policy) = (at, policy ?? Policy())
             groups.update(group) {
-                // A person who starts the move begins a new series.
+                // If an operator starts the move, the count of failed attempts starts again at
+                // zero.
                 let earlier = move.change.principal == nil ? $0.repetition : nil
-                $0.repetition = Repetition(.init(move), at: now, after: earlier, policy)
+                $0.repetition = AttemptSeries(.init(move), at: now, after: earlier, policy)
                 $0.move = move
                 $0.setback = nil
                 if replicas > 0 { $0.desired = replicas }
             }
-            if move.why == .leaders { beginTrial(of: move.change.node) }
+            if move.why == .leaders { beginLeadershipProbation(of: move.change.node) }
         case .ended(let group, let refusal):
-            release(.move(group))
-            if let move = groups[group]?.move { learn(from: move, in: group, refusal) }
+            releaseSeats(.move(group))
+            if let move = groups[group]?.move { recordOutcome(of: move, in: group, refusal) }
             let until = at + (policy ?? Policy()).stallRetry
             let now = at
             groups.update(group) { state in
                 state.repetition?.last = now
                 if refusal == nil { state.repetition = nil }
-                // Its newcomer was held or taken away, so the move has not been tried.
-                if refusal?.isNoFailure == true, let new = state.move?.newNode,
+                // The move ended because its target became ineligible, for example by a hold. That
+                // does not count as a failed attempt.
+                if refusal?.isSupersededByAutomation == true, let new = state.move?.newNode,
                     refusal?.nodes == [new],
                     let count = state.repetition?.count, count > 0
                 {
                     state.repetition?.count = count - 1
                 }
                 // A move that is no longer needed has not failed.
-                if let refusal, !refusal.isNoFailure,
-                    let node = state.move?.change.joiner.node
+                if let refusal, !refusal.isSupersededByAutomation,
+                    let node = state.move?.change.joiningNode.node
                 {
-                    state.setback = Setback(node: node, refusal: refusal, until: until)
+                    state.setback = FailedMove(node: node, refusal: refusal, until: until)
                 }
                 state.move = nil
             }
         }
     }
 
-    /// The members of a group belong to the cluster, except on a disk that was removed. A client may
-    /// have created the group there before the server stopped.
-    mutating func admit(_ members: [Member]) {
+    /// Marks the members of a group as members of the cluster. Nodes on a removed disk are skipped:
+    /// a client may have created the group on such a node just before its server was stopped.
+    mutating func markAsAdmitted(_ members: [Member]) {
         for member in members {
             if isOnRemovedDisk(member.node) { continue }
-            nodes.update(member.node) { known in
-                if member.isOn(known.identity.store) { known.isAdmitted = true }
+            nodes.update(member.node) { nodeState in
+                if member.isOn(nodeState.identity.store) { nodeState.isAdmitted = true }
             }
         }
     }
 
-    /// Whoever is a member when replicas begin to be placed belongs to the cluster from then on. It may
-    /// have no replica later.
-    mutating func admitMembers(before old: Policy?) {
-        if isPlaced == (old?.replicas ?? 0 > 0) { return }
-        let isPlaced = isPlaced
+    /// Updates `isAdmitted` when the policy switches replica placement on or off. With placement,
+    /// this flag keeps a node in the cluster even while it has no replica.
+    mutating func updateAdmissionAfterPolicyChange(before old: Policy?) {
+        let tracksAdmission = allocation.allowsMembersWithoutReplicas
+        if tracksAdmission == (old?.replicas ?? 0 > 0) { return }
         let members =
-            isPlaced ? nodes.keys.filter { isMember($0) && !isOnRemovedDisk($0) } : nodes.keys
-        for node in members { nodes.update(node) { $0.isAdmitted = isPlaced } }
-        if !isPlaced { nodes.updateAll { $0.drained = nil } }
+            tracksAdmission
+            ? nodes.keys.filter { isMember($0) && !isOnRemovedDisk($0) } : nodes.keys
+        for node in members { nodes.update(node) { $0.isAdmitted = tracksAdmission } }
+        if !tracksAdmission { nodes.updateAll { $0.drained = nil } }
     }
 
     private func isOnRemovedDisk(_ node: NodeID) -> Bool {
@@ -69,6 +72,7 @@ extension ClusterState {
 }
 
 extension Refusal {
-    /// Whether a move has ended because something else came first. A cancellation names its request.
-    fileprivate var isNoFailure: Bool { code == .superseded && text.isEmpty }
+    /// Whether a move has ended because automation preferred other work. A cancellation by an
+    /// operator has the same code, but has the id of its request in `text`.
+    fileprivate var isSupersededByAutomation: Bool { code == .superseded && text.isEmpty }
 }

@@ -7,12 +7,12 @@ extension ClusterState {
         switch event {
         case .started(let up, let replaced):
             applyStart(up, replaced: replaced)
-            addAnnounced(to: up.identity.node)
-        case .groupsChanged(let node, _, _): addAnnounced(to: node)
+            mergePendingGroupList(into: up.identity.node)
+        case .groupsChanged(let node, _, _): mergePendingGroupList(into: node)
         case .groupsAdded(let identity, let version, let added):
-            note(added, of: identity, version: version)
+            applyListedGroups(added, of: identity, version: version)
         case .forgotten(let node):
-            drop(Refusal.unknownNode(node)) { $0.node == node }
+            dropProposals(Refusal.unknownNode(node)) { $0.node == node }
             nodes[node] = nil
             announced[node] = nil
             forgotten.removeAll { $0 == node }
@@ -20,10 +20,12 @@ extension ClusterState {
             forgotten.append(node)
         case .joined(let node):
             endChange(of: node)
-            if isPlaced { nodes.update(node) { $0.isAdmitted = true } }
+            if allocation.allowsMembersWithoutReplicas {
+                nodes.update(node) { $0.isAdmitted = true }
+            }
         case .removed(let node, let store, let reason):
             recordRemovalAndEndChange(node, store, reason)
-        case .strayAccepted(_, let group): leaveHistory(of: group)
+        case .strayAccepted(_, let group): discardTermsAndIndexes(of: group)
         case .drained(let node, _, let request):
             if let request { drains.append(Drain(node: node, request: request)) }
         case .problemsChanged, .stopAnnounced, .leaveAnnounced, .suspected, .down, .returned,
@@ -32,12 +34,12 @@ extension ClusterState {
             .held, .released, .joinRefused, .strayObserved, .strayEnded, .spaceObserved,
             .inventoryChanged, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .copiesMissed,
             .copiesGivenUp:
-            // These change only the state of the node.
+            // These events change only the state of their node, which was updated above.
             break
         }
     }
 
-    /// The store of the node is removed for good.
+    /// Records that the node's disk is permanently removed, and ends the change of the node.
     private mutating func recordRemovalAndEndChange(
         _ node: NodeID, _ store: StoreID, _ reason: Tombstone.Reason
     ) {
@@ -45,7 +47,7 @@ extension ClusterState {
         let change = progress?.record
         if let change { setRoleFromChange(change) }
         endChange(of: node)
-        let stopped = progress?.whole?.name == .done || change?.isInPlace ?? false
+        let stopped = progress?.nodeLevelStep?.name == .done || change?.isInPlace ?? false
         tombstones[store] = Tombstone(node: node, reason: reason, at: at, stopped: stopped)
         nodes.update(node) {
             $0.removal = nil
@@ -60,7 +62,7 @@ extension ClusterState {
         if !forgotten.isEmpty { forgotten.removeAll { $0 == node } }
         guard let old = nodes[node] else {
             var new = NodeState(up, at: at)
-            new.isAdmitted = isPlaced && isMember(node)
+            new.isAdmitted = allocation.allowsMembersWithoutReplicas && isMember(node)
             nodes[node] = new
             for group in groups(of: node) { keepExistingLearnerRole(of: node, in: group) }
             return
@@ -81,7 +83,7 @@ extension ClusterState {
         (new.lastCopies, new.addressCorrection) = (old.lastCopies, old.addressCorrection)
         if replaced != nil {
             new.inventory?.protected = []
-            // What a person has accepted for one disk does not hold for the next.
+            // An operator's consent to lose data on the old disk does not apply to the new disk.
             new.lastCopies?.risks = AcceptedRisks()
         }
         if replaced == nil {
@@ -94,13 +96,13 @@ extension ClusterState {
             (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
             new.problems = old.problems
             new.space = old.space
-            new.failedCopies = old.failedCopies?.afterStart(at: at)
-            new.failedLeads = old.failedLeads?.afterStart(at: at)
+            new.failedCopies = old.failedCopies?.withBackoffEnded(at: at)
+            new.failedLeads = old.failedLeads?.withBackoffEnded(at: at)
         }
-        // The role of a member comes from a request or from its group, not from its own settings.
-        let isInside = isMember(node) || changes[node] != nil
-        if old.roleIsSet || isInside { new.role = old.role }
-        if isInside { new.removedFrom = old.removedFrom }
+        // A member keeps its recorded role when it restarts, whatever role it announces.
+        let isMemberOrJoining = isMember(node) || changes[node] != nil
+        if old.roleIsSet || isMemberOrJoining { new.role = old.role }
+        if isMemberOrJoining { new.removedFrom = old.removedFrom }
         nodes[node] = new
         // A node that started again may run its servers again.
         tombstones.update(up.identity.store) { $0.stopped = false }
@@ -110,7 +112,7 @@ extension ClusterState {
         switch event {
         case .leaderObserved(let group, let leader, let term):
             createGroupIfMissing(group)
-            noteElection(of: leader, in: group, term: term)
+            recordFailureIfLeadershipWasShort(newLeader: leader, in: group, term: term)
             groups.update(group) { ($0.leader, $0.term) = (leader, term) }
         case .configurationObserved(let group, let version, let members, let pending):
             let old = groups[group]?.configuration?.members
@@ -123,19 +125,19 @@ extension ClusterState {
             if old == nil {
                 for member in members { keepExistingLearnerRole(of: member.node, in: group) }
             }
-            if isPlaced { admit(members) }
+            if allocation.allowsMembersWithoutReplicas { markAsAdmitted(members) }
             if old != members { membershipVersion = membershipVersion.next }
         case .configurationDisputed(let group, let version, _):
             groups.update(group) { [at] in ($0.disputed, $0.disputedSince) = (version, at) }
-        case .driftDetected where isPlaced: break
+        case .driftDetected where !allocation.adoptsManualChanges: break
         case .driftDetected(let group, let appeared, let vanished, let changed):
             for node in appeared + changed { setRoleFromObservedMember(of: node, in: group) }
-            for node in vanished { buryVanished(node, from: group) }
+            for node in vanished { recordManualRemoval(node, from: group) }
         case .deleted(let group):
-            forget(group)
-            // An old report must not create it again.
+            removeGroup(group)
+            // Take the group off the nodes' lists, so that a late report cannot recreate the group.
             nodes.updateAll { $0.groups.removeAll { $0.group == group } }
-        case .recreated(let group): forget(group)
+        case .recreated(let group): removeGroup(group)
         case .incarnationObserved(let group, let incarnation):
             groups.update(group) { $0.incarnation = incarnation }
         case .desiredChanged(let group, let count):
@@ -147,55 +149,57 @@ extension ClusterState {
         case .majorityPrevailed(let group, _, let overruled):
             if let overruled { nodes.update(overruled) { $0.overruledIn.append(group) } }
         case .overrulingEnded(let group, let node):
-            nodes.update(node) { [at] known in
-                known.overruledIn.removeAll { $0 == group }
-                known.overruledUntil = at
+            nodes.update(node) { [at] nodeState in
+                nodeState.overruledIn.removeAll { $0 == group }
+                nodeState.overruledUntil = at
             }
-        case .removalWithdrawn(_, let node): unbury(node)
+        case .removalWithdrawn(_, let node): removeTombstone(node)
         }
     }
 
-    private mutating func unbury(_ node: NodeID) {
+    private mutating func removeTombstone(_ node: NodeID) {
         guard let store = nodes[node]?.identity.store else { return }
         tombstones[store] = nil
         nodes.update(node) { if $0.refused?.code == .tombstoned { $0.refused = nil } }
     }
 
-    /// Rule 2.6: a learner that existed before Muster stays a learner.
+    /// Rule 2.6: a member that was a learner before Muster first saw it is not promoted
+    /// automatically.
     private mutating func keepExistingLearnerRole(of node: NodeID, in group: GroupID) {
-        guard !isPlaced, changes[node] == nil, groups[group]?.member(node)?.role == .learner else {
-            return
-        }
+        guard allocation.adoptsManualChanges, changes[node] == nil,
+            groups[group]?.member(node)?.role == .learner
+        else { return }
         setRoleFromObservedMember(of: node, in: group)
     }
 
-    /// If somebody changes a role by hand, it becomes the desired role.
+    /// If somebody changes a role manually, it becomes the desired role.
     private mutating func setRoleFromObservedMember(of node: NodeID, in group: GroupID) {
         guard let member = groups[group]?.member(node) else { return }
-        nodes.update(node) { known in
-            known.removedFrom.removeAll { $0 == group }
-            known.roleIsSet = true
+        nodes.update(node) { nodeState in
+            nodeState.removedFrom.removeAll { $0 == group }
+            nodeState.roleIsSet = true
             switch member.role {
-            case .voter: known.role = .voter
-            case .learner: if known.role == .voter { known.role = .replica }
+            case .voter: nodeState.role = .voter
+            case .learner: if nodeState.role == .voter { nodeState.role = .replica }
             }
         }
     }
 
-    /// The node was removed by hand. Automation does not add it to that group again. If it is in no
-    /// group any more, its store counts as removed.
-    private mutating func buryVanished(_ node: NodeID, from group: GroupID) {
+    /// Records that somebody has removed the node from the group without Muster, so that automation
+    /// does not add it back. If the node is now in no group, its disk counts as removed.
+    private mutating func recordManualRemoval(_ node: NodeID, from group: GroupID) {
         guard let state = nodes[node] else { return }
         guard !isMember(node) else {
-            nodes.update(node) { known in
-                if known.removedFrom.contains(group) { return }
-                known.removedFrom.append(group)
-                known.removedFrom.sort()
+            nodes.update(node) { nodeState in
+                if nodeState.removedFrom.contains(group) { return }
+                nodeState.removedFrom.append(group)
+                nodeState.removedFrom.sort()
             }
             return
         }
         let store = state.identity.store
-        // A renamed member still exists on the same disk.
+        // If another member has the same disk, the node was only renamed, and the disk is still in
+        // use.
         let isRenamed = nodes.contains {
             $0.key != node && $0.value.identity.store == store && isMember($0.key)
         }

@@ -1,7 +1,7 @@
 internal import MusterModel
 
 extension ClusterState {
-    // MARK: Folding
+    // MARK: Applying events
 
     mutating func apply(_ event: ProposalEvent, id: SequenceNumber) {
         switch event {
@@ -10,7 +10,7 @@ extension ClusterState {
         case .proposed(let rule, let node, let action, _):
             recordProposal(id, rule, node, action, withheld: nil)
         case .ended(let rule, let node, let why):
-            drop(why ?? Refusal.supersededBy(node, "approved")) {
+            dropProposals(why ?? Refusal.supersededBy(node, "approved")) {
                 $0.rule == rule && $0.node == node
             }
         }
@@ -20,11 +20,11 @@ extension ClusterState {
         _ id: SequenceNumber, _ rule: Rule, _ node: NodeID, _ action: Request.Action,
         withheld: Refusal?
     ) {
-        drop(Refusal.superseded(node)) { $0.rule == rule && $0.node == node }
+        dropProposals(Refusal.superseded(node)) { $0.rule == rule && $0.node == node }
         proposals.append(
             Proposal(
                 id: id, rule: rule, node: node, action: action, since: at, withheld: withheld))
-        // The earlier reason no longer applies.
+        // The proposal replaces the reason that was recorded for not making this change.
         switch rule {
         case .removal, .replacement: nodes.update(node) { $0.removal?.blocked = nil }
         case .promotion:
@@ -32,19 +32,21 @@ extension ClusterState {
                 if seat.step.name == .promote { seat.step.blocked = withheld }
                 return true
             }
-            blockOldPromotions(of: node, withheld)
+            blockLegacyPromotions(of: node, withheld)
         case .join: nodes.update(node) { $0.refused = nil }
         case .placement: break
         }
     }
 
-    /// Removes proposals and remembers the reason, for approvals that come too late.
-    mutating func drop(_ why: @autoclosure () -> Refusal, where isOver: (Proposal) -> Bool) {
+    /// Removes the matching proposals. The reason is kept, so that an operator who approves one of
+    /// them later can be told why it is gone.
+    mutating func dropProposals(_ why: @autoclosure () -> Refusal, where isOver: (Proposal) -> Bool)
+    {
         if proposals.isEmpty { return }
         let why = why()
-        for entry in proposals where isOver(entry) && entry.withheld == nil {
+        for proposal in proposals where isOver(proposal) && proposal.withheld == nil {
             if proposalsPast.count == Proposal.pastMax { proposalsPast.removeFirst() }
-            proposalsPast.append(Proposal.Past(id: entry.id, why: why))
+            proposalsPast.append(Proposal.Past(id: proposal.id, why: why))
         }
         proposals.removeAll(where: isOver)
     }

@@ -1,8 +1,9 @@
 internal import MusterModel
 
 extension ClusterState {
-    /// Each seat replaces the one at its place. A command in progress stays.
-    mutating func want(_ wanted: [Seat]) {
+    /// Stores the seats, replacing any earlier seat of the same node and group. If the earlier seat
+    /// has a command in progress, the new seat inherits that step.
+    mutating func storeWantedSeats(_ wanted: [Seat]) {
         for var seat in wanted {
             if let step = seats[seat.node, seat.group]?.step, step.hasCommand {
                 seat.step = step
@@ -12,11 +13,12 @@ extension ClusterState {
         }
     }
 
-    /// The seats of a change that has ended are not wanted any more.
-    mutating func release(_ owner: Seat.Owner) {
+    /// Removes the seats of a change or move that has ended. A seat with a command or a cleanup in
+    /// progress stays, without an owner.
+    mutating func releaseSeats(_ owner: Seat.Owner) {
         seats.update(of: owner) { seat in
             seat.owner = nil
-            return seat.isNeeded
+            return seat.mustBeRetained
         }
     }
 
@@ -41,7 +43,7 @@ extension ClusterState {
                 step.blocked = refusal
             }
         case .done(let node, let group, let name, let following):
-            let hasRemoved = name == .remove && !isOldRollbackWithoutCommand(node, group)
+            let hasRemoved = name == .remove && !isLegacyRollbackWithoutCommand(node, group)
             updateStep(node, group) { step in
                 var new = Step(name: following ?? .done, since: now)
                 new.added = step.added
@@ -60,20 +62,22 @@ extension ClusterState {
         switch event {
         case .issued(let command, let proofs):
             if command.action == .promoteMember {
-                drop(Refusal.superseded(command.node)) {
+                dropProposals(Refusal.superseded(command.node)) {
                     $0.rule == .promotion && $0.node == command.node
                 }
             }
             let voter = command.action == .removeMember && isVoter(command.node, in: command.group)
-            updateStep(nodeNamedInEvents(command), command.group) { step in
-                step.phase = .issued(Outstanding(id: id, command: command, issued: now))
+            updateStep(nodeThatStoresStep(command), command.group) { step in
+                step.phase = .issued(IssuedCommand(id: id, command: command, issued: now))
                 (step.blocked, step.blockedSince) = (nil, nil)
                 if case .addMember = command.action { step.added = true }
-                // The start of some servers adds them.
+                // On some engines a server adds itself as a voter when it starts, so the start
+                // counts as adding the member.
                 if proofs.first?.change == .addVoter { step.added = true }
                 if voter { step.voter = true }
             }
-            // The next leader may be Muster's own doing.
+            // This command may cause an election. Do not blame the current leader if it loses the
+            // leadership that placement gave it.
             if let group = command.group, groups.look(group, { $0.givenLeadership != nil }) == true
             {
                 groups.update(group) { $0.givenLeadership = nil }
@@ -84,41 +88,46 @@ extension ClusterState {
         case .reported(_, let node, let group):
             updateStep(node, group) { $0.outstanding?.succeeded = now }
         case .failed(_, let node, let group, _, let notBefore):
-            tryAgain(node, group, notBefore: notBefore)
+            scheduleRetry(node, group, notBefore: notBefore)
         case .inDoubt(_, let node, let group):
             updateStep(node, group) { step in
                 if case .issued(let outstanding) = step.phase { step.phase = .inDoubt(outstanding) }
             }
         case .doubtResolved(_, let node, let group, let hadEffect):
-            if !hadEffect { tryAgain(node, group, notBefore: now) }
+            if !hadEffect { scheduleRetry(node, group, notBefore: now) }
         case .observationAsked(let command):
-            updateStep(nodeNamedInEvents(command), command.group) {
+            updateStep(nodeThatStoresStep(command), command.group) {
                 $0.outstanding?.observeAsked = now
             }
         case .addressAsked(let command, let request):
-            beginCorrection(Outstanding(id: id, command: command, issued: now), for: request)
+            beginAddressCorrection(
+                IssuedCommand(id: id, command: command, issued: now), for: request)
         case .addressSettled(let node, let refusal):
-            endCorrection(of: node, hasFailed: refusal != nil)
+            endAddressCorrection(of: node, hasFailed: refusal != nil)
         }
     }
 
-    private mutating func beginCorrection(_ outstanding: Outstanding, for request: RequestID?) {
-        nodes.update(outstanding.command.node) { known in
-            var correction = known.addressCorrection ?? AddressCorrection(since: outstanding.issued)
+    private mutating func beginAddressCorrection(
+        _ outstanding: IssuedCommand, for request: RequestID?
+    ) {
+        nodes.update(outstanding.command.node) { nodeState in
+            var correction =
+                nodeState.addressCorrection ?? AddressCorrection(since: outstanding.issued)
             (correction.outstanding, correction.since) = (outstanding, outstanding.issued)
             if let request { correction.requests.append(request) }
-            known.addressCorrection = correction
+            nodeState.addressCorrection = correction
         }
     }
 
-    private mutating func endCorrection(of node: NodeID, hasFailed: Bool) {
+    private mutating func endAddressCorrection(of node: NodeID, hasFailed: Bool) {
         var ended = AddressCorrection(since: at)
         if hasFailed { ended.failures = (nodes[node]?.addressCorrection?.failures ?? 0) &+ 1 }
         nodes.update(node) { $0.addressCorrection = ended }
     }
 
-    /// The command had no effect, so the group is open again.
-    private mutating func tryAgain(
+    /// Prepares the next attempt after a command that had no effect. The group may take membership
+    /// changes again.
+    private mutating func scheduleRetry(
         _ node: NodeID, _ group: GroupID?, notBefore moment: Timestamp
     ) {
         if let group, step(node, group)?.outstanding?.command.action.changesMembers ?? false {
@@ -138,17 +147,17 @@ extension ClusterState {
     ) {
         if var seat = seats[node, group] {
             body(&seat.step)
-            seats[node, group] = seat.isNeeded ? seat : nil
+            seats[node, group] = seat.mustBeRetained ? seat : nil
             return
         }
-        changeOldStep(node, group, default: initial, body)
+        updateLegacyStep(node, group, default: initial, body)
     }
 }
 
 extension Seat {
-    /// Whether there is a reason to keep it: a change, a command that may still change something,
-    /// or something to clean up.
-    fileprivate var isNeeded: Bool {
+    /// Whether the seat has to stay in the state: it has an owner, its command may still take
+    /// effect, or its cleanup is unfinished.
+    fileprivate var mustBeRetained: Bool {
         owner != nil || step.hasCommand && step.name != .transfer
             || isCleanup && !isDone && step.failure == nil
     }

@@ -1,39 +1,46 @@
 import MusterModel
 
-// Rules 8.7 and 8.8: what the outcomes of moves say about their nodes.
+// Rules 8.7 and 8.8: records which nodes have failed to take a replica or to keep a leadership, so
+// that placement avoids them for a while.
 
 extension ClusterState {
-    /// How many failed targets a group remembers.
-    private static let triedMax = 64
+    /// A group remembers at most this many nodes that failed to take its replica.
+    private static let failedTargetsMax = 64
 
-    /// - Parameter refusal: why the move has ended; nil: it has succeeded.
-    mutating func learn(from move: Move, in group: GroupID, _ refusal: Refusal?) {
-        if move.why == .leaders { return learn(fromTransfer: move.change, in: group, refusal) }
-        guard let refusal else { return noteSuccess(of: move, in: group) }
-        guard let node = move.newNode, refusal.blames(node) else { return }
+    /// Records the success or failure of a move with its target node.
+    ///
+    /// - Parameter refusal: why the move has failed; nil if it has succeeded.
+    mutating func recordOutcome(of move: Move, in group: GroupID, _ refusal: Refusal?) {
+        if move.why == .leaders {
+            return recordOutcome(ofTransfer: move.change, in: group, refusal)
+        }
+        guard let refusal else { return recordSuccess(of: move, in: group) }
+        guard let node = move.newNode, refusal.isCopyFailureCausedBy(node) else { return }
         let isFirstTarget = groups[group]?.repetition?.tried.isEmpty ?? true
         groups.update(group) { state in
             let others = state.repetition?.tried.filter { $0 != node } ?? []
-            state.repetition?.tried = others.suffix(Self.triedMax - 1) + [node]
+            state.repetition?.tried = others.suffix(Self.failedTargetsMax - 1) + [node]
         }
-        // A group that has failed elsewhere may be the cause itself. It must not discredit all nodes.
+        // If this group has failed on other targets too, the fault may lie with the group. Then
+        // blame only a node that already has failures.
         if isFirstTarget || nodes[node]?.failedCopies != nil {
-            distrust(node, \.failedCopies, refusal, began: move.change.began)
+            recordPlacementFailure(node, \.failedCopies, refusal, began: move.change.began)
         }
     }
 
-    /// The replica takes its space before the next report says so.
-    private mutating func noteSuccess(of move: Move, in group: GroupID) {
+    /// Clears the target's failures, and adjusts the free disk space of both nodes without waiting
+    /// for their next reports.
+    private mutating func recordSuccess(of move: Move, in group: GroupID) {
         let bytes = groups[group]?.bytes ?? 0
         if let node = move.newNode {
-            nodes.update(node) { known in
-                known.failedCopies = nil
-                if let free = known.space?.free {
-                    known.space?.free = free.saturating(minus: bytes)
+            nodes.update(node) { nodeState in
+                nodeState.failedCopies = nil
+                if let free = nodeState.space?.free {
+                    nodeState.space?.free = free.saturating(minus: bytes)
                 }
             }
         }
-        if let node = nodeRelieved(by: move), let space = nodes[node]?.space {
+        if let node = nodeThatGainsSpace(from: move), let space = nodes[node]?.space {
             nodes.update(node) {
                 $0.space?.free = min(space.total, space.free.saturating(plus: bytes))
             }
@@ -42,14 +49,16 @@ extension ClusterState {
 
     // MARK: Leaderships
 
-    /// Placement gives the node a leadership. That is its trial, if it has to pass one.
-    mutating func beginTrial(of node: NodeID) {
-        forgetPassedTrial(of: node)
+    /// Called when placement transfers a leadership to the node. If the node has failed to keep
+    /// leaderships before, this transfer starts its probation.
+    mutating func beginLeadershipProbation(of node: NodeID) {
+        clearLeadershipFailuresAfterProbation(of: node)
         nodes.update(node) { [at] in $0.failedLeads?.trial = at }
     }
 
-    private mutating func learn(fromTransfer change: Change, in group: GroupID, _ refusal: Refusal?)
-    {
+    private mutating func recordOutcome(
+        ofTransfer change: Change, in group: GroupID, _ refusal: Refusal?
+    ) {
         let (node, now) = (change.node, at)
         guard let refusal else {
             groups.update(group) { $0.givenLeadership = GivenLeadership(node: node, since: now) }
@@ -57,42 +66,45 @@ extension ClusterState {
         }
         nodes.update(node) { $0.failedLeads?.trial = nil }
         if refusal.code != .superseded {
-            distrust(node, \.failedLeads, refusal, began: change.began)
+            recordPlacementFailure(node, \.failedLeads, refusal, began: change.began)
         }
     }
 
-    /// Call this before the group gets its new leader.
-    mutating func noteElection(of leader: NodeID, in group: GroupID, term: Term) {
+    /// Counts a failure against the previous leader if it got its leadership from placement and
+    /// lost it too soon. Call this before the new leader is stored.
+    mutating func recordFailureIfLeadershipWasShort(
+        newLeader leader: NodeID, in group: GroupID, term: Term
+    ) {
         guard let (given, old) = groups.look(group, { ($0.givenLeadership, $0.leader) }), let given,
             given.node == old, leader != old
         else { return }
         groups.update(group) { $0.givenLeadership = nil }
         guard at < given.since + (policy ?? Policy()).leadershipMin else { return }
-        distrust(
+        recordPlacementFailure(
             given.node, \.failedLeads, .otherLeader(in: group, leader, given.node, term),
             began: given.since)
     }
 
-    private mutating func forgetPassedTrial(of node: NodeID) {
+    private mutating func clearLeadershipFailuresAfterProbation(of node: NodeID) {
         guard nodes[node]?.failedLeads?.trust(at: at, policy ?? Policy()) == .full else { return }
         nodes.update(node) { $0.failedLeads = nil }
     }
 
-    /// Counts a failure, unless another one has counted since its attempt began.
-    private mutating func distrust(
-        _ node: NodeID, _ kind: WritableKeyPath<NodeState, Distrust?>, _ refusal: Refusal,
+    /// Counts a failed move against the node. Moves that ran at the same time count as one failure.
+    private mutating func recordPlacementFailure(
+        _ node: NodeID, _ kind: WritableKeyPath<NodeState, PlacementFailures?>, _ refusal: Refusal,
         began: Timestamp
     ) {
         let earlier = nodes[node]?[keyPath: kind]
         if let earlier, began <= earlier.last { return }
-        let distrust = Distrust(refusal, at: at, after: earlier, policy ?? Policy())
+        let distrust = PlacementFailures(refusal, at: at, after: earlier, policy ?? Policy())
         nodes.update(node) { $0[keyPath: kind] = distrust }
     }
 }
 
 extension Refusal {
-    /// Whether it says that the node could not take a replica.
-    fileprivate func blames(_ node: NodeID) -> Bool {
+    /// Whether this refusal means that `node` failed to receive a replica.
+    fileprivate func isCopyFailureCausedBy(_ node: NodeID) -> Bool {
         let codes: [Code] = [
             .commandRejected, .attemptsUsedUp, .catchUpTimeout, .logCompactedDuringSync, .nodeDown,
         ]
@@ -100,11 +112,12 @@ extension Refusal {
     }
 }
 
-extension Distrust {
-    /// The same for a node that has started again. It may do better, so its trial can begin at once.
-    func afterStart(at moment: Timestamp) -> Distrust {
-        var rest = self
-        rest.until = min(until, moment)
-        return rest
+extension PlacementFailures {
+    /// A copy of this record whose backoff ends at `moment`. It is used when the node restarts,
+    /// because the restart may have fixed the fault.
+    func withBackoffEnded(at moment: Timestamp) -> PlacementFailures {
+        var remaining = self
+        remaining.until = min(until, moment)
+        return remaining
     }
 }

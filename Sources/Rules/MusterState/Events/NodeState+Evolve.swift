@@ -16,10 +16,10 @@ extension NodeState {
             lastCopies?.apply(waiver)
         case .stopAnnounced: stopAnnounced = true
         case .leaveAnnounced: leaving = true
-        case .suspected: become(.suspect, at: now)
+        case .suspected: setLiveness(.suspect, at: now)
         case .down:
             if !stopAnnounced { flaps.add(FlapScore.down, at: now) }
-            become(.down, at: now)
+            setLiveness(.down, at: now)
         case .returned:
             if liveness != .suspect {
                 returned = now
@@ -27,7 +27,7 @@ extension NodeState {
                 flaps.add(FlapScore.suspected, at: now)
             }
             (stopAnnounced, staysByRequest) = (false, false)
-            become(.up, at: now)
+            setLiveness(.up, at: now)
         case .seenUp: seenUp = now
         case .refused(_, _, let refusal), .joinRefused(_, _, let refusal):
             refused = refusal
@@ -38,8 +38,8 @@ extension NodeState {
         case .logAccepted: (regressed, refused, notes) = (nil, nil, [])
         case .matchNoted(_, _, let matches): note(matches, at: now)
         case .held, .stopAllowed, .wentAway, .serverSeen, .permitChanged, .released:
-            applyToOldPermit(event, at: now)
-            applyToHolds(event, at: now)
+            applyToLegacyPermit(event, at: now)
+            applyToHoldsAndPermits(event, at: now)
         case .drained: drained = drained ?? now
         case .syncChanged(_, let group, let status): sync[group] = status
         case .strayObserved(_, let stray):
@@ -47,12 +47,13 @@ extension NodeState {
             strays.insert(stray, at: strays.count { $0.group < stray.group })
         case .strayEnded(_, let group): strays.removeAll { $0.group == group }
         case .started, .groupsAdded, .joined, .removed, .forgotten, .strayAccepted:
-            // The cluster applies these.
+            // `ClusterState` applies these events, because they affect more than this node's
+            // fields.
             break
         }
     }
 
-    private mutating func applyToHolds(_ event: NodeEvent, at now: Timestamp) {
+    private mutating func applyToHoldsAndPermits(_ event: NodeEvent, at now: Timestamp) {
         switch event {
         case .held(_, let interval): ordinaryHold = interval
         case .stopAllowed(_, _, let grant?):
@@ -62,7 +63,8 @@ extension NodeState {
             let isHeld = ordinaryHold != nil
             permits?.noteStop(at: now, isHeld: isHeld)
         case .serverSeen(_, let run):
-            // An answer from before this run may still arrive, and must not look like its end.
+            // Ignore the agent's answers from before now. A late "stopped" would otherwise look
+            // like another stop of the server.
             permits?.run = run
             permits?.watchedSince = now
         case .permitChanged(_, let permit, _): permits?.replace(permit.id, with: permit)
@@ -95,7 +97,7 @@ extension NodeState {
         }
     }
 
-    private mutating func become(_ new: Liveness, at moment: Timestamp) {
+    private mutating func setLiveness(_ new: Liveness, at moment: Timestamp) {
         guard liveness != new else { return }
         (liveness, livenessSince) = (new, moment)
     }

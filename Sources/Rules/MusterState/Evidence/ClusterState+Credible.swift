@@ -1,210 +1,251 @@
 package import MusterModel
 
-// Rules 1.11, 2.2, 2.8 and 2.10: which reports are about the known group. The same answer decides what
-// becomes evidence and what changes the state.
+// Rules 1.11, 2.2, 2.8 and 2.10: which reports may Muster believe? The same check filters both the
+// evidence and the facts that change the state.
 
-/// What an agent's report about one group is worth.
-package enum ReportStanding {
-    case counts
-    /// The server is an outsider, so its term and its leader say nothing about the group.
-    case hearsay
-    /// A majority has contradicted the node, and it still claims another leadership.
+/// Whether an agent's report about one group can be believed, and if not, why.
+package enum ReportCredibility {
+    case credible
+    /// The reporting server is not part of the recorded group, so the term and the leader that it
+    /// names are ignored.
+    case fromOutsider
+    /// A majority has contradicted the reporting node, but the node still claims another leader or
+    /// term.
     case overruled
-    /// The group has no known configuration, and this node may not make groups known.
-    case unvouched
-    /// The server leads with a view that cannot follow from the known configuration, or its node is a stranger.
+    /// The group's members are not known yet, and the reporting node is not allowed to introduce
+    /// new groups.
+    case fromUnauthorizedNode
+    /// The server claims to lead, but is not a member, or lists members that cannot have evolved
+    /// from the recorded configuration.
     case stray
-    /// The server belongs to another incarnation of the group.
+    /// The server belongs to an earlier or later group with the same name.
     case otherIncarnation
-    /// The server leads another incarnation, which takes the place of the known one.
-    case successor
+    /// The server leads a recreated group with the same name, which replaces the recorded group.
+    case newIncarnation
 }
 
 extension ClusterState {
-    /// How long a report about an incarnation may still arrive after its end. If a majority confirms
-    /// its leader even later, the incarnation has not ended: a late report has displaced it.
+    /// How long reports about a group may still arrive after it was deleted or recreated. If a
+    /// majority confirms its leader after this time, Muster concludes that the group still exists.
     package static let reportDelayMax = Duration.seconds(60)
 
-    /// A reader has to begin this much earlier than the first report that it needs, so that it can decode repeated
-    /// reports.
+    /// Agents with many groups abbreviate reports that repeat an earlier report. To decode them, a
+    /// reader has to start reading the log this much earlier.
     package var reportLookBack: Duration {
         groups.count < RepeatedReport.groupsMin ? .zero : RepeatedReport.lookBack
     }
 
-    /// The valid part of a report. Reports from another store of the observer, or from another
-    /// cluster, do not count.
+    /// The report without the terms and views that must not be believed. Nil if the whole report is
+    /// ignored, for example because it comes from a replaced disk or another cluster.
     ///
-    /// - Parameter said: the append time, if the report may be from before a restore or a deletion;
-    ///   nil: now.
-    func credible(_ report: GroupsReport, said: Timestamp? = nil) -> GroupsReport? {
-        if let said, let engineSince, said < engineSince { return nil }
-        if !listens(to: report.observer) { return nil }
+    /// - Parameter appendedAt: when the report was appended to the log; nil to treat it as current.
+    func crediblePart(_ report: GroupsReport, appendedAt: Timestamp? = nil) -> GroupsReport? {
+        if let appendedAt, let engineSince, appendedAt < engineSince { return nil }
+        if !acceptsReports(from: report.observer) { return nil }
         let entries = report.groups.span
-        var rest = report
+        var filtered = report
         var next = 0
-        let speaker = speaker(report.observer)
+        let sender = reportSender(report.observer)
         for index in entries.indices {
-            switch standing(of: entries[index], by: speaker, said ?? at, next: &next) {
-            // The journal decides the order of leaderships that agents have numbered.
-            case .counts where entries[index].view?.missing[.term] == true:
+            switch credibility(of: entries[index], by: sender, appendedAt ?? at, next: &next) {
+            // This engine has no terms, so the agent has made one up. Such a term counts only after
+            // the journal has recorded it.
+            case .credible where entries[index].view?.missing[.term] == true:
                 if groups[entries[index].group]?.term == entries[index].term { continue }
-            case .counts: continue
-            case .hearsay, .stray, .unvouched: break
-            case .overruled: rest.groups[index].state = .candidate
-            case .otherIncarnation, .successor:
-                // The node runs no server of the known group.
-                (rest.groups[index].state, rest.groups[index].applied) = (.stopped, nil)
+            case .credible: continue
+            case .fromOutsider, .stray, .fromUnauthorizedNode: break
+            case .overruled: filtered.groups[index].state = .candidate
+            case .otherIncarnation, .newIncarnation:
+                // The server belongs to another group with the same name, so treat it as stopped in
+                // the recorded group.
+                (filtered.groups[index].state, filtered.groups[index].applied) = (.stopped, nil)
             }
-            rest.groups[index].term = Term(0)
+            filtered.groups[index].term = Term(0)
             if entries[index].state == .leader {
-                rest.groups[index].leader = entries[index].isConfirmed ? report.observer.node : nil
+                filtered.groups[index].leader =
+                    entries[index].isConfirmed ? report.observer.node : nil
             }
-            rest.groups[index].view = nil
+            filtered.groups[index].view = nil
         }
-        for cut in breaks.reversed() {
-            guard let said, said <= cut.at else { break }
-            rest.groups.removeAll { $0.group == cut.group }
+        for reset in breaks.reversed() {
+            guard let appendedAt, appendedAt <= reset.at else { break }
+            filtered.groups.removeAll { $0.group == reset.group }
         }
-        return rest
+        return filtered
     }
 
-    /// Drops the views and terms of those groups in which the latest term came from a server that does not count.
+    /// Discards the views and terms of each listed group whose highest term came from a server
+    /// outside the group.
     ///
-    /// Reports are heard before the facts that preceded them are decided. A stray or removed server may
-    /// have counted then, and its term would hide all views of the real leader.
-    package func dropHearsay(about outranked: [GroupID], from evidence: inout Evidence) {
-        for group in outranked {
-            guard let known = groups[group], let seen = evidence.groups[group] else { continue }
-            if isHearsay(seen, of: group, known) { evidence.groups[group] = seen.ownReportsOnly }
+    /// A report can enter the evidence before the manager has learned that its server is an
+    /// outsider. The term in that report would make all views of the real leader look outdated.
+    package func dropTermsFromOutsiders(
+        about groupsWithLaterTerm: [GroupID], from evidence: inout Evidence
+    ) {
+        for group in groupsWithLaterTerm {
+            guard let groupState = groups[group], let groupEvidence = evidence.groups[group] else {
+                continue
+            }
+            if isLatestTermFromOutsider(groupEvidence, of: group, groupState) {
+                evidence.groups[group] = groupEvidence.withSelfReportsOnly
+            }
         }
     }
 
-    private func isHearsay(_ seen: GroupEvidence, of group: GroupID, _ known: GroupState) -> Bool {
-        guard seen.termMax > known.term else { return false }
-        if let source = seen.sourceOfLatestTerm, isOverruled(source, in: group) { return true }
-        if let last = seen.view, last.term > known.term {
-            let members = last.view.members.map { $0.member.named(by: last.leader) }
-            return known.configuration?.hasMajorityMissing(from: members) == true
-                || isStranger(last.leader, to: group, known)
+    private func isLatestTermFromOutsider(
+        _ groupEvidence: GroupEvidence, of group: GroupID, _ groupState: GroupState
+    ) -> Bool {
+        guard groupEvidence.termMax > groupState.term else { return false }
+        if let source = groupEvidence.sourceOfLatestTerm, isOverruled(source, in: group) {
+            return true
         }
-        guard let node = seen.termMaxSource, let own = seen.members[node]?.own else { return false }
-        return isStranger(own.identity, to: group, known)
-            || own.state != .follower && stray(node, in: group) != nil
+        if let last = groupEvidence.view, last.term > groupState.term {
+            let members = last.view.members.map { $0.member.withStoreFilledIn(from: last.leader) }
+            return groupState.configuration?.isMajorityAbsent(from: members) == true
+                || isOutsider(last.leader, to: group, groupState)
+        }
+        guard let node = groupEvidence.termMaxSource,
+            let selfReport = groupEvidence.members[node]?.own
+        else { return false }
+        return isOutsider(selfReport.identity, to: group, groupState)
+            || selfReport.state != .follower && strayView(node, in: group) != nil
     }
 
-    /// Whether reports from this disk of the node count at all: it is the present disk, and has the data of this cluster.
-    package func listens(to observer: NodeIdentity) -> Bool {
-        nodes.look(observer.node) { known in
-            known.identity.store == observer.store
-                && (engine == nil || known.engine == nil || known.engine == engine || known.blank)
+    /// Whether reports from this disk of the node count at all: it is the present disk, and has the
+    /// data of this cluster.
+    package func acceptsReports(from observer: NodeIdentity) -> Bool {
+        nodes.look(observer.node) { nodeState in
+            nodeState.identity.store == observer.store
+                && (engine == nil || nodeState.engine == nil || nodeState.engine == engine
+                    || nodeState.blank)
         } ?? true
     }
 
-    /// What a report about one group is worth.
+    /// Decides whether a report about one group can be believed.
     ///
     /// - Parameters:
-    ///   - said: when the report was appended.
-    ///   - next: the index at which the search for the group begins. Reports are in group order.
-    package func standing(
-        of entry: borrowing GroupReport, by speaker: Speaker, _ said: Timestamp, next: inout Int
-    ) -> ReportStanding {
-        let observer = speaker.identity
-        guard let place = groups.place(holding: entry.group, next: &next) else {
-            if hasEnded(entry, said) { return .otherIncarnation }
-            return speaker.mayBringGroups ? .counts : .unvouched
+    ///   - appendedAt: when the report was appended to the log.
+    ///   - next: where the search in the sorted groups continues, to speed up successive calls.
+    package func credibility(
+        of groupReport: borrowing GroupReport, by sender: ReportSender, _ appendedAt: Timestamp,
+        next: inout Int
+    ) -> ReportCredibility {
+        let observer = sender.identity
+        guard let position = groups.place(holding: groupReport.group, next: &next) else {
+            if isAboutEndedIncarnation(groupReport, appendedAt) { return .otherIncarnation }
+            return sender.mayIntroduceGroups ? .credible : .fromUnauthorizedNode
         }
-        return groups.look(at: place) { known in
-            if let other = standingIfFromOtherIncarnation(entry, known, said) {
-                return other == .successor && !speaker.belongsToCluster ? .stray : other
+        return groups.look(at: position) { groupState in
+            if let other = credibilityIfFromOtherIncarnation(groupReport, groupState, appendedAt) {
+                return other == .newIncarnation && !sender.belongsToCluster ? .stray : other
             }
-            let isAnotherLeader = entry.state == .leader && known.leader != observer.node
-            // Two agents may choose the same number. The second one then chooses again.
-            if isAnotherLeader, entry.term == known.term, entry.view?.missing[.term] == true {
-                return .hearsay
+            let isAnotherLeader = groupReport.state == .leader && groupState.leader != observer.node
+            // On an engine without terms, two agents may make up the same term. Ignore the second
+            // claim: its agent will choose another term.
+            if isAnotherLeader, groupReport.term == groupState.term,
+                groupReport.view?.missing[.term] == true
+            {
+                return .fromOutsider
             }
-            if isStray(entry, by: observer, known) { return .stray }
-            if known.configuration == nil { return speaker.mayBringGroups ? .counts : .unvouched }
-            if isStranger(observer, to: entry.group, known) {
-                let leads = entry.state == .leader && entry.hasInView(observer.node)
-                return leads && entry.term >= known.term ? .stray : .hearsay
+            if leadsSeparateGroup(groupReport, by: observer, groupState) { return .stray }
+            if groupState.configuration == nil {
+                return sender.mayIntroduceGroups ? .credible : .fromUnauthorizedNode
             }
-            guard isAnotherLeader || entry.term > known.term else { return .counts }
-            if speaker.isOverruled(in: entry.group, at: said) { return .overruled }
-            // A stray server may request votes forever, each time in a later term.
-            let isApart =
-                entry.term > known.term && entry.state != .follower
-                && !entry.hasInView(observer.node) && stray(observer.node, in: entry.group) != nil
-            return isApart ? .hearsay : .counts
+            if isOutsider(observer, to: groupReport.group, groupState) {
+                let leads = groupReport.state == .leader && groupReport.listsMember(observer.node)
+                return leads && groupReport.term >= groupState.term ? .stray : .fromOutsider
+            }
+            guard isAnotherLeader || groupReport.term > groupState.term else { return .credible }
+            if sender.isOverruled(in: groupReport.group, at: appendedAt) { return .overruled }
+            // A server that has split off from the group may campaign forever with rising terms.
+            // Ignore those terms.
+            let isInSeparateGroup =
+                groupReport.term > groupState.term && groupReport.state != .follower
+                && !groupReport.listsMember(observer.node)
+                && strayView(observer.node, in: groupReport.group) != nil
+            return isInSeparateGroup ? .fromOutsider : .credible
         }
     }
 
     // MARK: Incarnations
 
-    /// Nil if the report may be about the known incarnation.
-    private func standingIfFromOtherIncarnation(
-        _ entry: borrowing GroupReport, _ known: borrowing GroupState, _ said: Timestamp
-    ) -> ReportStanding? {
-        guard let stated = entry.incarnation, stated != known.incarnation,
+    /// Classifies a report about an earlier or later group with the same name. Nil if the report
+    /// may be about the recorded group.
+    private func credibilityIfFromOtherIncarnation(
+        _ groupReport: borrowing GroupReport, _ groupState: borrowing GroupState,
+        _ appendedAt: Timestamp
+    ) -> ReportCredibility? {
+        guard let reportedIncarnation = groupReport.incarnation,
+            reportedIncarnation != groupState.incarnation,
             !DeliberateBug.incarnationIgnored.isOn
         else { return nil }
-        if hasEnded(entry, said) { return .otherIncarnation }
-        if known.incarnation != nil { return entry.isConfirmed ? .successor : .otherIncarnation }
-        // No majority confirms an earlier term: the group was replaced before anybody stated this.
-        return entry.isConfirmed && entry.term < known.term ? .successor : nil
-    }
-
-    private func hasEnded(_ entry: borrowing GroupReport, _ said: Timestamp) -> Bool {
-        guard let stated = entry.incarnation else { return false }
-        let group = entry.group
-        guard let end = breaks.last(where: { $0.group == group && $0.ended == stated }) else {
-            return false
+        if isAboutEndedIncarnation(groupReport, appendedAt) { return .otherIncarnation }
+        if groupState.incarnation != nil {
+            return groupReport.isConfirmed ? .newIncarnation : .otherIncarnation
         }
-        return !entry.isConfirmed || said - end.at <= Self.reportDelayMax
+        // A majority cannot confirm a leader of an older term. So such a report means that the
+        // group was recreated before its incarnation was first recorded.
+        return groupReport.isConfirmed && groupReport.term < groupState.term ? .newIncarnation : nil
     }
 
-    // MARK: Histories
-
-    private func isStray(
-        _ entry: borrowing GroupReport, by observer: NodeIdentity, _ known: borrowing GroupState
+    private func isAboutEndedIncarnation(
+        _ groupReport: borrowing GroupReport, _ appendedAt: Timestamp
     ) -> Bool {
-        guard entry.state == .leader, let view = entry.view, let old = known.configuration,
+        guard let reportedIncarnation = groupReport.incarnation else { return false }
+        let group = groupReport.group
+        guard let end = breaks.last(where: { $0.group == group && $0.ended == reportedIncarnation })
+        else { return false }
+        return !groupReport.isConfirmed || appendedAt - end.at <= Self.reportDelayMax
+    }
+
+    // MARK: Split groups
+
+    private func leadsSeparateGroup(
+        _ groupReport: borrowing GroupReport, by observer: NodeIdentity,
+        _ groupState: borrowing GroupState
+    ) -> Bool {
+        guard groupReport.state == .leader, let view = groupReport.view,
+            let old = groupState.configuration,
             !DeliberateBug.strayBelieved.isOn
         else { return false }
-        let members = view.members.lazy.map { $0.member.named(by: observer) }
-        guard old.hasMajorityMissing(from: members) else { return false }
-        // The view is late, or the known leader has made several changes since its last report.
+        let members = view.members.lazy.map { $0.member.withStoreFilledIn(from: observer) }
+        guard old.isMajorityAbsent(from: members) else { return false }
+        // Most recorded voters are missing from the view. That is plausible if the view is old, or
+        // if the recorded leader has made several changes since its last report.
         let isKnown =
-            entry.term < known.term || entry.term == known.term && known.leader == observer.node
-        return !isKnown || !old.hasVoter(among: members)
+            groupReport.term < groupState.term
+            || groupReport.term == groupState.term && groupState.leader == observer.node
+        return !isKnown || !old.hasMemberVoting(in: members)
     }
 
-    /// The view of the node's server that does not count; nil if there is none.
-    package func stray(_ node: NodeID, in group: GroupID) -> Stray? {
+    /// The recorded view with which the node claims to lead a separate group of this name; nil if
+    /// it makes no such claim.
+    package func strayView(_ node: NodeID, in group: GroupID) -> Stray? {
         nodes.look(node) { $0.strays }?.first { $0.group == group }
     }
 }
 
 extension GroupReport {
-    /// Whether it comes from a leader that a majority has just confirmed.
+    /// Whether this report comes from a leader that a majority has just confirmed.
     package var isConfirmed: Bool { state == .leader && view?.confirmed == true }
 
-    /// Whether it has a view with that member.
-    package func hasInView(_ node: NodeID) -> Bool {
+    /// Whether this report contains a leader's view that lists `node` as a member.
+    package func listsMember(_ node: NodeID) -> Bool {
         view?.members.contains { $0.member.node == node } ?? false
     }
 }
 
 extension GroupEvidence {
     /// What each member has said about itself, without any view or term of the group.
-    fileprivate var ownReportsOnly: GroupEvidence {
-        var rest = GroupEvidence()
-        (rest.oldest, rest.incarnation) = (oldest, incarnation)
+    fileprivate var withSelfReportsOnly: GroupEvidence {
+        var filtered = GroupEvidence()
+        (filtered.oldest, filtered.incarnation) = (oldest, incarnation)
         for (node, member) in members where member.own != nil {
             var kept = MemberEvidence()
             (kept.own, kept.allegiance) = (member.own, member.allegiance)
-            rest.members[node] = kept
+            filtered.members[node] = kept
         }
-        return rest
+        return filtered
     }
 
     /// The node that has reported the latest term; nil if that is not known.

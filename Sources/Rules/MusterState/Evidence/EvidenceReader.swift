@@ -1,220 +1,239 @@
 package import MusterModel
 
-/// The evidence as `decide` reads it. The reader notes what is read, and a decision stores only
-/// that part.
+/// Gives the rules access to the evidence, and records which parts they read. A decision stores
+/// only those parts.
 package final class EvidenceReader {
     fileprivate let evidence: Evidence
-    private var isUsed = false
-    private var isSearching = false
+    private var hasReadAnything = false
+    private var isRecordingSuspended = false
     private var hasReadGap = false
-    private var hasReadBehind = false
+    private var hasReadClockRegression = false
     private var hasReadServers = false
-    private var unheededRead: [UnheededView] = []
-    /// Which nodes were read, by position in the evidence; empty before the first one.
-    private var nodes: [Bool] = []
-    /// Keys are positions in the evidence.
-    private var groups = SortedMap<Int, GroupReading>()
+    private var unrecordedViewsRead: [UnrecordedView] = []
+    /// For each node in the evidence, whether a rule has read it. Empty until the first node is
+    /// read.
+    private var nodesRead: [Bool] = []
+    /// The parts of each group's evidence that were read, keyed by the group's position in the
+    /// evidence.
+    private var groupsRead = SortedMap<Int, AccessedGroupEvidence>()
 
     package init(_ evidence: Evidence) { self.evidence = evidence }
 
-    /// Searches among many groups without noting what is read of them.
+    /// Runs `body` without recording which groups it reads, so that a search through many groups
+    /// does not enlarge the decision.
     ///
-    /// The caller reads what it finds again. So a decision stores its reasons, and not every group that has
-    /// none. The search has to come to the same result with that part alone.
-    package func searching<Result>(_ body: () -> Result) -> Result {
-        let before = isSearching
-        isSearching = true
-        defer { isSearching = before }
+    /// Afterwards, the caller must read the groups that it has found once more. A replay sees only
+    /// those groups, and has to get the same result.
+    package func withoutRecordingReads<Result>(_ body: () -> Result) -> Result {
+        let before = isRecordingSuspended
+        isRecordingSuspended = true
+        defer { isRecordingSuspended = before }
         return body()
     }
 
-    /// Begins another decision, for which nothing was read yet.
-    package func forget() {
-        if !isUsed { return }
-        (isUsed, hasReadGap, hasReadBehind, hasReadServers) = (false, false, false, false)
-        for place in nodes.indices { nodes[place] = false }
-        if !groups.isEmpty { groups = SortedMap() }
-        if !unheededRead.isEmpty { unheededRead = [] }
+    /// Forgets what was read so far. Call this before the next decision.
+    package func resetRecordedReads() {
+        if !hasReadAnything { return }
+        (hasReadAnything, hasReadGap, hasReadClockRegression, hasReadServers) = (
+            false, false, false, false
+        )
+        for position in nodesRead.indices { nodesRead[position] = false }
+        if !groupsRead.isEmpty { groupsRead = SortedMap() }
+        if !unrecordedViewsRead.isEmpty { unrecordedViewsRead = [] }
     }
 
     /// The number of groups whose evidence the decision contains so far.
-    package var groupsRead: Int { groups.count }
+    package var countOfGroupsRead: Int { groupsRead.count }
 
     /// The newest heartbeat in the cluster; nil before the first.
-    package var newest: Evidence.Heard? {
-        isUsed = true
+    package var newestHeartbeat: Evidence.Heard? {
+        hasReadAnything = true
         return evidence.newest
     }
 
-    /// The newest gap; nil if there was none.
-    package var gap: Evidence.Gap? {
-        isUsed = true
+    /// The latest period in which no node sent a heartbeat; nil if there was none.
+    package var latestHeartbeatGap: Evidence.Gap? {
+        hasReadAnything = true
         hasReadGap = true
         return evidence.gap
     }
 
     /// The last heartbeat, if the log's clock went back; nil otherwise.
-    package var behind: Evidence.Heard? {
-        isUsed = true
-        hasReadBehind = true
+    package var heartbeatAfterClockRegression: Evidence.Heard? {
+        hasReadAnything = true
+        hasReadClockRegression = true
         return evidence.behind
     }
 
-    /// The first view that the state does not reflect, and that matches. Only that one counts as read.
-    package func firstUnheeded(where isWanted: (UnheededView) -> Bool) -> UnheededView? {
-        guard let found = searching({ evidence.unheeded.first(where: isWanted) }) else {
+    /// The first matching leader's view that the journal has not recorded. Only the returned view
+    /// is marked as read.
+    package func firstUnrecordedView(where isWanted: (UnrecordedView) -> Bool) -> UnrecordedView? {
+        guard let view = withoutRecordingReads({ evidence.unheeded.first(where: isWanted) }) else {
             return nil
         }
-        isUsed = true
-        unheededRead = [found]
-        return found
+        hasReadAnything = true
+        unrecordedViewsRead = [view]
+        return view
     }
 
     /// The evidence about a node; nil if there is none.
-    package func node(_ node: NodeID) -> NodeEvidence? { look(node) { copy $0 } }
+    package func node(_ node: NodeID) -> NodeEvidence? { withNodeEvidence(node) { copy $0 } }
 
-    /// The same with what it says about its server. Only decisions about permits contain that.
-    package func aboutServer(of node: NodeID) -> NodeEvidence? {
+    /// The evidence about a node, including the state of its server. A decision stores the state of
+    /// servers only if it calls this function.
+    package func serverEvidence(of node: NodeID) -> NodeEvidence? {
         hasReadServers = true
         return self.node(node)
     }
 
-    /// Reads the evidence about a node in place; nil if there is none.
-    package func look<Result>(_ node: NodeID, _ body: (borrowing NodeEvidence) -> Result) -> Result?
-    {
-        isUsed = true
-        guard let place = evidence.nodes.place(holding: node) else { return nil }
-        if nodes.isEmpty { nodes = Array(repeating: false, count: evidence.nodes.count) }
-        nodes[place] = true
-        return evidence.nodes.look(at: place, body)
+    /// Passes the evidence about a node to `body` without copying it. Returns nil if there is no
+    /// evidence about the node.
+    package func withNodeEvidence<Result>(
+        _ node: NodeID, _ body: (borrowing NodeEvidence) -> Result
+    ) -> Result? {
+        hasReadAnything = true
+        guard let position = evidence.nodes.place(holding: node) else { return nil }
+        if nodesRead.isEmpty { nodesRead = Array(repeating: false, count: evidence.nodes.count) }
+        nodesRead[position] = true
+        return evidence.nodes.look(at: position, body)
     }
 
-    /// The evidence about a group. This call alone does not count as reading it.
+    /// A reader for the evidence about a group. Nothing is marked as read until that reader is
+    /// used.
     package func group(_ group: GroupID) -> GroupEvidenceReader {
-        GroupEvidenceReader(reader: self, place: evidence.groups.place(holding: group))
+        GroupEvidenceReader(reader: self, position: evidence.groups.place(holding: group))
     }
 
-    fileprivate func note(_ place: Int?, _ change: (inout GroupReading) -> Void) {
-        isUsed = true
-        if let place, !isSearching { groups.update(place, default: GroupReading(), change) }
+    fileprivate func recordRead(_ position: Int?, _ change: (inout AccessedGroupEvidence) -> Void) {
+        hasReadAnything = true
+        if let position, !isRecordingSuspended {
+            groupsRead.update(position, default: AccessedGroupEvidence(), change)
+        }
     }
 
-    /// The part that was read; nil if nothing was. It always contains the newest heartbeat, which
-    /// shows how far the manager had read.
-    package var read: Evidence? {
-        if !isUsed { return nil }
-        var read = Evidence()
-        read.newest = evidence.newest
-        read.unheeded = unheededRead
-        if hasReadGap { read.gap = evidence.gap }
-        if hasReadBehind { read.behind = evidence.behind }
-        for place in nodes.indices where nodes[place] {
-            var known = evidence.nodes.values[place]
+    /// The part of the evidence that the rules have read; nil if they read nothing. It always
+    /// includes the newest heartbeat, to show how far the manager had read the log.
+    package var partThatWasRead: Evidence? {
+        if !hasReadAnything { return nil }
+        var part = Evidence()
+        part.newest = evidence.newest
+        part.unheeded = unrecordedViewsRead
+        if hasReadGap { part.gap = evidence.gap }
+        if hasReadClockRegression { part.behind = evidence.behind }
+        for position in nodesRead.indices where nodesRead[position] {
+            var nodeEvidence = evidence.nodes.values[position]
             if !hasReadServers {
-                (known.serverStart, known.answersQuestions, known.answer) = (nil, false, nil)
+                (nodeEvidence.serverStart, nodeEvidence.answersQuestions, nodeEvidence.answer) = (
+                    nil, false, nil
+                )
             }
-            _ = read.nodes.append(evidence.nodes.keys[place], known)
+            _ = part.nodes.append(evidence.nodes.keys[position], nodeEvidence)
         }
-        for (place, reading) in groups {
-            let part = reading.partThatWasRead(of: evidence.groups.values[place])
-            _ = read.groups.append(evidence.groups.keys[place], part)
+        for (position, reading) in groupsRead {
+            let groupPart = reading.partThatWasRead(of: evidence.groups.values[position])
+            _ = part.groups.append(evidence.groups.keys[position], groupPart)
         }
-        return read
+        return part
     }
 }
 
-/// The evidence about a group, as `decide` reads it.
+/// Gives the rules access to the evidence about one group, and records which parts they read.
 package struct GroupEvidenceReader {
     fileprivate let reader: EvidenceReader
-    /// Nil if nothing was heard about the group.
-    fileprivate let place: Int?
+    /// The position of the group in the evidence; nil if no agent has reported the group.
+    fileprivate let position: Int?
 
-    private func known<Part>(_ part: (borrowing GroupEvidence) -> Part) -> Part? {
-        place.map { reader.evidence.groups.look(at: $0, part) }
+    private func withGroupEvidence<Part>(_ part: (borrowing GroupEvidence) -> Part) -> Part? {
+        position.map { reader.evidence.groups.look(at: $0, part) }
     }
 
-    /// The newest view of a leader; nil before the first.
+    /// The newest report of a leader about its group; nil if no leader has reported yet.
     package var view: GroupEvidence.Observation? {
-        reader.note(place) { $0.hasView = true }
-        return known { $0.view } ?? nil
+        reader.recordRead(position) { $0.hasReadWholeView = true }
+        return withGroupEvidence { $0.view } ?? nil
     }
 
-    /// The same with this member only, and with what earlier views say about it.
+    /// The leader's newest report, reduced to one member, so that the decision stores less
+    /// evidence.
     package func view(of node: NodeID) -> GroupEvidence.Observation? {
-        reader.note(place) {
-            $0.viewMembers[node] = true
+        reader.recordRead(position) {
+            $0.viewMembersRead[node] = true
             $0.members[node] = true
         }
-        var view = known { $0.view } ?? nil
+        var view = withGroupEvidence { $0.view } ?? nil
         view?.view.members.removeAll { $0.member.node != node }
         return view
     }
 
     /// The highest term that a member has reported.
     package var termMax: Term {
-        reader.note(place) { _ in }
-        return known { $0.termMax } ?? Term(0)
+        reader.recordRead(position) { _ in }
+        return withGroupEvidence { $0.termMax } ?? Term(0)
     }
 
-    /// What successive views say about a member, without its own report; nil if nothing.
+    /// The member's progress and contact times, as tracked across the leader's reports; nil if
+    /// there is no evidence about the member.
     package func member(_ node: NodeID) -> MemberEvidence? {
-        reader.note(place) { $0.members[node] = true }
-        var member = known { $0.members }?[node]
+        reader.recordRead(position) { $0.members[node] = true }
+        var member = withGroupEvidence { $0.members }?[node]
         member?.own = nil
         member?.allegiance = nil
         return member
     }
 
     /// The last report of the member's own agent; nil if there is none.
-    package func own(_ node: NodeID) -> MemberEvidence.OwnReport? {
-        reader.note(place) { $0.speakers[node] = true }
-        return known { $0.members }?[node]?.own
+    package func selfReport(_ node: NodeID) -> MemberEvidence.OwnReport? {
+        reader.recordRead(position) { $0.selfReportsRead[node] = true }
+        return withGroupEvidence { $0.members }?[node]?.own
     }
 
-    /// The leadership in that report; nil if the server has no leader.
-    package func allegiance(of node: NodeID) -> Allegiance? {
-        reader.note(place) { $0.allegiances[node] = true }
-        return known { $0.members }?[node]?.allegiance
+    /// The leader and term that the member's own agent last reported; nil if its server has no
+    /// leader.
+    package func acceptedLeader(of node: NodeID) -> AcceptedLeader? {
+        reader.recordRead(position) { $0.acceptedLeadersRead[node] = true }
+        return withGroupEvidence { $0.members }?[node]?.allegiance
     }
 
-    /// Whether any report names another leader than that node. This call does not count as reading.
-    package func namesLeader(otherThan node: NodeID) -> Bool {
-        known { group in group.members.hasValue { $0.allegiance?.leader ?? node != node } } ?? false
+    /// Whether any member reports a leader other than `node`. This marks no evidence as read.
+    package func anyReportNamesLeader(otherThan node: NodeID) -> Bool {
+        withGroupEvidence { group in
+            group.members.hasValue { $0.allegiance?.leader ?? node != node }
+        } ?? false
     }
 }
 
 /// Which parts of a group's evidence were read.
-private struct GroupReading {
-    var hasView = false
-    /// The members of the view that were read, if the whole view was not.
-    var viewMembers = SortedMap<NodeID, Bool>()
+private struct AccessedGroupEvidence {
+    var hasReadWholeView = false
+    /// The members whose entries in the leader's view were read individually.
+    var viewMembersRead = SortedMap<NodeID, Bool>()
     var members = SortedMap<NodeID, Bool>()
     /// The members whose own reports were read.
-    var speakers = SortedMap<NodeID, Bool>()
+    var selfReportsRead = SortedMap<NodeID, Bool>()
     /// The members whose reported leader was read.
-    var allegiances = SortedMap<NodeID, Bool>()
+    var acceptedLeadersRead = SortedMap<NodeID, Bool>()
 
-    func partThatWasRead(of known: GroupEvidence) -> GroupEvidence {
+    func partThatWasRead(of groupEvidence: GroupEvidence) -> GroupEvidence {
         var part = GroupEvidence()
-        part.termMax = known.termMax
-        if hasView || !viewMembers.isEmpty {
-            part.view = known.view
-            if !hasView {
-                part.view?.view.members.removeAll { viewMembers[$0.member.node] == nil }
+        part.termMax = groupEvidence.termMax
+        if hasReadWholeView || !viewMembersRead.isEmpty {
+            part.view = groupEvidence.view
+            if !hasReadWholeView {
+                part.view?.view.members.removeAll { viewMembersRead[$0.member.node] == nil }
             }
         }
         for node in members.keys {
-            guard var member = known.members[node] else { continue }
+            guard var member = groupEvidence.members[node] else { continue }
             (member.own, member.trend, member.bytesMost) = (nil, LagTrend(), 0)
             member.allegiance = nil
             part.members[node] = member
         }
-        for node in speakers.keys {
-            guard let own = known.members[node]?.own else { continue }
-            part.members.update(node, default: MemberEvidence()) { $0.own = own }
+        for node in selfReportsRead.keys {
+            guard let selfReport = groupEvidence.members[node]?.own else { continue }
+            part.members.update(node, default: MemberEvidence()) { $0.own = selfReport }
         }
-        for node in allegiances.keys {
-            guard let allegiance = known.members[node]?.allegiance else { continue }
+        for node in acceptedLeadersRead.keys {
+            guard let allegiance = groupEvidence.members[node]?.allegiance else { continue }
             part.members.update(node, default: MemberEvidence()) { $0.allegiance = allegiance }
         }
         return part

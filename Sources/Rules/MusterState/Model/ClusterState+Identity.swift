@@ -1,97 +1,107 @@
 package import MusterModel
 
-// Rules 1.1 to 1.6: who a node is. A voter whose disk changed, or lost entries that it had
-// acknowledged, could vote twice. So could two processes with one identity. Such nodes do not count
-// as healthy, and get no commands.
+// Rules 1.1 to 1.6: checks of a node's identity. A voter could vote twice in a term if its disk was
+// replaced or rolled back, or if two processes use its name. Such nodes do not count as healthy,
+// and get no commands.
 
 extension ClusterState {
-    /// Rule 1.5: the refusal if the store of a new start has fewer entries than were noted before.
-    /// Nil if it has them, or if the agent does not know.
+    /// Rule 1.5: the refusal if a node has restarted with a shorter log than it had when it fell
+    /// silent. Nil if the log is complete, or its length is unknown.
     ///
-    /// Only entries that were noted when the node became silent count. The newest view may contain
-    /// an entry that was written after the agent read the end of its log.
-    /// The only voter of a group cannot vote against anybody, and nobody else has its entries.
+    /// The leader's newest view is not used for the comparison, because it may include entries that
+    /// were written after the agent measured the log. The only voter of a group is exempt, because
+    /// no other node could restore its entries.
     package func refusalIfEntriesAreLost(
-        _ identity: NodeIdentity, _ groups: [NodeGroup], _ known: NodeState, said: Timestamp
+        _ identity: NodeIdentity, _ groups: [NodeGroup], _ nodeState: NodeState,
+        appendedAt: Timestamp
     ) -> Refusal? {
         var byLeader: Refusal?
-        for entry in groups {
-            guard let last = entry.last, isMember(identity, of: entry.group),
-                self.groups[entry.group]?.voters != [identity.node],
-                let held = known.noted(entry.group, until: said), last < held
+        for listedGroup in groups {
+            guard let last = listedGroup.last, isMember(identity, of: listedGroup.group),
+                self.groups[listedGroup.group]?.voters != [identity.node],
+                let held = nodeState.noted(listedGroup.group, until: appendedAt), last < held
             else { continue }
-            if known.hasStatedEntries(after: last, in: entry.group, until: said) {
-                return .storeRegressed(in: entry.group, identity.node, last, held)
+            if nodeState.hasSelfReportedEntries(
+                after: last, in: listedGroup.group, until: appendedAt)
+            {
+                return .storeRegressed(in: listedGroup.group, identity.node, last, held)
             }
             byLeader =
-                byLeader ?? .storeRegressedByLeader(in: entry.group, identity.node, last, held)
+                byLeader
+                ?? .storeRegressedByLeader(in: listedGroup.group, identity.node, last, held)
         }
         return byLeader
     }
 
-    /// Rule 2.11: why automation keeps the data of a node that has lost its seat. It is nil if the node's
-    /// own reports show the loss, or if it has no data.
-    package func refusalIfOnlyLeaderReportsLoss(_ known: NodeState) -> Refusal? {
-        guard replacesLostDisksInPlace, mustRejoin(known) else { return nil }
-        guard known.blank else {
-            return known.regressed?.text.isEmpty == false ? known.regressed : nil
+    /// Rule 2.11: the refusal to clear a node's disk automatically if only a leader claims that the
+    /// node has lost data. Nil if the node's own reports confirm the loss, or if the disk is empty.
+    package func refusalIfOnlyLeaderReportsLoss(_ nodeState: NodeState) -> Refusal? {
+        guard allocation.replacesLostDisksInPlace, mustRejoinAsNewMember(nodeState) else {
+            return nil
         }
-        let hasData = known.groups.contains { $0.applied != nil }
-        return hasData ? .storeChangedByLeader(known.identity.node) : nil
+        guard nodeState.blank else {
+            return nodeState.regressed?.text.isEmpty == false ? nodeState.regressed : nil
+        }
+        let hasData = nodeState.groups.contains { $0.applied != nil }
+        return hasData ? .storeChangedByLeader(nodeState.identity.node) : nil
     }
 
-    /// Whether the group has the node as a member with that store. Some views do not name the
-    /// store.
+    /// Whether the node is a member of the group with the disk in `identity`. If the engine does
+    /// not report the disks of members, any disk matches.
     package func isMember(_ identity: NodeIdentity, of group: GroupID) -> Bool {
         groups[group]?.has(identity.node, on: identity.store) ?? false
     }
 
-    /// Whether the group has the node as a member with another store. As a voter it could vote
-    /// twice.
+    /// Whether the group lists the node with a different disk than the node has now.
     package func hasMemberOnOtherDisk(_ group: GroupState, _ identity: NodeIdentity) -> Bool {
         group.member(identity.node).map { !$0.isOn(identity.store) } ?? false
     }
 
     /// Whether the node can only return as a new member: it has a blank disk, or its store lost
     /// acknowledged entries.
-    package func mustRejoin(_ known: NodeState) -> Bool {
-        known.blank ? refusalIfMemberOnOtherDisk(known.identity) != nil : hasLostEntries(known)
+    package func mustRejoinAsNewMember(_ nodeState: NodeState) -> Bool {
+        nodeState.blank
+            ? refusalIfMemberOnOtherDisk(nodeState.identity) != nil : hasLostEntries(nodeState)
     }
 
-    /// Whether the node has started without data, and has got none as a member since.
-    package func isStillBlank(_ known: NodeState) -> Bool {
-        known.blank
-            && !(known.groups.contains { $0.applied != nil } && isMemberOnItsDisk(known.identity))
+    /// Whether the node started with an empty disk, and has not received any group's data since.
+    package func hasEmptyDisk(_ nodeState: NodeState) -> Bool {
+        nodeState.blank
+            && !(nodeState.groups.contains { $0.applied != nil }
+                && isMemberWithCurrentDisk(nodeState.identity))
     }
 
     /// Whether the node is a member whose store lost acknowledged entries.
-    package func hasLostEntries(_ known: NodeState) -> Bool {
-        known.regressed != nil && tombstones[known.identity.store] == nil
-            && isMemberOnItsDisk(known.identity)
+    package func hasLostEntries(_ nodeState: NodeState) -> Bool {
+        nodeState.regressed != nil && tombstones[nodeState.identity.store] == nil
+            && isMemberWithCurrentDisk(nodeState.identity)
     }
 
-    /// Whether the node has data with which it cannot be a member: the disk has lost entries, a group has
-    /// the node on another disk, or the server does not work.
-    package func hasUselessData(_ known: NodeState) -> Bool {
-        if isStillBlank(known) { return false }
-        return hasLostEntries(known) || refusalIfMemberOnOtherDisk(known.identity) != nil
-            || tombstones[known.identity.store] != nil
-            || known.problems.contains(where: \.code.isAgainstServer)
+    /// Whether the node has data with which it cannot be a member: the disk has lost entries, a
+    /// group has the node on another disk, or the server does not work.
+    package func hasUnusableData(_ nodeState: NodeState) -> Bool {
+        if hasEmptyDisk(nodeState) { return false }
+        return hasLostEntries(nodeState) || refusalIfMemberOnOtherDisk(nodeState.identity) != nil
+            || tombstones[nodeState.identity.store] != nil
+            || nodeState.problems.contains(where: \.code.meansServerFailure)
     }
 
-    /// Rule 1.7: whether a voter of the group has a removed disk, and the engine needs nobody to add it.
-    package func hasAddedItself(_ node: NodeID, to group: GroupID) -> Bool {
-        guard !isPlaced, let store = nodes.look(node, { $0.identity.store }),
+    /// Rule 1.7: whether a member of the group runs on a disk that Muster has removed, on an engine
+    /// whose servers add themselves as voters when they start.
+    package func hasRejoinedWithRemovedDisk(_ node: NodeID, to group: GroupID) -> Bool {
+        guard !allocation.movesReplicasIndividually,
+            let store = nodes.look(node, { $0.identity.store }),
             tombstones[store] != nil, groups[group]?.member(node)?.isOn(store) ?? true
         else { return false }
         return votesOnStart(group)
     }
 
-    /// The same for any group.
-    package func hasAddedItself(_ known: NodeState) -> Bool {
-        let node = known.identity.node
-        return tombstones.place(holding: known.identity.store) != nil
-            && groups(of: node).contains { hasAddedItself(node, to: $0) }
+    /// Whether the node's server has added itself to any group, although Muster has removed its
+    /// disk.
+    package func hasRejoinedWithRemovedDisk(_ nodeState: NodeState) -> Bool {
+        let node = nodeState.identity.node
+        return tombstones.place(holding: nodeState.identity.store) != nil
+            && groups(of: node).contains { hasRejoinedWithRemovedDisk(node, to: $0) }
     }
 
     /// Rule 6.15: whether a server makes itself a voter of the group as soon as it runs.
@@ -101,9 +111,9 @@ extension ClusterState {
         }
     }
 
-    /// Rule 1.8: the role of a learner that was removed for silence; nil for any other node. Its own
-    /// settings may never have named that role.
-    package func roleBeforeSilence(of node: NodeID) -> Role? {
+    /// Rule 1.8: the role of a learner that was removed because it was silent; nil for any other
+    /// node. When the node returns, it gets this role again, whatever role it announces.
+    package func roleBeforeRemovalForSilence(of node: NodeID) -> Role? {
         guard let role = nodes[node]?.role, role != .voter, !isMember(node),
             newestTombstone(of: node)?.reason == .silence
         else { return nil }
@@ -117,20 +127,47 @@ extension ClusterState {
 
     /// The refusal if a group has the node as a member with another disk; nil otherwise.
     package func refusalIfMemberOnOtherDisk(_ identity: NodeIdentity) -> Refusal? {
-        isOnOtherDisk(identity.node, than: identity.store)
+        isListedWithOtherDisk(identity.node, than: identity.store)
             ? Refusal.storeChanged(identity.node) : nil
+    }
+
+    /// The members that would be excluded if the cluster adopted the data with this identity. They
+    /// have other data, or have not reported which data they have.
+    package func membersExcluded(byAdopting identity: EngineIdentity) -> [NodeID] {
+        nodes.filter { isMember($0) && $1.engine != identity }.map(\.key)
+    }
+
+    /// The refusal if two processes use the node's name, or its disk has another cluster's data or
+    /// has lost log entries. No request can override this refusal.
+    package func refusalIfIdentityIsInvalid(_ nodeState: NodeState) -> Refusal? {
+        if let conflict = nodeState.conflict { return conflict }
+        if let foreign = refusalIfForeignData(nodeState) { return foreign }
+        guard let lostEntries = nodeState.regressed else { return nil }
+        // Lost entries do not matter on a removed disk that is in no group, because that disk will
+        // be cleared.
+        let isRemoved =
+            tombstones[nodeState.identity.store] != nil
+            && !isMemberWithCurrentDisk(nodeState.identity)
+        return isRemoved ? nil : lostEntries
+    }
+
+    /// Rule 1.1: the refusal if the node has the data of another cluster; nil otherwise.
+    package func refusalIfForeignData(_ nodeState: NodeState) -> Refusal? {
+        guard let engine, let dataIdentity = nodeState.engine, dataIdentity != engine,
+            !nodeState.blank
+        else { return nil }
+        return .foreign(nodeState.identity.node, dataIdentity.recoveryEpoch, dataIdentity.cluster)
     }
 }
 
 extension NodeState {
-    /// Whether the node has said itself that its disk had later entries of the group.
-    fileprivate func hasStatedEntries(
+    /// Whether the node itself, and not only a leader, has reported log entries of the group beyond
+    /// the index `last`.
+    fileprivate func hasSelfReportedEntries(
         after last: LogIndex, in group: GroupID, until moment: Timestamp
-    )
-        -> Bool
-    {
-        let stated = notes.filter { $0.match.group == group && $0.noted <= moment }.map(
+    ) -> Bool {
+        let reported = notes.filter { $0.match.group == group && $0.noted <= moment }.map(
             \.match.ownWord)
-        return (stated + [listed(group)?.applied]).contains { $0 ?? last > last }
+        return (reported + [listed(group)?.applied]).contains { $0 ?? last > last }
     }
 }

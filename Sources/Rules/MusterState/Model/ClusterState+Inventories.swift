@@ -1,47 +1,55 @@
 package import MusterModel
 
-// What agents report about the engine beside its groups: its ids of members, and protected groups.
+// Queries on the nodes' inventories. An inventory has the engine's own ids for a node, and the
+// protected groups: those whose replicas the engine places without Muster.
 
 extension ClusterState {
-    /// The inventory of a node, without the ids of earlier disks that have left all groups.
-    package func inventory(of known: NodeState) -> Inventory? {
-        guard var inventory = known.inventory else { return nil }
-        let node = known.identity.node
+    /// The node's inventory, without the engine's ids for former disks that no group lists any
+    /// more.
+    package func inventory(of nodeState: NodeState) -> Inventory? {
+        guard var inventory = nodeState.inventory else { return nil }
+        let node = nodeState.identity.node
         inventory.ids.removeAll { each in
-            each.store != known.identity.store && !groups.isEmpty
+            each.store != nodeState.identity.store && !groups.isEmpty
                 && !groups(of: node).contains { groups[$0]?.has(node, on: each.store) == true }
         }
         return inventory
     }
 
-    /// The protected groups with a copy on the node, as it and the nodes of the cluster report them.
+    /// The protected groups that have a copy on the node, according to the node itself and the
+    /// other nodes of the cluster.
     ///
-    /// - Parameter isStopped: whether the server of a node is known to be stopped, so that its report is old.
+    /// - Parameter isStopped: tells whether a node's server is stopped, in which case its report
+    ///   may be outdated.
     package func protectedGroups(on node: NodeID, isStopped: (NodeState) -> Bool = { _ in false })
         -> [ProtectedGroups]
     {
         var reports: [(by: NodeID, isDown: Bool, groups: ProtectedGroups)] = []
-        nodes.eachValue { known in
-            guard let reported = known.inventory?.protected else { return }
-            let reporter = known.identity.node
+        nodes.eachValue { nodeState in
+            guard let reported = nodeState.inventory?.protected else { return }
+            let reporter = nodeState.identity.node
             if reporter != node,
-                tombstones[known.identity.store] != nil || !belongsToCluster(reporter)
+                tombstones[nodeState.identity.store] != nil || !belongsToCluster(reporter)
             {
                 return
             }
             for each in reported where each.isOn(node) {
                 reports.append(
-                    (known.identity.node, known.liveness == .down || isStopped(copy known), each))
+                    (
+                        nodeState.identity.node,
+                        nodeState.liveness == .down || isStopped(copy nodeState), each
+                    ))
             }
         }
         let recent = reports.filter { !$0.isDown }.map(\.groups)
         return reports.filter { reporter, isDown, groups in
-            // Running nodes know better which copies have caught up. The report of a dead node counts
-            // only if no running node reports the same groups, or if it alone had the data.
+            // Running nodes know better which copies have caught up. The report of a dead node
+            // counts only if no running node reports the same groups, or if it alone had the data.
             if isDown && groups.copies.count > 1 {
                 return !recent.contains(where: groups.mayBeSameGroups)
             }
-            // A node that is cut off sees all others as behind. The side with the majority is right.
+            // A node that is cut off reports all other copies as lagging. Ignore its report if a
+            // node that sees enough working copies reports it as lagging.
             return groups.hasEnoughCopies
                 || !recent.contains {
                     $0.mayBeSameGroups(as: groups) && $0.hasEnoughCopies

@@ -9,14 +9,15 @@ extension ClusterState {
             switch change.kind {
             case .join where !isAdmittedOrInAllGroups(node): return .joining
             case .leave: return .leaving
-            // Only its server is stopped again.
+            // The node was removed earlier. This change only stops its server, which has started
+            // again.
             case .remove where tombstones[change.store] != nil && !isMember(node): return .removed
             case .remove: return .removing
             case .replace where !change.isInPlace: return .removing
             case .replace where !isAdmittedOrInAllGroups(node): return .joining
             case .join, .promote, .demote, .transfer, .replace: break
             }
-        } else if changeOwner(involving: node) != nil && !isAdmittedOrInAllGroups(node) {
+        } else if nodeWithChange(involving: node) != nil && !isAdmittedOrInAllGroups(node) {
             return .joining
         }
         if isMember(node) { return .member }
@@ -24,39 +25,42 @@ extension ClusterState {
         return tombstones[state.identity.store] == nil ? .known : .removed
     }
 
-    /// The node whose change this node takes part in, as itself or as the newcomer; nil if there is
-    /// none.
-    package func changeOwner(involving node: NodeID) -> NodeID? {
+    /// The key in `changes` of the change that involves `node`: the node itself, or the member that
+    /// it replaces. Nil if no change involves the node.
+    package func nodeWithChange(involving node: NodeID) -> NodeID? {
         if changes.place(holding: node) != nil { return node }
         return changes.keys.indices.first { changes.look(at: $0) { $0.newcomer?.node == node } }
             .map { changes.keys[$0] }
     }
 
-    /// The node whose change keeps this node from having another one; nil if there is none.
+    /// The key in `changes` of the change that prevents `node` from starting another change; nil if
+    /// the node is free.
     ///
-    /// A stalled replacement lets its successor go if that is down, or is a member on a lost disk. The
-    /// successor then has to be removed, or to replace itself first.
-    package func changeOwner(occupying node: NodeID) -> NodeID? {
-        guard let owner = changeOwner(involving: node) else { return nil }
+    /// A stalled replacement does not block a successor that is down or has lost its data, because
+    /// that successor needs a change of its own.
+    package func nodeWithChange(blocking node: NodeID) -> NodeID? {
+        guard let owner = nodeWithChange(involving: node) else { return nil }
         guard owner != node, let change = changes[owner], change.isStalled,
-            let known = nodes[node], known.liveness == .down || mustRejoin(known)
+            let nodeState = nodes[node],
+            nodeState.liveness == .down || mustRejoinAsNewMember(nodeState)
         else { return owner }
         return nil
     }
 
-    /// Whether the node is a member of any group, or may get replicas of groups.
+    /// Whether the node is a member of the cluster: it is in a group, or was admitted to receive
+    /// replicas.
     package func isMember(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.isAdmitted } ?? false || isInAnyGroup(node)
     }
 
     /// Whether any group has this node as a member on the disk of `identity`.
-    package func isMemberOnItsDisk(_ identity: NodeIdentity) -> Bool {
+    package func isMemberWithCurrentDisk(_ identity: NodeIdentity) -> Bool {
         groups(of: identity.node).contains { isMember(identity, of: $0) }
     }
 
     private func isAdmittedOrInAllGroups(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.isAdmitted } ?? false
-            || tally(of: node).seats == groups.count
+            || roleCounts(of: node).seats == groups.count
     }
 
     /// Whether the node is a voter of the group.
@@ -65,29 +69,33 @@ extension ClusterState {
         return groups.look(group) { $0.member(node)?.role == .voter } ?? false
     }
 
-    /// The groups that the node lists, and whose members nobody has reported.
+    /// The groups that the node says it hosts, but whose members no leader has reported yet.
     package func unreportedGroups(of node: NodeID) -> [GroupID] {
         let listed = nodes.look(node) { $0.groups } ?? []
         return listed.map(\.group).filter { groups.look($0, { $0.configuration == nil }) ?? true }
     }
 
-    /// The current step of the node in a group, or for the whole node; nil if there is none.
+    /// The node's current step in the group; nil if it has none. If `group` is nil, this is the
+    /// step that stops the node's servers or clears its disk.
     package func step(_ node: NodeID, _ group: GroupID?) -> Step? {
-        seats[node, group]?.step ?? oldStep(node, group)
+        seats[node, group]?.step ?? legacyStep(node, group)
     }
 
     /// The minimum size of a group (rule 4.3).
     @inline(__always)
     package func minimumVoters(of group: GroupID) -> Int {
         var desired = Int(groups[group]?.desired ?? 0)
-        // A placed group may still be growing, so its target size is at most its present number of voters.
-        if isPlaced { desired = min(replicas(of: group), groups[group]?.voters.count ?? 0) }
+        // With replica placement, a group may not have reached its wanted size yet. Base the
+        // minimum on no more voters than it has now.
+        if !allocation.derivesTargetSizeFromMembers {
+            desired = min(replicas(of: group), groups[group]?.voters.count ?? 0)
+        }
         let wanted = Int(policy?.votersMin ?? 0)
         return max(min(wanted, desired), desired == 0 ? 0 : Proof.quorum(of: desired))
     }
 
-    /// The number of voters without those whose replacements already vote.
-    package func unreplacedVoters(_ voters: [NodeID], of group: GroupID) -> Int {
+    /// Counts the voters, except those that are being replaced by a node that is already a voter.
+    package func countOfUnreplacedVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         voters.count { node in
             guard let seat = seats[node, group], seat.want == .out, seat.owner != nil else {
                 return true
@@ -96,22 +104,22 @@ extension ClusterState {
         }
     }
 
-    /// The number of voters that are to stay in the group. The others are being removed, demoted or
-    /// replaced, are suspect, are down and have a deadline, or have added themselves with a removed disk.
-    package func stayingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
+    /// Counts the voters that are expected to stay. That excludes voters that are suspect, are due
+    /// for removal, are being removed, demoted or replaced, or have rejoined with a removed disk.
+    package func countOfStayingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         let staying = voters.filter { node in
             let seat = seats[node, group]
             let goes = seat.map { $0.isExit && $0.owner != nil && $0.instead == nil } ?? false
             let mayBeLost =
                 nodes.look(node) { $0.liveness == .suspect || $0.removal != nil } ?? false
-            return !goes && !mayBeLost && !hasAddedItself(node, to: group)
+            return !goes && !mayBeLost && !hasRejoinedWithRemovedDisk(node, to: group)
         }
-        return unreplacedVoters(staying, of: group)
+        return countOfUnreplacedVoters(staying, of: group)
     }
 
-    /// The zone that holds so many of these voters that the others are no majority. Nil when there
-    /// is none, and for fewer than three voters, which a single failure stops in any case.
-    package func indispensableZone(of voters: [NodeID]) -> String? {
+    /// The zone whose failure would leave these voters without a majority; nil if there is none.
+    /// Also nil for fewer than three voters, because they tolerate no failure anyway.
+    package func zoneCriticalForQuorum(of voters: [NodeID]) -> String? {
         if voters.count < 3 { return nil }
         let spare = voters.count - Proof.quorum(of: voters.count)
         return voters.lazy.compactMap { nodes[$0]?.zone }.first { zone in
@@ -126,7 +134,7 @@ extension GroupState {
     package func member(_ node: NodeID) -> Member? {
         guard let members = configuration?.members else { return nil }
         let all = members.span
-        for place in all.indices where all[place].node == node { return all[place] }
+        for position in all.indices where all[position].node == node { return all[position] }
         return nil
     }
 
@@ -136,7 +144,8 @@ extension GroupState {
         configuration?.members.contains { $0.node == node } ?? false
     }
 
-    /// Whether the node is a member with that store. Some views do not name the store.
+    /// Whether the node is a member with this disk. If the engine does not report the disks of
+    /// members, any disk matches.
     @inline(__always)
     package func has(_ node: NodeID, on store: StoreID) -> Bool {
         member(node)?.isOn(store) ?? false

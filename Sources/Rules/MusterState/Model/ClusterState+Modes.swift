@@ -1,9 +1,10 @@
 package import MusterModel
 
-// Rules 7.7 and 7.8: holds, pauses and the modes of automation. Requests do not depend on modes.
+// Rules 7.7 and 7.8: queries on what restricts automation: maintenance holds of nodes, a pause of
+// the cluster, and the policy.
 
 extension NodeState {
-    /// Whether it is held for maintenance.
+    /// Whether the node is held for maintenance.
     @inline(__always)
     package func isHeld(at moment: Timestamp) -> Bool { hold.map { moment < $0.until } ?? false }
 }
@@ -19,22 +20,23 @@ extension ClusterState {
         nodes.look(node) { $0.isHeld(at: moment) } ?? false
     }
 
-    /// Whether the node is damped (rule 3.8).
-    package func isDamped(_ node: NodeID, at moment: Timestamp) -> Bool {
-        nodes[node]?.flaps.isDamped(at: moment) ?? false
+    /// Rule 3.8: whether the node has gone down so often recently that it counts as flapping.
+    package func isFlapping(_ node: NodeID, at moment: Timestamp) -> Bool {
+        nodes[node]?.flaps.isFlapping(at: moment) ?? false
     }
 
     /// Whether the node returned recently, so that it gets no leadership and no promotion (rule
     /// 3.5).
-    package func isReturning(_ node: NodeID, at moment: Timestamp) -> Bool {
+    package func hasReturnedRecently(_ node: NodeID, at moment: Timestamp) -> Bool {
         guard let policy, let returned = nodes[node]?.returned else { return false }
         return moment < returned + policy.trustDelay
     }
 }
 
 extension Policy {
-    /// Whether no kind of automation changes members or proposes that.
-    package var onlyObserves: Bool {
+    /// Whether the policy lets automation neither make nor propose joins, promotions, removals and
+    /// replacements.
+    package var isObserveOnly: Bool {
         [join, promotion, removal, replacement].allSatisfy { $0 == .observe }
     }
 }

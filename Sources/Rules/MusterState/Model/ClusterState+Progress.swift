@@ -5,7 +5,7 @@ package import MusterModel
 extension ClusterState {
     /// A change with its current step in each group; nil if there is no such change.
     package func progress(of owner: Seat.Owner?) -> ChangeView? {
-        owner.flatMap { record(of: $0)?.showing(seats.of($0)) }
+        owner.flatMap { owningChange(of: $0)?.withProgress(seats.of($0)) }
     }
 
     /// The changes of nodes with their progress, in node order.
@@ -20,27 +20,31 @@ extension ClusterState {
 
     /// The groups that have a move, in order.
     package var movingGroups: [GroupID] {
-        var found: [GroupID] = []
+        var groupIDs: [GroupID] = []
         for seat in seats.all {
-            if case .move(let group)? = seat.owner, found.last != group { found.append(group) }
+            if case .move(let group)? = seat.owner, groupIDs.last != group {
+                groupIDs.append(group)
+            }
         }
-        return found
+        return groupIDs
     }
 
     /// All moves, in group order.
     package var moves: [Move] { movesByGroup.map(\.move) }
 
-    /// Everything in progress.
+    /// All running changes and moves, and the cleanups of those that have ended.
     package var allChanges: [ChangeView] {
-        nodeChanges + movesByGroup.map { $1.change.showing(seats.of(.move($0))) } + leftovers
+        nodeChanges + movesByGroup.map { $1.change.withProgress(seats.of(.move($0))) }
+            + unfinishedCleanups
     }
 
-    /// For each node, what ended changes have left.
-    package var leftovers: [ChangeView] {
+    /// The commands and cleanups that are still in progress after their change has ended, with one
+    /// entry per node.
+    package var unfinishedCleanups: [ChangeView] {
         var left = SortedMap<NodeID, [Seat]>()
         for seat in seats.all where seat.owner == nil {
             left.update(seat.node, default: []) { $0.append(seat) }
         }
-        return left.values.map { record(of: $0[0]).showing($0) }
+        return left.values.map { owningChange(of: $0[0]).withProgress($0) }
     }
 }

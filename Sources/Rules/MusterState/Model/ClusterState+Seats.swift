@@ -1,11 +1,12 @@
 package import MusterModel
 
-// Section 6: a group wants its observed members, amended by the seats of running changes. So what
-// somebody changes by hand is wanted from then on, and a change that ends wants nothing any more.
+// Section 6 of the rules: a *seat* says which role a change wants one node to have in one group.
+// The wanted configuration of a group is its observed configuration with the seats applied. So
+// Muster keeps no list of members that could conflict with a manual change.
 
 extension ClusterState {
-    /// The record of a change; nil if there is none.
-    package func record(of owner: Seat.Owner?) -> Change? {
+    /// The `Change` of a seat's owner; nil if there is no owner, or it has ended.
+    package func owningChange(of owner: Seat.Owner?) -> Change? {
         switch owner {
         case .change(let node): changes[node]
         case .move(let group): groups.look(group) { $0.move?.change } ?? nil
@@ -13,17 +14,18 @@ extension ClusterState {
         }
     }
 
-    /// The change that asks for a seat. What an ended change has left counts as an automatic removal.
-    package func record(of seat: Seat) -> Change {
-        record(of: seat.owner)
+    /// The change that owns the seat. If that change has ended, this returns a placeholder that
+    /// describes an automatic removal.
+    package func owningChange(of seat: Seat) -> Change {
+        owningChange(of: seat.owner)
             ?? Change(
                 kind: .remove, node: seat.node, store: seat.store, reason: .policy, principal: nil,
                 requests: [], role: .voter, groups: .all, overrides: [], began: seat.step.since,
                 correlation: "")
     }
 
-    /// Whether a seat is wanted, is not reality yet, and has not failed.
-    package func isOpen(_ seat: Seat) -> Bool {
+    /// Whether the seat is still wanted, and its steps have neither finished nor failed.
+    package func isInProgress(_ seat: Seat) -> Bool {
         if seat.isDone || seat.step.hasFailed { return false }
         guard case .change(let node)? = seat.owner else {
             return seat.owner != nil || seat.isCleanup
@@ -32,27 +34,29 @@ extension ClusterState {
             || changes.look(node) { $0.isRunning } ?? false
     }
 
-    /// The seats of nodes that a change is still bringing into a group, or to their role there.
-    package var comingSeats: [Seat] {
+    /// The seats of nodes that are still being added to a group or promoted in it.
+    package var seatsOfJoiningNodes: [Seat] {
         seats.all.filter { seat in
-            // A node that replaces itself is out of its groups while its disk is cleared.
+            // A node that rejoins with a cleared disk first leaves its groups. Include it, because
+            // it will come back.
             let returns = seat.want == .out && seat.instead == seat.node && seat.owner != nil
-            return returns || seat.want.isEntry && isOpen(seat)
+            return returns || seat.want.isEntry && isInProgress(seat)
         }
     }
 
-    /// Whether the planner judges the seat. It does so for every seat with a command in progress.
-    package func isWorkedOn(_ seat: Seat) -> Bool { seat.step.hasCommand || isOpen(seat) }
+    /// Whether the planner has to evaluate the seat: the seat is unfinished, or a command for it is
+    /// still in progress.
+    package func needsPlanning(_ seat: Seat) -> Bool { seat.step.hasCommand || isInProgress(seat) }
 
-    /// By how many voters the group grows when the seat becomes reality.
-    package func gain(of seat: Seat) -> Int {
+    /// How the group's number of voters changes when the seat's steps are done: by -1, 0 or 1.
+    package func changeInVoterCount(of seat: Seat) -> Int {
         if isVoter(seat.node, in: seat.group) { return seat.isExit ? -1 : 0 }
         return seat.want == .voter ? 1 : 0
     }
 
-    /// Whether a server runs on that disk for some group: the node has announced data there, or one of
-    /// its seats is past the start.
-    package func isServing(_ who: Change.Newcomer) -> Bool {
+    /// Whether the node already runs a server on this disk, for any group. That is assumed if the
+    /// node has reported data, or Muster has finished starting a server there.
+    package func hasRunningServer(_ who: Change.NodeOnDisk) -> Bool {
         nodes.look(who.node) { $0.identity.store == who.store && $0.hasData } ?? false
             || seats.all.contains {
                 $0.node == who.node && $0.store == who.store && $0.want.isEntry

@@ -1,21 +1,22 @@
 package import MusterModel
 
 extension ClusterState {
-    /// Rule 2.8: whether the known group may have come to that view. One of its voters has to vote in
-    /// the view, and neither the term nor the log of the view may be behind. A learner proves nothing,
-    /// because it may never have had the log. Other views are accepted only on request.
-    package func mayContinue(with stray: Stray, of node: NodeID) -> Bool {
-        guard let identity = nodes[node]?.identity, let known = groups[stray.group],
-            var old = known.configuration, stray.term >= known.term,
+    /// Rule 2.8: whether a leader's diverging view may be a later state of the recorded group. The
+    /// view must keep at least one recorded voter as a voter, and its term and log index must not
+    /// be lower. A shared learner is not enough, because a learner may never have had the log.
+    package func mayHaveEvolved(into stray: Stray, of node: NodeID) -> Bool {
+        guard let identity = nodes[node]?.identity, let groupState = groups[stray.group],
+            var old = groupState.configuration, stray.term >= groupState.term,
             stray.configuration.version.index >= old.version.index
         else { return false }
         old.members.removeAll { $0.role != .voter }
-        return old.hasVoter(among: stray.configuration.members.map { $0.named(by: identity) })
+        return old.hasMemberVoting(
+            in: stray.configuration.members.map { $0.withStoreFilledIn(from: identity) })
     }
 }
 
 extension Stray {
-    /// Why the node does not count in the group.
+    /// The refusal which says that the node leads a separate group with the same name.
     package func refusal(of node: NodeID) -> Refusal {
         let voters = configuration.members.filter { $0.role == .voter }.map(\.node)
         return .stray(in: group, node, voters, term)

@@ -1,36 +1,42 @@
 package import MusterModel
 
-/// The health of a group: whether it works, and what proofs count.
+/// The health of a group: whether it has a working majority, and which voters are healthy.
 package struct GroupHealth: Hashable, Sendable {
     /// The voters of the last committed configuration, in node order.
     package var voters: [NodeID]
     /// The healthy voters, in node order.
     package var healthy: [NodeID]
-    /// A majority of the voters.
-    package var needed: Int
-    /// The append time of the newest view; nil if there is none.
-    package var observed: Timestamp?
-    /// Why nothing can be proved for the group now; nil if the newest view is usable.
-    package var unusable: Refusal?
+    /// How many voters make a majority.
+    package var majoritySize: Int
+    /// When the leader's newest report was appended to the log; nil if there is no report.
+    package var lastReportTime: Timestamp?
+    /// Why the leader's newest report cannot be used to prove a change safe; nil if it can be used.
+    package var refusalIfReportIsUnusable: Refusal?
 
     /// Whether a majority works, as far as anybody can tell.
     package var condition: Condition
     /// The voters that take part in the group according to its leader, in node order. Unlike
     /// `healthy`, this does not depend on the heartbeats of their agents.
-    package var working: [NodeID]
+    package var participatingVoters: [NodeID]
     /// The voters whose agents say that their servers run, in node order.
-    package var running: [NodeID]
-    /// The voters of a lost group that had lost entries and have caught up, so that a person can
-    /// accept them.
-    package var acceptable: [NodeID]
+    package var runningVoters: [NodeID]
+    /// In a group that has lost its quorum: the voters that had lost log entries and have since
+    /// caught up. An operator can let them count again.
+    package var recoveredVoters: [NodeID]
 
     package init(
-        voters: [NodeID], healthy: [NodeID], needed: Int, observed: Timestamp?, unusable: Refusal?,
-        condition: Condition, working: [NodeID], running: [NodeID], acceptable: [NodeID]
+        voters: [NodeID], healthy: [NodeID], majoritySize: Int, lastReportTime: Timestamp?,
+        refusalIfReportIsUnusable: Refusal?,
+        condition: Condition, participatingVoters: [NodeID], runningVoters: [NodeID],
+        recoveredVoters: [NodeID]
     ) {
-        (self.voters, self.healthy, self.needed) = (voters, healthy, needed)
-        (self.observed, self.unusable, self.condition) = (observed, unusable, condition)
-        (self.working, self.running, self.acceptable) = (working, running, acceptable)
+        (self.voters, self.healthy, self.majoritySize) = (voters, healthy, majoritySize)
+        (self.lastReportTime, self.refusalIfReportIsUnusable, self.condition) = (
+            lastReportTime, refusalIfReportIsUnusable, condition
+        )
+        (self.participatingVoters, self.runningVoters, self.recoveredVoters) = (
+            participatingVoters, runningVoters, recoveredVoters
+        )
     }
 
     /// Whether a group works.
@@ -38,13 +44,13 @@ package struct GroupHealth: Hashable, Sendable {
         case works
         /// No majority is left, so the group accepts no writes.
         case lost
-        /// Nobody is heard who could tell.
+        /// There are too few recent reports to tell whether the group works.
         case unknown
     }
 
-    /// Whether the leader is so new that `healthy` and `spare` are not known yet.
-    package var isUnknown: Bool { unusable?.code == .newTerm }
+    /// Whether the leader is so new that `healthy` and `toleratedFailures` are not known yet.
+    package var isUnknownAfterElection: Bool { refusalIfReportIsUnusable?.code == .newTerm }
 
     /// The number of healthy voters that may fail; negative if there is no majority.
-    package var spare: Int { healthy.count - needed }
+    package var toleratedFailures: Int { healthy.count - majoritySize }
 }

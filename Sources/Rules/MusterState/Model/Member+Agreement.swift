@@ -1,11 +1,12 @@
 package import MusterModel
 
 extension Member {
-    /// Whether the member has that store, or may have it: some views do not name the store.
+    /// Whether the member uses this disk. Also true if the engine does not report the member's
+    /// disk.
     package func isOn(_ store: StoreID) -> Bool { self.store == nil || self.store == store }
 
-    /// Whether two views may describe the same member. A view without a store agrees with one that
-    /// names it.
+    /// Whether both values may describe the same member in the same role. An unknown disk matches
+    /// any disk.
     func agrees(with other: Member) -> Bool {
         node == other.node && role == other.role && (other.store.map(isOn) ?? true)
     }
@@ -19,13 +20,15 @@ extension GroupState.Configuration {
 }
 
 extension Member {
-    /// The same with its store, if it is the observer and the view does not name one.
-    package func named(by observer: NodeIdentity) -> Member {
+    /// This member with the disk of `observer` filled in, if the member is that observer and its
+    /// disk is unknown.
+    package func withStoreFilledIn(from observer: NodeIdentity) -> Member {
         store == nil && node == observer.node
             ? Member(node: node, store: observer.store, role: role) : self
     }
 
-    /// Whether both may have the same data. A member that was renamed keeps its store.
+    /// Whether both members use the same disk, even under different names. If a disk is unknown,
+    /// the names are compared.
     fileprivate func isSameDisk(as other: Member) -> Bool {
         guard let store, let otherStore = other.store else { return node == other.node }
         return store == otherStore
@@ -33,20 +36,21 @@ extension Member {
 }
 
 extension GroupState.Configuration {
-    /// Whether a list of members lacks a majority of these voters. No single change does that, and
-    /// these voters could go on by themselves.
-    package func hasMajorityMissing(from others: some Collection<Member>) -> Bool {
+    /// Whether a majority of this configuration's voters is absent from `others`. No single
+    /// membership change has that result, and the absent voters could still form a quorum.
+    package func isMajorityAbsent(from others: some Collection<Member>) -> Bool {
         var (voters, missing) = (0, 0)
         for member in members where member.role == .voter {
             voters += 1
             if !others.contains(where: member.isSameDisk) { missing += 1 }
         }
-        return missing >= Proof.quorum(of: voters) && version != .unseen
+        return missing >= Proof.quorum(of: voters) && version != .notYetReported
             && others.contains { $0.role == .voter }
     }
 
-    /// Whether one of these members votes in another list, so that it may have passed its log on.
-    func hasVoter(among others: some Collection<Member>) -> Bool {
+    /// Whether a member of this configuration is a voter in `others`, and so may have carried the
+    /// log over.
+    func hasMemberVoting(in others: some Collection<Member>) -> Bool {
         others.contains { $0.role == .voter && members.contains(where: $0.isSameDisk) }
     }
 }

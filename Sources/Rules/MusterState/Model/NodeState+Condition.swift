@@ -4,31 +4,35 @@ extension NodeState {
     /// Whether the node has data. A node that was announced as blank may have got some since.
     package var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
 
-    /// Whether its agent says that its servers do not work. Without data, they may not run yet.
-    package var isInTrouble: Bool { problems.contains { $0.code.isTrouble } && hasData }
+    /// Whether the node's agent reports a failure of its servers. A node without data is exempt,
+    /// because its servers may not have been started yet.
+    package var reportsServerFailure: Bool { problems.contains { $0.code.isTrouble } && hasData }
 
-    /// What has made its address wrong; nil if its agent reports nothing that a command could correct.
+    /// Why the engine's member list has a wrong address for this node; nil if the agent reports no
+    /// address that Muster could correct.
     package var addressChange: NodeProblem.AddressChange? {
         problems.lazy.compactMap(\.addressChange).first
     }
 
-    /// Whether automation has to look at its address.
+    /// Whether the node's server has moved to a new address, or a correction of its address is in
+    /// progress.
     package var needsAddressRepair: Bool {
         addressCorrection?.outstanding != nil || addressChange == .server
     }
 
-    /// When the node's current process was last heard. Its announcement, and a decision that the node has returned,
-    /// count as heartbeats.
+    /// When the node's current process was last heard. Its announcement, and a decision that the
+    /// node has returned, count as heartbeats.
     package func lastHeard(_ evidence: Evidence) -> Timestamp {
         lastHeard(EvidenceReader(evidence))
     }
 
-    /// When the node's current process was last heard. The reader notes that this evidence was used.
+    /// When the node's current process was last heard. The reader notes that this evidence was
+    /// used.
     package func lastHeard(_ evidence: EvidenceReader) -> Timestamp {
         let decided = liveness == .up ? livenessSince : started
         let sign = max(started, decided)
         let (store, start) = (identity.store, identity.start)
-        let heard = evidence.look(identity.node) {
+        let heard = evidence.withNodeEvidence(identity.node) {
             $0.identity.store == store && $0.identity.start >= start ? $0.heard.appended : sign
         }
         return max(sign, heard ?? sign)

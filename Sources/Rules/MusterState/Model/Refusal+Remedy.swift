@@ -1,14 +1,15 @@
 package import MusterModel
 
 extension Refusal.Code {
-    /// What ends a refusal.
+    /// What has to happen before a refused step can proceed.
     package enum Remedy {
         case time
-        /// Another change has to make its step.
-        case turn
-        /// A member has to come or to go. A person is needed unless a change does that already.
-        case room
-        /// Nodes and groups have to report something else.
+        /// Another change has to make progress first.
+        case otherChange
+        /// The group has to gain or lose a member. That needs an operator, unless a running change
+        /// already does it.
+        case memberCountChange
+        /// New reports from agents have to show that the condition has cleared.
         case evidence
         case person
     }
@@ -16,8 +17,9 @@ extension Refusal.Code {
     package var remedy: Remedy {
         switch self {
         case .held, .paused, .damped, .returning: .time
-        case .changeInFlight, .inDoubt, .syncSlot, .busy, .slotTaken, .waitingForPartner: .turn
-        case .floor, .votersMax, .lastVoter, .learnerSlot: .room
+        case .changeInFlight, .inDoubt, .syncSlot, .busy, .slotTaken, .waitingForPartner:
+            .otherChange
+        case .floor, .votersMax, .lastVoter, .learnerSlot: .memberCountChange
         case .quorumNow, .quorumAfter, .criticalNewcomer, .allVotersNeeded, .noSpare,
             .othersUnhealthy, .stale, .unconfirmed, .noLeader, .newTerm, .changeNotPermitted,
             .closed, .disputed, .stillInContact, .notCaughtUp, .notHealthy, .noTransferTarget,
@@ -29,22 +31,24 @@ extension Refusal.Code {
             .notListed, .standalone, .observing, .unsupported, .noReplacement, .unknownNode,
             .unknownGroup, .evidenceMissing, .protectedCopy:
             .person
-        // The others end a request or a change. If something waits for one, a person has to look.
+        // The remaining codes normally end a request or a change. A wait on such a code is
+        // unexpected, so it needs an operator.
         default: .person
         }
     }
 
-    /// Whether later views may end the refusal: the view is missing or old, the leader has not watched for long
-    /// enough, or a change is in flight.
-    package var mayEndWithLaterView: Bool {
+    /// Whether a later report of the leader may clear the refusal: reports are missing, outdated or
+    /// too few so far, or a membership change is in flight.
+    package var mayClearWithNextReport: Bool {
         switch self {
         case .stale, .unconfirmed, .noLeader, .newTerm, .evidenceTooShort: true
-        default: isOnlyChangeInFlight
+        default: isCausedByChangeInFlight
         }
     }
 
-    /// Whether the view is fresh and confirmed, and only a change in progress prevents a proof.
-    package var isOnlyChangeInFlight: Bool {
+    /// Whether this code means only that another membership change is in progress, while the
+    /// leader's report is fresh and confirmed.
+    package var isCausedByChangeInFlight: Bool {
         switch self {
         case .changeInFlight, .closed, .inDoubt, .changeNotPermitted: true
         default: false

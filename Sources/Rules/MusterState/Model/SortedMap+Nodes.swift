@@ -7,19 +7,22 @@ extension SortedMap where Key == NodeID, Value == NodeState {
     }
 
     /// The state of the node, if this is its current identity.
-    package func current(_ identity: NodeIdentity) -> NodeState? {
-        guard let known = self[identity.node], known.identity == identity else { return nil }
-        return known
+    package func stateIfCurrent(_ identity: NodeIdentity) -> NodeState? {
+        guard let nodeState = self[identity.node], nodeState.identity == identity else {
+            return nil
+        }
+        return nodeState
     }
 
     /// Whether the node is up, has no pending removal, and is known by this identity.
     package func isUp(_ identity: NodeIdentity) -> Bool {
-        guard let known = self[identity.node] else { return false }
-        return known.liveness == .up && known.removal == nil && known.identity == identity
+        guard let nodeState = self[identity.node] else { return false }
+        return nodeState.liveness == .up && nodeState.removal == nil
+            && nodeState.identity == identity
     }
 
-    /// Whether two nodes announce the same server. An address without a port may be a machine with
-    /// several servers.
+    /// Whether two different nodes announce the same host and port. Addresses without a port never
+    /// match, because one host may run several servers.
     package func shareAddress(_ one: NodeID, _ other: NodeID) -> Bool {
         guard one != other, let address = look(one, { $0.address }) else { return false }
         return look(other) { $0.address } == address && address.contains(":")
@@ -27,11 +30,14 @@ extension SortedMap where Key == NodeID, Value == NodeState {
 
     /// The most important problem that would keep the successor's server from starting after the
     /// node has left; nil if its agent reports none.
-    package func problemAtStart(of successor: NodeID, insteadOf node: NodeID) -> NodeProblem? {
-        guard let known = self[successor] else { return nil }
-        // If both have one address, the server that runs there is the old member, which will stop.
-        let sharesAddress = !known.address.isEmpty && known.address == self[node]?.address
-        return known.problems.first {
+    package func problemPreventingStart(of successor: NodeID, insteadOf node: NodeID)
+        -> NodeProblem?
+    {
+        guard let nodeState = self[successor] else { return nil }
+        // If both nodes have the same address, the "wrong server" there is the old member. It will
+        // be stopped, so ignore that problem.
+        let sharesAddress = !nodeState.address.isEmpty && nodeState.address == self[node]?.address
+        return nodeState.problems.first {
             $0.preventsStart && !(sharesAddress && $0.code == .wrongServer)
         }
     }

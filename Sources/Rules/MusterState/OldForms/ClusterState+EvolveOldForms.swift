@@ -1,14 +1,15 @@
 package import MusterModel
 
-// The fold of decisions of releases without seats. An event about a step or a command that finds no
-// seat is about the `OldSteps` of a change.
+// Applies decisions of old releases, which stored steps in `Change.oldSteps` and not in seats. If
+// an event about a step or a command matches no seat, it updates `oldSteps`.
 
 extension ClusterState {
-    /// Whether the record of a change contains steps.
-    package var hasOldSteps: Bool {
+    /// Whether any change or move still stores its steps in the format of old releases.
+    package var hasLegacySteps: Bool {
         guard seats.all.isEmpty else { return false }
         if changes.hasValue({ !$0.oldSteps.isEmpty }) { return true }
-        return isPlaced && moves.contains { !$0.change.oldSteps.isEmpty }
+        return allocation.movesReplicasIndividually
+            && moves.contains { !$0.change.oldSteps.isEmpty }
     }
 
     /// Applies an event that only earlier releases have written, or that translates their state.
@@ -23,18 +24,19 @@ extension ClusterState {
         case .seatsDerived(let derived):
             changes.updateAll { $0.oldSteps = OldSteps() }
             groups.updateAll { $0.move?.change.oldSteps.byGroup = SortedMap() }
-            want(derived)
+            storeWantedSeats(derived)
         }
     }
 
-    /// The node that the events about a command name: that of its seat, or else that of the change.
-    func nodeNamedInEvents(_ command: Command) -> NodeID {
+    /// The node under which the command's step is stored. That is the command's own node, except
+    /// that old releases stored a successor's steps under the replaced node.
+    func nodeThatStoresStep(_ command: Command) -> NodeID {
         seats[command.node, command.group] == nil
-            ? changeOwner(involving: command.node) ?? command.node : command.node
+            ? nodeWithChange(involving: command.node) ?? command.node : command.node
     }
 
-    /// The step of the node in the record of a change; nil if there is none.
-    func oldStep(_ node: NodeID, _ group: GroupID?) -> Step? {
+    /// The node's step in the format of old releases; nil if it has no such step.
+    func legacyStep(_ node: NodeID, _ group: GroupID?) -> Step? {
         guard let group else { return changes[node]?.oldSteps.whole }
         if let change = groups[group]?.move?.change, change.joins(node) {
             return change.oldSteps.byGroup.values.first
@@ -42,8 +44,10 @@ extension ClusterState {
         return changes[node]?.oldSteps.byGroup[group]
     }
 
-    /// - Parameter initial: the step of a node's change that has none there; nil: none begins.
-    mutating func changeOldStep(
+    /// Updates a step that is stored in the format of old releases.
+    ///
+    /// - Parameter initial: the step to create if the change has none; nil to create nothing.
+    mutating func updateLegacyStep(
         _ node: NodeID, _ group: GroupID?, default initial: Step?, _ body: (inout Step) -> Void
     ) {
         if let group, groups.look(group, { $0.move?.change.joins(node) }) == true {
@@ -63,12 +67,13 @@ extension ClusterState {
         }
     }
 
-    /// Whether a rollback ends the step before a command is issued. Then no member was removed.
-    func isOldRollbackWithoutCommand(_ node: NodeID, _ group: GroupID?) -> Bool {
+    /// Whether an old release is rolling the change back, and has issued no command for this step.
+    /// If so, finishing the step has removed no member.
+    func isLegacyRollbackWithoutCommand(_ node: NodeID, _ group: GroupID?) -> Bool {
         changes.look(node) { $0.oldFailure != nil } == true && step(node, group)?.outstanding == nil
     }
 
-    mutating func blockOldPromotions(of node: NodeID, _ refusal: Refusal?) {
+    mutating func blockLegacyPromotions(of node: NodeID, _ refusal: Refusal?) {
         changes.update(node) { change in
             change.oldSteps.byGroup.updateAll { step in
                 if step.name == .promote { step.blocked = refusal }
@@ -76,12 +81,12 @@ extension ClusterState {
         }
     }
 
-    mutating func forgetOldSteps(in group: GroupID) {
+    mutating func removeLegacySteps(in group: GroupID) {
         changes.updateAll { $0.oldSteps.byGroup[group] = nil }
     }
 }
 
 extension Change {
-    /// Whether it works towards its seats: it is not stalled, and is not being taken back.
+    /// Whether the change is active: it is neither stalled nor being rolled back.
     var isRunning: Bool { phase == .active && !isCancelledRemoval }
 }

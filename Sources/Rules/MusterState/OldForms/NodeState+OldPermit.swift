@@ -1,15 +1,17 @@
 package import MusterModel
 
-// The old form of a permit is the node's ordinary hold, with a `PlannedStop` beside it.
+// Old releases stored a permit to stop a node as a maintenance hold plus a `PlannedStop`.
 
 extension NodeState {
-    /// The event that turns it into a permit; nil if the node has none in the old form.
-    package var grantOfOldPermit: NodeEvent? {
+    /// The event that converts a permit of an old release to the present format; nil if the node
+    /// has no such permit.
+    package var eventConvertingLegacyPermit: NodeEvent? {
         guard let interval = ordinaryHold, let stop = plannedStop else { return nil }
         let id = RequestID(unchecked: "hold-\(interval.since)")
         var permit = Permit(id: id, interval: interval, ending: .back)
         if let away = stop.awaySince {
-            // Its stop has come, so it only waits for the node to be healthy.
+            // The node has already been stopped, so the permit ends as soon as the node is healthy
+            // again.
             permit.lastStop = away
             permit.finish = Permit.Finish(requests: [], at: away, settling: .zero, needsBoot: false)
         }
@@ -20,8 +22,8 @@ extension NodeState {
         return .stopAllowed(identity.node, grant: grant)
     }
 
-    /// Applies what an event means for the old form.
-    mutating func applyToOldPermit(_ event: NodeEvent, at now: Timestamp) {
+    /// Updates a permit that is stored in the format of old releases.
+    mutating func applyToLegacyPermit(_ event: NodeEvent, at now: Timestamp) {
         switch event {
         case .stopAllowed(_, let start, nil):
             plannedStop = PlannedStop(identity: identity, serverStart: start)

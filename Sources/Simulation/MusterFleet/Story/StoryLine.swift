@@ -144,7 +144,7 @@ package struct StoryLine: Sendable {
         case .change(.started(let change, _)):
             return (
                 change.node.text,
-                beginning(of: change.showing(state.seats.of(.change(change.node))))
+                beginning(of: change.withProgress(state.seats.of(.change(change.node))))
             )
         case .command(.issued(let command, _)):
             let group = command.group.map { " in \($0)" } ?? ""

@@ -82,7 +82,7 @@ package final class StoryObserver: Sendable {
                     if batch.partition.topic == .journal {
                         try follow(record, &fold, inputs)
                     } else {
-                        hear(record, inputs)
+                        ingest(record, inputs)
                     }
                 }
             }
@@ -116,7 +116,7 @@ package final class StoryObserver: Sendable {
         }
     }
 
-    private func hear(_ record: LogRecord, _ inputs: InputReader) {
+    private func ingest(_ record: LogRecord, _ inputs: InputReader) {
         // The manager puts unreadable records into quarantine. They are not part of the story.
         guard
             let incoming = try? inputs.read(

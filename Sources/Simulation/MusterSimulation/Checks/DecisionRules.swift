@@ -155,13 +155,13 @@ struct DecisionRules {
         else { return }
         let voters = members.filter { $0.role == .voter }
         guard voters.contains(where: { $0.node == command.node }) else { return }
-        let change = before.record(of: before.seats[command.node, group]?.owner)
+        let change = before.owningChange(of: before.seats[command.node, group]?.owner)
         let isWilled = change?.overrides.contains(.belowFloor) == true || change?.kind == .replace
         let wanted = Int(known.desired)
         let least = max(min(Int(policy.votersMin), wanted), wanted / 2 + 1)
         // A node that is about to become a voter replaces one that leaves.
         let coming = before.seats.of(group).count { seat in
-            seat.want == .voter && before.isOpen(seat)
+            seat.want == .voter && before.isInProgress(seat)
                 && !voters.contains { $0.node == seat.node && $0.store == seat.store }
         }
         if voters.count - 1 + coming < least, !isWilled {

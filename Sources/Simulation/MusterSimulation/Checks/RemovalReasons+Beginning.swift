@@ -40,9 +40,10 @@ extension RemovalReasons {
             }
             // A removed store is told to stop. A node on another disk is another member.
             if before.tombstones[change.store] != nil { return nil }
-            if change.isOnOldStore { return missingLoss(change, place) }
+            if change.rejoinsAfterClearingDisk { return missingLoss(change, place) }
             let other = change.newcomer?.store ?? before.nodes[change.node]?.identity.store
-            guard let other, other != change.store, isAnnounced(change.joiner.node, other, place)
+            guard let other, other != change.store,
+                isAnnounced(change.joiningNode.node, other, place)
             else {
                 return "nothing is known that is wrong with \(change.node)"
             }

@@ -45,7 +45,7 @@ struct RemovalReasons {
                 command.action == .removeMember,
                 let seat = before.seats[command.node, command.group]
             else { return nil }
-            let change = before.record(of: seat)
+            let change = before.owningChange(of: seat)
             // A change may remove a member that it added itself, and a person may request this.
             if seat.want == .givenUp || change.overrides.contains(.frozen) { return nil }
             // A person may always remove a member that does not vote. So may the node itself, by
@@ -63,7 +63,7 @@ struct RemovalReasons {
         guard let group = command.group, let seat = before.seats[command.node, group] else {
             return "it is no step of a seat"
         }
-        let change = before.record(of: seat)
+        let change = before.owningChange(of: seat)
         if let text = missingPolicy ?? missingProof(command, proofs, change) { return text }
         if let text = missingView(group, command) { return text }
         if seat.want == .givenUp { return missingReturn(seat, proofs) }
@@ -163,7 +163,7 @@ struct RemovalReasons {
                 }
                 // Another node may get the replica of a lost disk.
                 if before.nodes[old]?.identity.store != move.change.store { return nil }
-                let isKept = before.placement(at: journal.decisions[place].at).keeps(old)
+                let isKept = before.placement(at: journal.decisions[place].at).mayKeepReplicas(old)
                 return isKept ? "\(old) keeps its replicas" : nil
             }
         }
@@ -178,7 +178,7 @@ struct RemovalReasons {
             $0.store == store && $0.want == .out
         }
         guard let progress = before.progress(of: .change(node)),
-            progress.store == store || progress.record.isOnOldStore && hasLeft
+            progress.store == store || progress.record.rejoinsAfterClearingDisk && hasLeft
         else {
             return "no change of it was under way"
         }

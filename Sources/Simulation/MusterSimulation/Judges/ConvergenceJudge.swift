@@ -34,7 +34,7 @@ struct ConvergenceJudge {
         }
         for (group, move) in state.movesByGroup {
             return
-                "\(group) moves (\(move.why)): \(move.change.showing(state.seats.of(.move(group))).told)"
+                "\(group) moves (\(move.why)): \(move.change.withProgress(state.seats.of(.move(group))).told)"
         }
         for change in state.allChanges where !change.waitsForOthers && !waitsForNodes(change) {
             return change.told
@@ -110,7 +110,7 @@ struct ConvergenceJudge {
     /// Whether a removal waits for a new node, because too few others can keep the replicas.
     private func waitsForNodes(_ change: ChangeView) -> Bool {
         guard state.isPlaced, change.kind == .remove, change.steps.isEmpty else { return false }
-        let able = state.placement(at: world.logNow).hosts.count { $0.value.keeps }
+        let able = state.placement(at: world.logNow).hosts.count { $0.value.mayKeepReplicas }
         return state.groups(of: change.node).contains { able < state.replicas(of: $0) }
     }
 
@@ -118,10 +118,10 @@ struct ConvergenceJudge {
     private var misplaced: String? {
         guard state.isPlaced else { return nil }
         let hosts = state.placement(at: world.logNow).hosts
-        let able = hosts.count { $0.value.keeps }
+        let able = hosts.count { $0.value.mayKeepReplicas }
         for (group, model) in world.groups {
             let voters = model.members.filter { $0.value.role == .voter }.map(\.key)
-            let kept = voters.count { hosts[$0]?.keeps ?? false }
+            let kept = voters.count { hosts[$0]?.mayKeepReplicas ?? false }
             let wanted = state.replicas(of: group)
             if kept != min(able, wanted) || kept == wanted && voters.count > kept {
                 return "\(group) has its replicas on \(voters), and \(able) nodes keep some"
@@ -134,7 +134,8 @@ struct ConvergenceJudge {
     /// have one.
     private func hasNoSuccessor(_ node: NodeID) -> Bool {
         guard state.isPlaced else { return false }
-        let able = state.placement(at: world.logNow).hosts.filter(\.value.keeps).map(\.key)
+        let able = state.placement(at: world.logNow).hosts.filter(\.value.mayKeepReplicas).map(
+            \.key)
         return !able.contains(node)
             && world.groups.contains { group, model in
                 model.members[node]?.role == .voter && able.count < state.replicas(of: group)

@@ -75,7 +75,7 @@ struct CopyJudge {
         }
         return stream.copies.first { target, copy in
             target != node && copy.lag > .zero && scene.now - copy.since > Self.reportDelay
-                && scene.state.changes[target]?.kind.takesOut != true
+                && scene.state.changes[target]?.kind.removesMember != true
                 && scene.hosts[target] == copy.store
         }?.key
     }

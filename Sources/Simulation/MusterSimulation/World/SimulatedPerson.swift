@@ -90,7 +90,7 @@ struct SimulatedPerson {
     /// - Parameter again: whether advice counts that was followed before.
     /// - Returns: false if there is none.
     private mutating func followAdvice(again: Bool) -> Bool {
-        let open = state.openAdvice(evidence: world.heard, at: world.logNow)
+        let open = state.problemAdvice(evidence: world.heard, at: world.logNow)
         let next = open.first { each in
             if world.options.hasReturningDisks, !isPrinted(each.advice) { return false }
             if each.advice.action.node == Liars.outsider.node {
@@ -246,7 +246,7 @@ struct SimulatedPerson {
     /// - Returns: false if there is none.
     private mutating func changeWithOwnTools() -> Bool {
         guard world.options.missing[.progress] else { return false }
-        let refusals = Verdicts(state, world.heard, at: world.logNow).concerns.compactMap(
+        let refusals = ClusterVerdicts(state, world.heard, at: world.logNow).stuckWork.compactMap(
             \.wait?.refusal)
         for refusal in refusals where refusal.code == .evidenceMissing {
             guard let group = refusal.group, let node = refusal.nodes.first,

@@ -126,7 +126,7 @@ extension World {
         nodes[index].inbox = []
         // The agent is informed of everything that it has written.
         nodes[index].durable = nodes[index].journal.count
-        if max(logAwayUntil, nodes[index].agentCutUntil) <= now { inputs += hear(index) }
+        if max(logAwayUntil, nodes[index].agentCutUntil) <= now { inputs += ingest(index) }
         guard let process = nodes[index].process else { return }
         let effects = process.loop.handle(inputs, now: clock(ofAgent: index))
         let wake = process.loop.wakeUp
@@ -136,7 +136,7 @@ extension World {
         }
     }
 
-    private mutating func hear(_ index: Int) -> [AgentInput] {
+    private mutating func ingest(_ index: Int) -> [AgentInput] {
         var inputs: [AgentInput] = []
         for case let input? in commandsRead[nodes[index].commandsFrom...] { inputs.append(input) }
         for case let input? in membersRead[nodes[index].membersFrom...] { inputs.append(input) }

@@ -121,7 +121,7 @@ extension World {
             return nodes[index].isUp && nodes[index].mistakes.apart == nil
                 && state.nodes[own.node]?.identity.store == own.store && state.isMember(own.node)
                 && state.tombstones[own.store] == nil
-                && state.changeOwner(involving: own.node) == nil
+                && state.nodeWithChange(involving: own.node) == nil
         }
         return Array(able.prefix(1 + first % 3))
     }

@@ -31,7 +31,7 @@ extension World {
     /// the same names. The agent keeps its identity. Sometimes somebody accepts the new identity.
     mutating func beginApart(_ index: Int) {
         let node = nodes[index].identity.node
-        guard mayLoseData(index), reference.state.changeOwner(involving: node) == nil else {
+        guard mayLoseData(index), reference.state.nodeWithChange(involving: node) == nil else {
             return
         }
         crashNode(index)

@@ -59,7 +59,7 @@ extension World {
     }
 
     var isOneDamped: Bool {
-        reference.state.nodes.keys.contains { reference.state.isDamped($0, at: logNow) }
+        reference.state.nodes.keys.contains { reference.state.isFlapping($0, at: logNow) }
     }
 
     /// At the end, commands begun by a dead agent process also have a result.

@@ -34,7 +34,7 @@ extension World {
         {
             return
         }
-        if reference.state.changeOwner(involving: identity.node) != nil { return }
+        if reference.state.nodeWithChange(involving: identity.node) != nil { return }
         crashNode(index)
         // The agent may run while the servers are down.
         crashAgent(index)

@@ -24,10 +24,10 @@ extension World {
 
     /// Matters that wait only for each other, or for something that nobody works on.
     var deadlock: Breach? {
-        for concern in Verdicts(state, heard, at: logNow).concerns {
+        for concern in ClusterVerdicts(state, heard, at: logNow).stuckWork {
             guard case .stuck = concern.kind else { continue }
             let wait = concern.wait.map { "\($0.until)" } ?? ""
-            return Breach(.noWaitIsStuck, "\(concern.matter) waits until \(wait)")
+            return Breach(.noWaitIsStuck, "\(concern.workItem) waits until \(wait)")
         }
         return nil
     }

@@ -1,0 +1,133 @@
+internal import MusterModel
+internal import MusterState
+internal import MusterVerdicts
+
+/// Rules 8.2 and 8.8: which optional moves would improve the cluster? In order of priority, they
+/// free nearly full disks, spread replicas over zones and nodes, and spread leaderships.
+///
+/// The replicas of a group with a failed member are not rebalanced, because that group cannot spare
+/// a working member.
+struct Rebalancing: ComponentWithAllocator {
+    let allocator: Allocator
+
+    init(_ allocator: Allocator) { self.allocator = allocator }
+
+    /// Plans the next rebalancing moves. Automation starts a new move whenever one ends, but an
+    /// operator gets a new batch only after all moves have ended.
+    func plan(atMost most: Int, for initiator: MovePlanning.Initiator) -> MovePlanning.Plan {
+        let (moving, planning) = (cluster.movingGroups, MovePlanning(allocator, for: initiator))
+        guard initiator == .automation || moving.isEmpty else { return MovePlanning.Plan() }
+        let allowed = situation.hasPolicy ? Int(policy.movesMax) : 0
+        // Moves off full disks can preempt load balancing, so load balancing does not count against
+        // their limit.
+        let urgent = moving.count { ![.zones, .load, .leaders].contains(groups[$0]?.move?.why) }
+        let movesOffFullDisks = planMovesOffFullDisks(atMost: min(allowed - urgent, most), planning)
+        let limit = min(allowed - moving.count, most)
+        if !movesOffFullDisks.moves.isEmpty || limit <= 0 || waitBeforeRebalancing != nil {
+            return movesOffFullDisks
+        }
+        let isBalanced = planning.placementForInitiator.isBalanced && !placement.hasSeveralZones
+        let replicas = planning.plan(atMost: isBalanced ? 0 : limit) { _, state, placement in
+            guard canAllMembersVote(in: state, placement) else { return .nothing }
+            return BalanceChooser(placement).balancingMove(
+                state.voters, of: cluster.replicas(of: state), targetRequirements(of: state)
+            )
+            .map(MovePlanning.GroupNeed.choice) ?? .nothing
+        }
+        let isCopying = moving.contains { groups[$0]?.move?.why != .leaders }
+        if !replicas.moves.isEmpty || isCopying { return replicas }
+        var leaders = planLeadershipTransfers(atMost: limit, planning)
+        leaders.waits += replicas.waits + movesOffFullDisks.waits
+        return leaders
+    }
+
+    /// Why rebalancing has to wait, such as a node that is down or a running repair; nil if it may
+    /// start.
+    var waitBeforeRebalancing: Wait? {
+        var away: [(node: NodeID, since: Timestamp)] = []
+        nodes.eachValue { nodeState in
+            if nodeState.isAdmitted && nodeState.liveness != .up || nodeState.removal != nil {
+                away.append((nodeState.identity.node, nodeState.livenessSince))
+            }
+        }
+        if let first = away.first {
+            let overdueAt = waitBuilder.overdueTime(first.since)
+            return Wait(.away(away.map(\.node)), until: .evidence(overdueAt: overdueAt))
+        }
+        if let change = changes.values.first(where: { !$0.isStalled }) {
+            return waitBuilder.waitForChange(of: change.node)?.wait
+        }
+        let unreported = cluster.groupsInUnusualState(where: { $0.configuration == nil })
+        if !unreported.isEmpty {
+            return Wait(
+                .unreported(unreported),
+                until: .evidence(overdueAt: waitBuilder.overdueTime(cluster.at)))
+        }
+        return Wait(
+            forMovesOf: cluster.movingGroups.filter {
+                ![.zones, .load, .leaders, .space].contains(groups[$0]?.move?.why)
+            })
+    }
+
+    /// Plans moves off nearly full disks, largest replica first, so that few moves are needed.
+    /// Unlike load balancing, this also runs while nodes are down.
+    private func planMovesOffFullDisks(atMost limit: Int, _ planning: MovePlanning)
+        -> MovePlanning.Plan
+    {
+        guard limit > 0, placement.hosts.hasValue({ $0.disk?.isNearlyFull == true }) else {
+            return MovePlanning.Plan()
+        }
+        let sizes = (0..<groups.count).map { index in (~groups.look(at: index) { $0.bytes }, index)
+        }
+        return planning.plan(atMost: limit, in: sizes.sorted(by: <).map(\.1)) {
+            _, state, placement in
+            guard canAllMembersVote(in: state, placement) else { return .nothing }
+            return BalanceChooser(placement).moveOffFullDisk(
+                state.voters, of: cluster.replicas(of: state), targetRequirements(of: state)
+            )
+            .map(MovePlanning.GroupNeed.choice) ?? .nothing
+        }
+    }
+
+    private func planLeadershipTransfers(atMost limit: Int, _ planning: MovePlanning)
+        -> MovePlanning.Plan
+    {
+        if BalanceChooser(planning.placementForInitiator).areLeadersBalanced {
+            return MovePlanning.Plan()
+        }
+        var plan = planning.plan(atMost: limit) { group, state, placement in
+            guard let old = state.leader, targetRequirements(of: state).excludedNode == nil,
+                let new = BalanceChooser(placement).lessLoadedLeader(
+                    of: state.voters, insteadOf: old),
+                situation.capabilities(of: group).transfer
+            else { return .nothing }
+            return .choice(.init(source: old, target: new, why: .leaders))
+        }
+        // Skip transfers to a node that already leads according to the newest report. Such a
+        // transfer would start and end repeatedly until the journal records the new leader.
+        plan.moves.removeAll { evidence.group($0.group).view?.leader.node == $0.change.node }
+        return plan
+    }
+
+    /// Whether all members of the group are up with their disks. A member whose agent has never
+    /// reported fails this check, because its zone and load are unknown.
+    private func canAllMembersVote(in state: borrowing GroupState, _ placement: Placement) -> Bool {
+        state.configuration?.members.allSatisfy(placement.canVote) == true
+    }
+
+    /// What a node needs to receive this group's replica. The target of the group's last failed
+    /// move is excluded until its backoff ends.
+    private func targetRequirements(of state: borrowing GroupState) -> Placement.TargetRequirements
+    {
+        let failed = state.setback.flatMap { situation.hasReached($0.until) ? nil : $0.node }
+        return Placement.TargetRequirements(bytes: state.bytes, excludedNode: failed)
+    }
+}
+
+extension Wait {
+    /// A wait for the moves of these groups; nil if there are none.
+    init?(forMovesOf groups: [GroupID]) {
+        if groups.isEmpty { return nil }
+        self.init(.moves, until: .others(groups.map(WorkItem.move)))
+    }
+}

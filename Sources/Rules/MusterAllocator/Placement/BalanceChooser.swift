@@ -1,0 +1,116 @@
+package import MusterModel
+internal import MusterState
+
+/// Rules 8.2 and 8.8: which replica or leadership of a complete group should move to another node?
+///
+/// A replica never moves to a zone that has more replicas of its group than its present zone has.
+///
+/// For example, n1 has 10 replicas and the new node n4 has none. If all nodes are in one zone, a
+/// group on n1, n2 and n3 moves one replica from its most loaded node to n4.
+package struct BalanceChooser {
+    private let placement: Placement
+
+    package init(_ placement: Placement) {
+        self.placement = placement
+    }
+
+    /// A move that spreads the group over more zones, or evens out the load of the nodes; nil if
+    /// there is none.
+    package func balancingMove(
+        _ replicaNodes: [NodeID], of replicas: Int,
+        _ requirements: Placement.TargetRequirements = Placement.TargetRequirements()
+    )
+        -> Placement.ChosenMove?
+    {
+        if replicaNodes.count != replicas || placement.isBalanced && areZonesDistinct(replicaNodes)
+        {
+            return nil
+        }
+        var best: (choice: Placement.ChosenMove, zoneGain: Int, loadGain: Int)?
+        for node in replicaNodes {
+            let remainingReplicas = replicaNodes.filter { $0 != node }
+            let new = placement.bestTarget(
+                remaining: remainingReplicas, current: replicaNodes, requirements
+            ) {
+                placement.canReceiveRebalancedReplica($1) ? 0 : nil
+            }
+            guard let new else { continue }
+            let zoneGain = gainInZoneDiversity(from: node, to: new, remaining: remainingReplicas)
+            let loadGain =
+                placement.loadAboveFairShare(of: node) - placement.loadAboveFairShare(of: new)
+            guard
+                zoneGain > 0
+                    || zoneGain == 0
+                        && loadGain > placement.toleratedImbalance * Placement.loadOfOneReplica
+            else { continue }
+            if let best, (best.zoneGain, best.loadGain) >= (zoneGain, loadGain) { continue }
+            let why: Move.Why = zoneGain > 0 ? .zones : .load
+            best = (Placement.ChosenMove(source: node, target: new, why: why), zoneGain, loadGain)
+        }
+        return best?.choice
+    }
+
+    /// A move that takes one of the group's replicas off a nearly full disk, without worsening the
+    /// spread over zones. Nil if there is none.
+    func moveOffFullDisk(
+        _ replicaNodes: [NodeID], of replicas: Int, _ requirements: Placement.TargetRequirements
+    ) -> Placement.ChosenMove? {
+        guard replicaNodes.count == replicas, requirements.bytes > 0 else { return nil }
+        for node in replicaNodes where placement.hosts.look(node, { $0.disk?.isNearlyFull }) == true
+        {
+            let remainingReplicas = replicaNodes.filter { $0 != node }
+            let new = placement.bestTarget(
+                remaining: remainingReplicas, current: replicaNodes, requirements
+            ) { _, _ in 0 }
+            if let new, gainInZoneDiversity(from: node, to: new, remaining: remainingReplicas) >= 0
+            {
+                return Placement.ChosenMove(source: node, target: new, why: .space)
+            }
+        }
+        return nil
+    }
+
+    /// How much the move improves the spread over zones: the number of other replicas in the old
+    /// zone, minus their number in the new zone.
+    private func gainInZoneDiversity(
+        from old: NodeID, to new: NodeID, remaining remainingReplicas: [NodeID]
+    ) -> Int {
+        let (zones, from, to) = (
+            remainingReplicas.map(placement.zone), placement.zone(of: old), placement.zone(of: new)
+        )
+        return zones.count { $0 == from } - zones.count { $0 == to }
+    }
+
+    /// Whether every replica of the group has a zone of its own.
+    private func areZonesDistinct(_ replicaNodes: [NodeID]) -> Bool {
+        if !placement.hasSeveralZones { return true }
+        let zones = replicaNodes.map(placement.zone)
+        return zones.indices.allSatisfy { !zones[..<$0].contains(zones[$0]) }
+    }
+
+    /// Whether the nodes lead so similar numbers of groups that no leadership has to move.
+    var areLeadersBalanced: Bool {
+        let most = placement.hosts.values.map(\.leaderCount).max() ?? 0
+        return !placement.hosts.hasValue {
+            $0.canReceiveReplicas && most - $0.leaderCount > max(1, placement.toleratedImbalance)
+        }
+    }
+
+    /// The eligible voter that leads the fewest groups, if it leads clearly fewer than `leader`;
+    /// nil otherwise.
+    package func lessLoadedLeader(of replicaNodes: [NodeID], insteadOf leader: NodeID) -> NodeID? {
+        let ledByLeader = placement.hosts.look(leader) { $0.leaderCount } ?? 0
+        let candidates = replicaNodes.filter { node in
+            node != leader
+                && placement.hosts.look(node) {
+                    $0.canReceiveReplicas && $0.trustAsLeader.allowsNewMove
+                } ?? false
+        }
+        func leaderCount(_ node: NodeID) -> Int {
+            placement.hosts.look(node) { $0.leaderCount } ?? 0
+        }
+        guard let best = candidates.min(by: { (leaderCount($0), $0) < (leaderCount($1), $1) })
+        else { return nil }
+        return ledByLeader - leaderCount(best) > max(1, placement.toleratedImbalance) ? best : nil
+    }
+}

@@ -1,0 +1,175 @@
+internal import MusterAllocator
+internal import MusterModel
+internal import MusterReports
+internal import MusterSafety
+internal import MusterState
+internal import MusterVerdicts
+
+/// Finds the problems of a cluster that need an operator, and the requests that would solve them.
+struct ProblemAdviceSearch {
+    private let cluster: ClusterState
+    private let evidence: Evidence
+    private let moment: Timestamp
+    private let adviser: Adviser
+
+    init(_ cluster: ClusterState, _ evidence: Evidence, at moment: Timestamp) {
+        self.cluster = cluster
+        self.evidence = evidence
+        self.moment = moment
+        adviser = Adviser(cluster, evidence, at: moment)
+    }
+
+    private var usesReplicaMoves: Bool { cluster.allocation.movesReplicasIndividually }
+
+    func allAdvice(given verdicts: ClusterVerdicts) -> [ProblemAdvice] {
+        var suggestions: [ProblemAdvice] = []
+        func suggest(_ subject: ProblemAdvice.Subject, _ refusal: Refusal?, _ advice: [Advice]) {
+            suggestions += advice.map {
+                ProblemAdvice(subject: subject, refusal: refusal, advice: $0)
+            }
+        }
+
+        for (node, nodeState) in cluster.nodes {
+            let remove = Advice(.remove(node: node), to: "remove \(node.text) nevertheless")
+            if let refusal = verdicts.refusalBlockingRemoval(of: node) {
+                suggest(
+                    .removal(node), refusal,
+                    cluster.advice(on: refusal, to: remove, evidence: evidence, at: moment))
+            } else if cluster.nodeWithChange(blocking: node) == nil,
+                let refusal = cluster.refusalIfWrongData(of: node)
+                    ?? cluster.refusalStillInEffect(of: node)
+            {
+                suggest(
+                    .node(node), refusal,
+                    cluster.advice(on: refusal, evidence: evidence, at: moment))
+            }
+            if let refusal = cluster.refusalIfLastCopiesAreMissing(on: node) {
+                suggest(
+                    .lastCopies(node), refusal,
+                    [adviceToGiveUpLastCopies(nodeState)].filter(adviser.wouldBeAccepted))
+            }
+            suggest(.server(node), nil, adviceOnServer(of: node))
+            if let refusal = nodeState.strays.first?.refusal(of: node) {
+                suggest(
+                    .stray(node), refusal,
+                    cluster.advice(on: refusal, evidence: evidence, at: moment))
+            }
+            if AdoptRequests(adviser.situation).mayAcceptShorterLog(of: node) {
+                let accept = Advice(.adopt(node: node), to: "let \(node.text) count again")
+                suggest(
+                    .shortLog(node), nodeState.regressed, [accept].filter(adviser.wouldBeAccepted))
+            }
+            suggest(.disk(node), nil, adviceOnDisk(of: nodeState))
+        }
+        for (node, change) in cluster.changes {
+            guard case .stalled(let refusal, _) = change.phase else { continue }
+            suggest(.change(node), refusal, StuckWorkAdviser(adviser).advice(onStalled: change))
+        }
+        for stuckWork in verdicts.stuckWorkByCause {
+            let first = stuckWork[0]
+            suggest(
+                .stuckItem(first.workItem), first.wait?.refusal,
+                StuckWorkAdviser(adviser).advice(on: first))
+        }
+        return suggestions
+    }
+
+    /// Advice for a member whose disk lacks its data, in the cases that automation does not repair.
+    private func adviceOnDisk(
+        of nodeState: NodeState
+    ) -> [Advice] {
+        let node = nodeState.identity.node
+        if cluster.groupNotReportingMemberDisk(of: node) != nil {
+            return requestOrRemedies(Advice(.remove(node: node), to: "remove \(node.text)"))
+        }
+        guard
+            isVoterWithoutData(nodeState, at: adviser.now)
+                || cluster.awaitsReplacementByRequest(node)
+        else { return [] }
+        let remedy =
+            usesReplicaMoves
+            ? Advice(.drain(node: node), to: "move its replicas to other nodes")
+            : cluster.adviceToReplaceDisk(of: node)
+        return [remedy].filter(adviser.wouldBeAccepted)
+    }
+
+    /// Whether a voter has restarted on the same disk but without its data, and is not catching up.
+    /// This happens if the disk was rolled back to a time before the node joined.
+    private func isVoterWithoutData(_ nodeState: NodeState, at moment: Timestamp)
+        -> Bool
+    {
+        let node = nodeState.identity.node
+        guard nodeState.liveness == .up, cluster.nodeWithChange(blocking: node) == nil,
+            nodeState.returned != nil,
+            moment - nodeState.started > cluster.lease,
+            usesReplicaMoves
+                ? nodeState.problems.isEmpty && nodeState.drained == nil : nodeState.blank
+        else { return false }
+        func hasData(of group: GroupID) -> Bool {
+            let selfReport = evidence.groups[group]?.members[node]?.own
+            return nodeState.listed(group)?.applied != nil
+                || usesReplicaMoves && selfReport?.identity == nodeState.identity
+                    && selfReport?.state != .stopped
+        }
+        // With replica placement, check each group, because a disk that was rolled back may have
+        // some replicas and lack others.
+        guard usesReplicaMoves || !nodeState.groups.map(\.group).contains(where: hasData) else {
+            return false
+        }
+        return cluster.groups(of: node).contains { group in
+            cluster.isVoter(node, in: group) && cluster.isMember(nodeState.identity, of: group)
+                && !hasData(of: group)
+                && !cluster.inspection(evidence: evidence, at: moment).hasCaughtUp(node, in: group)
+        }
+    }
+
+    private func adviceToGiveUpLastCopies(_ nodeState: NodeState) -> Advice {
+        let node = nodeState.identity.node
+        var advice = Advice(
+            .replace(node: node, with: node),
+            to: "go on without that data if the disk is gone for good")
+        advice.riskedGroups =
+            LastCopyGuard(adviser.situation, nodeState).copiesAtRisk.harms.riskedGroups
+        return adviser.addingOverrideIfNeeded(advice)
+    }
+
+    /// Advice for a member whose server does not work; empty if the server works.
+    private func adviceOnServer(
+        of node: NodeID
+    ) -> [Advice] {
+        if cluster.nodes[node]?.addressChange != nil {
+            let purpose = "write the address at which its server listens to the list"
+            return [Advice(.readdress(node: node), to: purpose)].filter(adviser.wouldBeAccepted)
+        }
+        guard hasBrokenServer(node), let asked = adviceToDrainOrRemove(node: node) else {
+            return []
+        }
+        // Suggest clearing the disk first, because damaged data may be why the server fails.
+        let inPlace = cluster.adviceToReplaceDisk(of: node)
+        return requestOrRemedies(inPlace).filter {
+            $0.action == inPlace.action && $0.overrides.isEmpty
+        }
+            + requestOrRemedies(asked)
+    }
+
+    private func hasBrokenServer(_ node: NodeID) -> Bool {
+        cluster.nodes[node]?.problems.contains { problem in
+            problem.code == .serverDown || usesReplicaMoves && problem.code == .serverSilent
+        } ?? false
+    }
+
+    /// Suggests draining or removing a member whose server cannot be repaired; nil if a change or a
+    /// drain is already running.
+    private func adviceToDrainOrRemove(node: NodeID) -> Advice? {
+        guard cluster.isMember(node), cluster.nodeWithChange(blocking: node) == nil,
+            cluster.nodes[node]?.drained == nil
+        else { return nil }
+        return usesReplicaMoves
+            ? Advice(.drain(node: node), to: "move them")
+            : Advice(.remove(node: node), to: "remove \(node.text)")
+    }
+
+    private func requestOrRemedies(_ request: Advice) -> [Advice] {
+        cluster.requestOrRemedies(for: request, evidence: evidence, at: moment)
+    }
+}

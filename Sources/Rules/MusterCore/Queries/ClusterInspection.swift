@@ -1,0 +1,78 @@
+package import MusterAllocator
+package import MusterModel
+internal import MusterReports
+internal import MusterSafety
+package import MusterState
+internal import MusterVerdicts
+
+/// Answers questions about the groups of a cluster for commands such as `muster status`. It uses
+/// the same rules as a manager, but decides nothing.
+package struct ClusterInspection {
+    fileprivate let situation: Situation
+
+    /// Whether the group has a working majority, and which of its voters are healthy.
+    package func health(of id: GroupID) -> GroupHealth {
+        situation.evidence.withoutRecordingReads {
+            let group = ObservedGroup(situation, id)
+            let availability = GroupAvailability(group)
+            let unusable = group.refusalIfQuorumIsLost ?? group.refusalIfViewIsUnusable
+            return GroupHealth(
+                voters: group.voters, healthy: group.healthyVoters,
+                majoritySize: Proof.quorum(of: group.voters.count),
+                lastReportTime: group.latestLeaderReport?.heard.appended,
+                refusalIfReportIsUnusable: unusable,
+                condition: availability.condition, participatingVoters: availability.workingVoters,
+                runningVoters: availability.votersSeenRunning,
+                recoveredVoters: unusable?.code == .quorumLost
+                    ? group.voters.filter(AdoptRequests(situation).mayAcceptShorterLog) : [])
+        }
+    }
+
+    /// Whether the node is a healthy member of the group. A maintenance hold of the node is
+    /// ignored.
+    package func hasCaughtUp(_ node: NodeID, in id: GroupID) -> Bool {
+        situation.evidence.withoutRecordingReads {
+            let group = ObservedGroup(situation, id, nodeBeingChanged: node)
+            guard group.refusalIfViewIsUnusable?.code.isCausedByChangeInFlight ?? true,
+                let view = group.view(of: node)
+            else { return false }
+            return group.isHealthy(view)
+        }
+    }
+
+    /// Checks whether a change of a group would be allowed. `QuorumProver` explains the parameters.
+    package func prove(
+        _ change: Proof.Change, of node: NodeID, in group: GroupID, askedBy requestingNode: NodeID,
+        overrides: [Request.Override] = []
+    ) -> Proof {
+        QuorumProver(situation)
+            .prove(change, of: node, in: group, askedBy: requestingNode, overrides: overrides)
+    }
+}
+
+extension ClusterState {
+    /// Prepares questions about the groups, as the evidence shows them at `moment`.
+    package func inspection(evidence: Evidence, at moment: Timestamp) -> ClusterInspection {
+        ClusterInspection(situation: decider(evidence, at: moment).situation)
+    }
+
+    /// Whether a request with this refusal would wait for fresh reports, instead of being rejected.
+    package func wouldWaitForReports(
+        after refusal: Refusal, evidence: Evidence, at moment: Timestamp
+    ) -> Bool {
+        PendingEvidence(decider(evidence, at: max(at, moment)).situation).expectsReportsSoon(
+            after: refusal)
+    }
+
+    /// Rule 4.12: the refusal to change the node while a former disk of it has the last copy of
+    /// some group.
+    package func refusalIfLastCopiesAreMissing(on node: NodeID) -> Refusal? {
+        ProtectedCopies(decider(Evidence(), at: at).situation).refusalIfLastCopiesAreMissing(
+            on: node)
+    }
+
+    /// The nodes with their loads at `moment`, as if all running moves had finished.
+    package func placement(at moment: Timestamp) -> Placement {
+        Placement(of: withLegacyStepsMigrated, at: moment)
+    }
+}

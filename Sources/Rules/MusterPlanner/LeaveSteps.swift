@@ -1,0 +1,108 @@
+internal import MusterModel
+internal import MusterSafety
+internal import MusterState
+internal import MusterVerdicts
+
+/// Rules 4.2, 4.6 and 6.9: the steps that remove a node from a group. The node first hands over its
+/// leadership, then leaves the group, and finally its server is stopped.
+struct LeaveSteps: PlannerComponent {
+    let context: SeatContext
+
+    init(_ context: SeatContext) { self.context = context }
+
+    private var stepCommands: StepCommands { StepCommands(context) }
+    private var protectedCopies: ProtectedCopies { ProtectedCopies(situation) }
+
+    /// Transfers the leadership to the node if it is meant to lead. Otherwise the node is leaving,
+    /// and the leadership goes to another voter.
+    func transferLeadership() throws(RefusalError) -> Verdict {
+        let targets = LeadershipTargets(observedGroup)
+        if seat.want == .leader {
+            if let refusal = targets.refusalIfUnsupported {
+                return .act(eventsFailingStep(refusal))
+            }
+            return try transfer(to: node)
+        }
+        try throwIfRefused(observedGroup.refusalIfViewIsUnusable ?? targets.refusalIfUnsupported)
+        let candidates = targets.candidates(insteadOf: node)
+        if candidates.isEmpty {
+            throw RefusalError(targets.refusalBecauseNoVoterCanLead(insteadOf: node))
+        }
+        // Each attempt tries the next candidate.
+        return try transfer(to: candidates[Int(step.attempt - 1) % candidates.count])
+    }
+
+    private func transfer(to target: NodeID) throws(RefusalError) -> Verdict {
+        try stepCommands.issueToLeader(
+            .transferLeadership(to: target), within: policy.transferLimit,
+            stepCommands.prove(.transfer, of: target))
+    }
+
+    func removeMember() throws(RefusalError) -> Verdict {
+        try throwIfRefused(
+            refusalIfNotSilent ?? ReplacementOrder(context).refusalIfSuccessorIsNotReady)
+        try throwIfRefused(refusalByProtectedGroups)
+        let ofVoter: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
+        return try stepCommands.issueMembershipChange(
+            observedGroup.isVoter(node) ? ofVoter : .removeLearner, .removeMember)
+    }
+
+    /// Removes a member again whose join has failed or was cancelled.
+    func rollBackNewcomer() throws(RefusalError) -> Verdict {
+        try throwIfRefused(
+            protectedCopies.refusalIfLastCopiesAreMissing(on: node, accepting: departingDisk.risks)
+                ?? (leavesEngineCluster
+                    ? protectedCopies.refusalToRollBackJoin(departingDisk) : nil))
+        return try stepCommands.issueMembershipChange(
+            observedGroup.isSuccessorVotingWithoutData(seat) ? .removeVoter : .removeLearner,
+            .removeMember)
+    }
+
+    func stopServer() throws(RefusalError) -> Verdict {
+        // This stop is the cleanup after a failed join. It waits until the node's learners are
+        // removed, and is abandoned if the node is a member again or its agent is unreachable.
+        if seat.owner == nil {
+            let learners = seats.all.filter {
+                $0.node == node && $0.want == .givenUp && cluster.isInProgress($0)
+            }
+            if let wait = waitBuilder.waitForActiveSeats(learners) { return wait }
+            if cluster.isMember(node) { return .act(eventsFailingStep(.alreadyMember(node))) }
+            if !situation.canReceiveStopCommand(seat.who) {
+                return .act(eventsFailingStep(.nodeDown(node)))
+            }
+        }
+        return try stepCommands.issueForAllGroups(.stop, .stopMember)
+    }
+
+    private var departingDisk: DepartingDisk { options.diskOfNodeChange.withDisk(node, on: store) }
+
+    /// The refusal if protected groups need the node's copies. They are not checked if the node
+    /// only loses one replica, and its server keeps running.
+    private var refusalByProtectedGroups: Refusal? {
+        if seat.owner == .change(node) {
+            return protectedCopies.refusalToIssueCommand(for: options.diskOfOwningChange)
+        }
+        return leavesEngineCluster ? protectedCopies.refusalToIssueCommand(for: departingDisk) : nil
+    }
+
+    /// Whether removing the node from this group also removes its server from the engine's cluster.
+    private var leavesEngineCluster: Bool {
+        groups.count == 1 && !observedGroup.capabilities().sharesServer
+    }
+
+    /// For a removal because of silence: refuses while removals are suspended, or if the leader has
+    /// contact with the member again. Once the member has begun to leave its groups, contact no
+    /// longer stops the removal.
+    private var refusalIfNotSilent: Refusal? {
+        guard options.removesOnlyWhileSilent else { return nil }
+        if let refusal = cluster.refusalIfRemovalsAreSuspended, !options.overrides.contains(.frozen)
+        {
+            return refusal
+        }
+        guard let leader = observedGroup.leader, let age = observedGroup.view(of: node)?.contactAge,
+            age <= policy.lease, !seats.hasBegunRemoval(options.diskOfOwningChange.node)
+        else { return nil }
+        let silence = ServerLiveness(situation).silenceDuration(of: node)
+        return .stillInContact(in: group, node, leader.node, silence, age)
+    }
+}

@@ -1,0 +1,77 @@
+internal import MusterModel
+internal import MusterSafety
+internal import MusterState
+internal import MusterVerdicts
+
+/// The inputs that all parts of the planner share: one seat, its options and its group.
+final class SeatContext {
+    let situation: Situation
+    let seat: Seat
+    let options: SeatOptions
+    /// The group of the seat. If the seat stops or clears the whole node, this is an empty
+    /// placeholder.
+    let observedGroup: ObservedGroup
+
+    init(_ situation: Situation, _ seat: Seat, _ options: SeatOptions) {
+        self.situation = situation
+        self.seat = seat
+        self.options = options
+        observedGroup = ObservedGroup(
+            situation, seat.group ?? GroupID(unchecked: ""), askedBy: seat.node)
+    }
+}
+
+/// A part of the planner. The protocol provides shorthands for the seat and its step, and common
+/// verdicts.
+protocol PlannerComponent: RuleComponent {
+    /// The seat that is being planned, with its options and its group.
+    var context: SeatContext { get }
+}
+
+extension PlannerComponent {
+    var situation: Situation { context.situation }
+    var seat: Seat { _read { yield context.seat } }
+    var step: Step { _read { yield context.seat.step } }
+    var options: SeatOptions { _read { yield context.options } }
+    var observedGroup: ObservedGroup { context.observedGroup }
+    var node: NodeID { context.seat.node }
+    /// The group of the seat; nil if the step stops the node's servers or clears its disk.
+    var group: GroupID? { context.seat.group }
+    var capabilities: Capabilities { observedGroup.capabilities(for: node) }
+
+    /// The disk that the current step acts on. While a rejoining node's old member is being
+    /// removed, that is the former disk.
+    var store: StoreID {
+        let lost =
+            seat.want.isEntry && step.name == .remove
+            ? observedGroup.recordedState.member(node) : nil
+        return step.outstanding?.command.store ?? lost?.store ?? seat.store
+    }
+
+    /// How long the step waits for a restarting node, as a point in time.
+    var restartDeadline: Timestamp { step.since + policy.catchUpTimeout }
+
+    /// When the learner last reduced its lag or received snapshot data; the start of the step if it
+    /// has done neither since.
+    var lastProgressTime: Timestamp {
+        max(observedGroup.reports.member(node)?.progressed ?? step.since, step.since)
+    }
+
+    /// Begins another step in place of the current one.
+    func switchToStep(_ name: Step.Name) -> Verdict {
+        .act(NonEmptyEvents(.step(.started(node, group, name))))
+    }
+
+    /// The events that mark the current step as failed.
+    func eventsFailingStep(_ refusal: Refusal) -> NonEmptyEvents {
+        NonEmptyEvents(.step(.failed(node, group, step.name, refusal)))
+    }
+
+    /// Waits for the leader's next report about the group.
+    var waitForLeaderReport: Verdict {
+        .wait(
+            Wait(
+                .view(observedGroup.id),
+                until: .evidence(overdueAt: waitBuilder.overdueTime(step.since))))
+    }
+}

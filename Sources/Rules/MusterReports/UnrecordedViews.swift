@@ -1,0 +1,193 @@
+package import MusterModel
+internal import MusterSafety
+internal import MusterState
+package import MusterVerdicts
+
+/// Rules 2.10 and 2.11: what happens if a leader keeps reporting a view of its group that differs
+/// from the journal? A node is *overruled* if a majority contradicts it: Muster then ignores its
+/// claims about the leader and the term.
+///
+/// | the view | the members | result |
+/// |---|---|---|
+/// | was deferred | do not contradict it any more, or one of them follows its node | it is recorded |
+/// | stands for the deletion of its group | do not report the group any more | the group ends |
+/// | comes from the known leader, and has other members | | it is recorded, although no fact has come |
+/// | has a lower term or version than was reported | a majority follows it | it replaces the recorded values |
+/// | any | a majority follows another leader | its node is overruled |
+/// | comes from outside of the configuration | | it is recorded as stray |
+///
+/// The last four rows need a view that has lasted for a lease. Reports that are merely late have
+/// ended by then.
+///
+/// For example, n1 leads in term 5, and the agent of n2 reports term 1000. The views of n1 stop
+/// counting at once, because a later term may be true. n1 and n3 go on reporting term 5, so n2 is
+/// overruled a lease later. That ends when n2 follows the known leader, when another member follows
+/// n2, or when n1 does not lead any more.
+package struct UnrecordedViews: RuleComponent {
+    package let situation: Situation
+
+    package init(_ situation: Situation) { self.situation = situation }
+
+    /// The events that resolve the first unrecorded view that can be resolved now.
+    package var eventsResolvingFirstView: [Event] {
+        evidence.firstUnrecordedView { !eventsExceptForObsoleteViews(for: $0).isEmpty }.map(
+            eventsExceptForObsoleteViews(for:))
+            ?? []
+    }
+
+    /// The events for a view, except one that would record it as stray only for the next decision
+    /// to undo that. Otherwise these two decisions would alternate forever.
+    private func eventsExceptForObsoleteViews(for view: UnrecordedView) -> [Event] {
+        events(for: view).filter { !StrayViews(situation).recordsObsoleteView($0) }
+    }
+
+    /// The events that make Muster believe the node again, in those groups in which a majority no
+    /// longer contradicts it.
+    package func eventsEndingOverruling(of node: NodeID, in overruled: [GroupID]) -> [Event] {
+        overruled.filter { shouldEndOverruling(for: node, in: $0) }.map {
+            .group(.overrulingEnded($0, node))
+        }
+    }
+
+    private func shouldEndOverruling(for node: NodeID, in group: GroupID) -> Bool {
+        guard let groupState = groups[group], groupState.has(node) else { return true }
+        let followerReports = FollowerReports(situation, group)
+        let isElected =
+            groupState.leader == node
+            ? followerReports.hasFollower(of: node, after: groupState.term)
+            : followerReports.hasFollower(of: node)
+        if isElected { return true }
+        // The recorded leader has stepped down. Believe the node again, because its report may be
+        // needed to confirm the next leader.
+        if let leader = groupState.leader, leader != node,
+            !followerReports.stillClaimsLeadership(leader)
+        {
+            return true
+        }
+        // The node has to follow the recorded leader, and its false higher term must be gone from
+        // the evidence.
+        let groupEvidence = evidence.group(group)
+        return groupEvidence.termMax <= groupState.term
+            && groupEvidence.acceptedLeader(of: node)?.agrees(
+                with: AcceptedLeader(leader: groupState.leader, term: groupState.term))
+                == true
+    }
+
+    private func events(for view: UnrecordedView) -> [Event] {
+        let lease = policy.lease
+        guard now - view.heard <= cluster.lifetime(of: view),
+            nodes.stateIfCurrent(view.observer) != nil
+        else { return [] }
+        if view.isDeletion {
+            situation.scheduleWakeUp(at: now + policy.observationInterval)
+            return GroupReports(situation).events(
+                forDeletionOf: view.report.group, view.report.incarnation, by: view.observer,
+                appendedAt: view.since)
+        }
+        let hasLasted = view.heard - view.since > lease
+        if view.isDeferred || hasLasted && isFromRecordedLeader(view),
+            postdatesLastOverruling(view, about: view.observer.node)
+        {
+            let report = GroupsReport(observer: view.observer, groups: [view.report])
+            let recorded = GroupReports(situation).events(for: report, appendedAt: view.heard)
+            if !recorded.isEmpty { return recorded }
+        }
+        guard hasLasted, let groupState = groups[view.report.group] else { return [] }
+        var next = 0
+        let sender = cluster.reportSender(view.observer)
+        switch cluster.credibility(of: view.report, by: sender, view.heard, next: &next) {
+        case .credible, .newIncarnation, .overruled:
+            return eventsResolvingDisagreement(view, groupState)
+        case .fromOutsider where cluster.isOutsider(view.observer.node, to: view.report.group):
+            return StrayViews(situation).eventsRecordingView(view.report, by: view.observer)
+        case .fromOutsider, .stray, .fromUnauthorizedNode, .otherIncarnation: return []
+        }
+    }
+
+    private func isFromRecordedLeader(_ view: UnrecordedView) -> Bool {
+        groups.look(view.report.group) {
+            $0.leader == view.observer.node && $0.term == view.report.term
+        } ?? false
+    }
+
+    private func eventsResolvingDisagreement(_ view: UnrecordedView, _ groupState: GroupState)
+        -> [Event]
+    {
+        let (node, groupReport) = (view.observer.node, view.report)
+        let followerReports = FollowerReports(situation, groupReport.group)
+        if let leader = followerReports.majorityLeader(otherThan: node) {
+            // Overrule the node only after the journal has recorded the leader that the majority
+            // follows.
+            guard leader == groupState.leader,
+                isKnownAndNotYetOverruled(node, in: groupReport.group),
+                postdatesLastOverruling(view, about: node)
+            else { return [] }
+            return [.group(.majorityPrevailed(groupReport.group, leader: leader, overruled: node))]
+        }
+        guard groupReport.incarnation ?? groupState.incarnation == groupState.incarnation,
+            leaderRetractsLaterTerm(view, groupState)
+                || followerReports.hasMajority(for: node, in: groupReport.term)
+        else { return [] }
+        let corrections = eventsCorrectingState(by: view, groupState)
+        // Do not correct the state with a report that is older than the state. Another manager may
+        // already have applied a newer report.
+        if !corrections.isEmpty && view.heard < cluster.at { return [] }
+        let outranking = view.outrankedBy.flatMap {
+            postdatesLastOverruling(view, about: $0) ? $0 : nil
+        }
+        let contradictedNode =
+            groupReport.term < groupState.term || groupState.leader != node
+            ? groupState.leader : outranking
+        let overruled = contradictedNode.flatMap {
+            isKnownAndNotYetOverruled($0, in: groupReport.group) ? $0 : nil
+        }
+        // A leader of a later term needs no correction here: `GroupReports` records it when its
+        // agent publishes the election.
+        if groupReport.term > groupState.term || corrections.isEmpty && overruled == nil {
+            return []
+        }
+        return [.group(.majorityPrevailed(groupReport.group, leader: node, overruled: overruled))]
+            + corrections
+    }
+
+    /// Whether the recorded leader withdraws a higher term that it had reported itself, which needs
+    /// no majority. A view with a lower term must list all recorded voters, to rule out a forced
+    /// recovery.
+    private func leaderRetractsLaterTerm(_ view: UnrecordedView, _ groupState: GroupState) -> Bool {
+        guard groupState.leader == view.observer.node else { return false }
+        if view.report.term == groupState.term { return view.outrankedBy == groupState.leader }
+        let listed = view.report.view?.members.map(\.member.node) ?? []
+        return view.report.term < groupState.term && groupState.voters.allSatisfy(listed.contains)
+    }
+
+    private func isKnownAndNotYetOverruled(_ node: NodeID, in group: GroupID) -> Bool {
+        nodes[node] != nil && !cluster.isOverruled(node, in: group)
+    }
+
+    /// Whether the view was reported after Muster last stopped overruling the node. Older views are
+    /// ignored, so that one report cannot get a node overruled again and again.
+    private func postdatesLastOverruling(_ view: UnrecordedView, about node: NodeID) -> Bool {
+        nodes[node]?.overruledUntil.map { view.heard > $0 } ?? true
+    }
+
+    /// The events that correct the recorded leader, term or version to match the view.
+    private func eventsCorrectingState(by view: UnrecordedView, _ groupState: GroupState) -> [Event]
+    {
+        let (node, groupReport) = (view.observer.node, view.report)
+        var events: [Event] = []
+        if groupState.leader != node || groupState.term != groupReport.term {
+            events.append(
+                .group(.leaderObserved(groupReport.group, leader: node, term: groupReport.term)))
+        }
+        guard let new = groupReport.view, let old = groupState.configuration,
+            new.version < old.version,
+            new.members.contains(where: { $0.member.role == .voter })
+        else { return events }
+        let members = new.members.map(\.member).sorted { $0.node < $1.node }
+        let observed = GroupEvent.configurationObserved(
+            groupReport.group, version: new.version, members: members, pending: new.pending)
+        return events + [.group(observed)]
+            + DriftDetection(situation).events(
+                in: groupReport.group, groupState, from: old.members, to: members)
+    }
+}

@@ -1,0 +1,87 @@
+package import MusterModel
+internal import MusterState
+package import MusterVerdicts
+
+/// Rule 4.13: is the engine rebuilding copies of protected groups, and which changes have to wait
+/// for that?
+///
+/// After a server has left, the engine rebuilds its copies on other servers, which can take hours.
+/// A majority works meanwhile, so the majority check alone would let the next server leave too.
+///
+/// A group counts as *rebuilding* if it has fewer working copies than it wants, and a lagging copy
+/// is on a running server that is not leaving. Other groups with too few copies delay nothing,
+/// because waiting would not help them.
+///
+/// For example, n3 was replaced by n4, and the engine is copying the stream `orders` to n4. The
+/// removal of n2, which also has that stream, waits until the copy on n4 has caught up.
+package struct CopyRebuilding: RuleComponent {
+    package let situation: Situation
+
+    package init(_ situation: Situation) { self.situation = situation }
+
+    /// The refusal if the disk has a copy of a group that the engine is still rebuilding.
+    func refusalToRemove(disk departingDisk: DepartingDisk) -> Refusal? {
+        let node = departingDisk.node
+        guard let nodeState = nodes[node], nodeState.identity.store == departingDisk.store,
+            nodeState.inventory?.protected.contains(where: { $0.wanted != nil }) == true,
+            tombstones[departingDisk.store] == nil, !ServerLiveness(situation).isDead(node),
+            !seats.hasLeftAnyGroup(node)
+        else { return nil }
+        let harms = ProtectedCopies(situation).groups(on: node)
+            // Include groups whose lagging copy is on this very node, because that copy may have
+            // caught up since the last report.
+            .filter(isRebuildingCopy)
+            // Treat this like the loss of a majority, which a request can accept only by naming the
+            // group.
+            .map { $0.harm(.majority) }.filter { !departingDisk.risks.covers($0) }
+        return harms.isEmpty ? nil : .copiesPending(harms.subject)
+    }
+
+    /// Keeps a removal or replacement open until the engine has rebuilt the removed node's copies;
+    /// nil if nothing is left to rebuild.
+    package func wait(beforeEndOf change: Change) -> Verdict? {
+        let left = seats.of(.change(change.node)).filter { $0.group != nil }
+            .map(\.step.since).max()
+        // If the disk was removed earlier, this change only stops its server, and no copy has to be
+        // rebuilt.
+        guard left != nil || tombstones[change.store] == nil else { return nil }
+        let reported = reportsOfRunningNodes.filter { $0.wanted != nil }
+        let pending = reported.filter(isRebuildingCopy)
+        if !pending.isEmpty {
+            return .wait(
+                waitBuilder.wait(
+                    for: refusalWhileRebuilding(copiesOf: pending), since: left ?? change.began))
+        }
+        // Wait two leases, so that the engine can choose new servers for the copies and the agents
+        // can report them.
+        let unplaced = reported.filter { $0.isOn(change.node) && !$0.belongsToEngine }
+        guard let left, !change.isInPlace, !unplaced.isEmpty,
+            case let end = left + policy.lease * 2, !situation.hasReached(end)
+        else { return nil }
+        return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
+    }
+
+    private func refusalWhileRebuilding(copiesOf groups: [ProtectedGroups]) -> Refusal {
+        .copiesPending(groups.map { $0.harm(.shortage) }.subject)
+    }
+
+    private var reportsOfRunningNodes: [ProtectedGroups] {
+        nodes.values.filter { $0.inventory != nil && isRunningAndNotLeaving($0) }
+            .flatMap { $0.inventory?.protected ?? [] }.filter { !$0.outlivesRemoval }
+    }
+
+    private func isRebuildingCopy(_ groups: ProtectedGroups) -> Bool {
+        groups.lacksCopies && !groups.outlivesRemoval && !DeliberateBug.copiesNotAwaited.isOn
+            && groups.behind.contains { nodes[$0].map(isRunningAndNotLeaving) ?? false }
+    }
+
+    private func isRunningAndNotLeaving(_ nodeState: NodeState) -> Bool {
+        let node = nodeState.identity.node
+        let leaves = changes[node].map { $0.kind.removesMember && !$0.isInPlace } ?? false
+        let awaitsReplacement = cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil
+        let hasLostData = nodeState.groups.isEmpty && !cluster.groups(of: node).isEmpty
+        return nodeState.liveness == .up && !leaves && !awaitsReplacement && !hasLostData
+            && tombstones[nodeState.identity.store] == nil
+            && !ServerLiveness(situation).isDead(node)
+    }
+}
