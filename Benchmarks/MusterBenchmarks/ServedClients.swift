@@ -31,7 +31,7 @@ struct ServedClients {
         credential.fingerprints = fingerprint.map { [$0] } ?? []
         let log = try RemoteLog(url) { credential }
         // A server that has just started does not answer yet.
-        try await Self.wait("the server answers") { (try? await log.holder()) != nil }
+        try await Self.wait("the server answers") { (try? await log.owner()) != nil }
         return log
     }
 

@@ -278,10 +278,6 @@ struct ScriptWorld {
         groups[name] = group
     }
 
-    private func isAlive(_ node: NodeID) -> Bool {
-        !silent.contains(node) || inContact.contains(node)
-    }
-
     private mutating func touch(_ name: GroupID) {
         let moment = now
         let reached = (groups[name]?.members.keys ?? []).filter { node in

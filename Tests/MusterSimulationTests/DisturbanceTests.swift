@@ -155,7 +155,7 @@ extension FleetRun {
     /// Whether all changes are stalled without an outstanding command.
     fileprivate var isResting: Bool {
         state.changes.values.allSatisfy(\.isStalled) && state.outstandingCommands.isEmpty
-            && !state.seats.all.contains(where: state.isOpen)
+            && !state.seats.all.contains(where: state.isInProgress)
     }
 
     /// Whether an event since the start says why a change was not made.

@@ -183,7 +183,7 @@ Wanted(cluster, h) == Home[cluster] = h
      decision (`own`) and of the last decision in `ahead` when it was considered (`basis`).
    - queue: inputs that must be considered.
    - reset: the end of the journal to which a reset must read; 0 without a reset.
-   - considered, settled: see `ClusterPipeline`.
+   - considered, settled: see `InputLedger`.
    - snapshot: the journal position of its newest snapshot.
 
    For each partition:

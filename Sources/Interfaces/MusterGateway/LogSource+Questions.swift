@@ -118,7 +118,7 @@ extension LogSource {
         var answer = LogAnswer.zero
         switch operation {
         case .facts, .append:
-            (answer.facts, answer.holder) = (facts, rights.owner)
+            (answer.facts, answer.owner) = (facts, rights.owner)
             answer.isFull = try await log.isFull()
         case .topics: answer.topics = try await log.describeTopics()
         case .report: answer.report = try await log.inspect()

@@ -35,8 +35,8 @@ package final class RemoteLog: EventLog {
     package var ownCertificate: String? { servers.ownCertificate }
 
     /// Who the server takes this client for.
-    package func holder() async throws(LogError) -> CredentialOwner? {
-        try await ask(.facts).holder
+    package func owner() async throws(LogError) -> CredentialOwner? {
+        try await ask(.facts).owner
     }
 
     package func submit(_ record: NewRecord, completion: @escaping AppendCompletion) {

@@ -154,8 +154,8 @@ extension ClusterState {
             let removal: Proof.Change = move.copies ? .replaceVoter : .removeVoter
             (change, node) = (voters.contains(old) ? removal : .removeLearner, old)
         }
-        return prove(
-            change, of: node, in: group, askedBy: move.change.node, evidence: evidence, at: at,
+        return inspection(evidence: evidence, at: at).prove(
+            change, of: node, in: group, askedBy: move.change.node,
             overrides: move.change.overrides)
     }
 }

@@ -76,7 +76,7 @@ extension PlacementSurvey {
             return stops.map { (.crowded, "\($0); \(why)") }
         }
         var why = balance
-        if let setback = group.setback, now < setback.until, setback.node == change.new {
+        if let setback = group.setback, now < setback.until, setback.node == change.target {
             why =
                 "the last move to \(setback.node.text) failed: "
                 + "\(Messages.sentence(setback.refusal)); it is tried again at "
@@ -145,7 +145,8 @@ extension PlacementSurvey {
                 return true
             }
             guard let leader = known.leader,
-                placement.leader(of: known.voters, insteadOf: leader) != nil
+                BalanceChooser(placement).lessLoadedLeader(of: known.voters, insteadOf: leader)
+                    != nil
             else { return false }
             return state.nodes[leader]?.groups.entry(group)?.capabilities.transfer ?? false
         }

@@ -50,7 +50,7 @@ package struct SeatView: ResultObject {
         var history = SeatHistory(group: group, isWhole: isWhole, isPlaced: state.isPlaced)
         for entry in entries { history.read(entry) }
         let members = (state.groups[group]?.configuration?.members ?? []).map(history.seat)
-        let open = state.seats.of(group).filter(state.isOpen)
+        let open = state.seats.of(group).filter(state.isInProgress)
         if open.isEmpty { return members }
         let verdicts = ClusterSnapshot(state, evidence, now: now).verdicts
         let words = WaitWords(state, at: now, named: nil)

@@ -83,7 +83,7 @@ struct Checkup: ResultObject {
         let (call, start) = (call, ContinuousClock.now)
         do {
             try await call.withLog(for: call.flag("write") ? .publish : .read) { log in
-                if let owner = try await (log as? RemoteLog)?.holder() {
+                if let owner = try await (log as? RemoteLog)?.owner() {
                     note("rights", .ok, "\(log.url) accepts the credential of the \(owner)")
                     lookAtCertificate(of: log)
                     if owner.role.isOfCluster {

@@ -133,7 +133,7 @@ struct HostView: ResultObject {
     }
 
     private var status: State {
-        if host.accepts(bytes: 0) { return .ready }
+        if host.canAcceptReplica(bytes: 0) { return .ready }
         if host.mayKeepReplicas { return .full }
         return known?.drained == nil ? .leaving : .drained
     }

@@ -196,7 +196,7 @@ enum AgentCommand {
         of cluster: ClusterID,
         _ call: Invocation
     ) async throws {
-        guard let owner = try await (log as? RemoteLog)?.holder() else {
+        guard let owner = try await (log as? RemoteLog)?.owner() else {
             return try await ClusterNames.check(cluster, call, log)
         }
         let name = node.map { Principal(unchecked: $0.text) } ?? owner.name

@@ -8,7 +8,7 @@ package struct LogAnswer: Sendable {
     package var failure: LogFailure?
     package var facts: LogFacts?
     /// Whose credential the client has shown.
-    package var holder: CredentialOwner?
+    package var owner: CredentialOwner?
     /// Whether the disk of the log is full. It comes with the facts.
     package var isFull = false
     package var topics: [TopicSettings] = []
@@ -60,7 +60,7 @@ extension LogAnswer: WireObject {
         try field("generation", &generation, "The log that answers.")
         try field("failure", &failure, "Why there is no result.")
         try field("facts", &facts, "The partitions.")
-        try field("holder", &holder, "The client.")
+        try field("holder", &owner, "The client.")
         try field("topics", &topics, default: [], "The topics.")
         try field("report", &report, "The settings and their problems.")
         try field("range", &range, "The offsets.")

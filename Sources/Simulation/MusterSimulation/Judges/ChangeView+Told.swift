@@ -21,7 +21,7 @@ extension ChangeView {
         var parts = ["\(record.kind) of \(record.node), because of \(record.reason)"]
         if let newcomer = record.newcomer { parts.append("by \(newcomer.node)") }
         if case .stalled(let refusal, _) = record.phase { parts.append("stalled: \(refusal.code)") }
-        if let whole { parts.append("the node: \(whole.told)") }
+        if let nodeLevelStep { parts.append("the node: \(nodeLevelStep.told)") }
         parts += steps.map { "\($0.key): \($0.value.told)" }
         return parts.joined(separator: "; ")
     }
