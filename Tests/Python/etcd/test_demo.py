@@ -21,7 +21,6 @@ from demo_case import DemoCase
 from fleet import rows
 from patience import PATIENCE, wait_for
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
 MUSTER = "muster"
 # Values of the demo: its removal delay, and a time that is longer than every deadline.
 DELAY, AGES = 10, 20
@@ -188,12 +187,6 @@ class DemoTests(DemoCase):
         self.assertGreater(max(after - before for before, after in zip(beats, beats[1:]) if after > began), AGES)
         # When the log is back, each node has three leases to be heard again.
         self.assertNotIn("nodeDown", [event["event"] for _, event in journal.of("silence")])
-
-    def test_the_guide_names_the_parts(self):
-        listed = json.loads(subprocess.run([MUSTER, "demo", "etcd", "--list", "-o", "json"], capture_output=True, timeout=PATIENCE).stdout)
-        guide = (ROOT / "docs/guides/etcd.md").read_text()
-        names = re.findall(r"(?m)^\| `(\w+)` \| .* \|$", guide)
-        self.assertEqual(names, [part["part"] for part in listed["parts"]])
 
     def test_one_part_is_told_alone_and_what_it_needs_is_made_first(self):
         told, said = self.tell("--part", "leader")

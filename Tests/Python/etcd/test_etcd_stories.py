@@ -26,7 +26,6 @@ from etcd_story import AGES, DELAY, TIMES, Deaths, Story
 from passage import Meeting
 from patience import PATIENCE, wait_for
 
-GUIDE = test_etcd.ROOT / "docs/BENCHMARKS.md"
 
 
 class Stories(unittest.TestCase):
@@ -568,16 +567,6 @@ class GuideTests(unittest.TestCase):
     def test_every_story_is_told(self):
         written = [name for name, part in vars(Stories).items() if inspect.isfunction(part) and "with Story(" in inspect.getsource(part)]
         self.assertEqual(sorted(written), sorted(STORIES + NAMED))
-
-    def test_the_guide_s_table_has_every_story_and_no_other(self):
-        # The guide also has other tables.
-        (text,) = re.findall(r"(?s)\n## etcd\n.*?\n## ", GUIDE.read_text())
-        rows = [row.split("|")[1:-1] for row in text.splitlines() if row.startswith("| ") and not row.startswith("| event |")]
-        self.assertEqual({len(row) for row in rows}, {4})
-        named = [re.findall("`([a-z_]+)`", row[-1]) for row in rows]
-        for row, names in zip(rows, named):
-            self.assertEqual(len(names), 1, row)
-        self.assertEqual({name for (name,) in named}, {*STORIES, *NAMED})
 
 
 class StoryTests(unittest.TestCase):

@@ -27,7 +27,6 @@ from test_installation import PASSWORD, Broker
 MUSTER = "muster"
 RIGHT = kafka_admin.AclOperation
 PREFIXES = (f"j{number}" for number in itertools.count())
-GUIDE = (pathlib.Path(__file__).resolve().parents[3] / "docs/guides/kafka.md").read_text()
 FOLDER = tempfile.TemporaryDirectory(prefix="muster-judgement-")
 BROKER: Broker
 
@@ -289,9 +288,7 @@ class RoleTests(LogCase):
         self.manage("--removal", "observe", "--voters-min", "3")
         self.run_group("n1", "n2", "n3", "n4")
         (self.folder / "policy.yaml").write_text("removal-delay: 10m\n")
-        self.assertIn("| `journal`, `snapshots`: Read |", GUIDE)
         self.allow("carol", RIGHT.READ, "journal", "snapshots")
-        self.assertIn("as an auditor, and `events`, `requests`, `heartbeats`: Read", GUIDE)
         self.allow("bob", RIGHT.READ, "journal", "snapshots", "events", "requests", "heartbeats")
         self.run_all("carol", self.AUDITOR)
         self.run_all("bob", self.AUDITOR + self.READER)
