@@ -39,15 +39,17 @@ struct ReplacementOrder: PlannerComponent {
         if observedGroup.mayAddItselfAsVoter(new) { return true }
         let capabilities = observedGroup.capabilities(for: new.node)
         var isOldHealthy: Bool { observedGroup.healthyVoters.contains(old.node) }
-        if observedGroup.view(of: new.node) == nil {
+        let isMember = observedGroup.view(of: new.node) != nil
+        if !isMember {
             let needsAllVoters = capabilities.addNeedsAllVoters && !isOldHealthy
             if needsAllVoters || nodes.shareAddress(old.node, new.node) { return false }
         }
-        // Even an engine that normally has no learners can need a promotion, if somebody has added
-        // a learner manually.
-        let getsItsVoteNext =
-            new.step.name == .promote || new.step.name == .learner && capabilities.learnersMax == 0
+        let joinsAsVoter =
+            new.step.name == .learner && capabilities.learnersMax == 0
             || new.step.name == .start && capabilities.votesOnStart
+        // Even an engine that normally has no learners has one if somebody has added it manually.
+        // That learner has to start and catch up before the old member may leave.
+        let getsItsVoteNext = new.step.name == .promote || joinsAsVoter && !isMember
         if !getsItsVoteNext { return true }
         if options.oldMemberLeavesFirst || !isOldHealthy { return false }
         let quorum = VoterCounts(

@@ -34,7 +34,8 @@ DISK_SEEDS = "860000090,87000191,87000199,87000357,87000371,902000129,902000185,
 MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 905000021", "--copies --disks --stops --seed 904000013",
                "--rough --bad-nodes --weak --kept 906000048,906000278 --seed 906000310 --jobs 2",
                "--rough --placed --weak --seed 907000254", "--rough --bad-nodes --seed 907000171", "--seed 909000032",
-               "--rough --weak --seed 908000117")
+               "--rough --weak --seed 908000117", "--placed --weak --kept 930100406 --seed 930100512 --jobs 2",
+               "--rough --placed --kept 930301087 --seed 930301112 --jobs 2", "--rough --bad-nodes --seed 930400234")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
 SIMULATED = "MusterSimulationTests"
@@ -259,6 +260,7 @@ def of_installed_hooks() -> list[Step]:
         Step("nats", ORDINARY_STORES + " NatsTests"),
         Step("nats-systemd", PYTHON + "agent/test_systemd_nats.py {muster}"),
         Step("zookeeper-setups", PYTHON + "agent/test_zookeeper_setups.py {muster}"),
+        Step("zookeeper-catching-up", PYTHON + "agent/test_zookeeper_catching_up.py {muster}"),
         Step("zookeeper-stops", ORDINARY_STOPS + " ZooKeeperTests"),
         Step("zookeeper", ORDINARY_STORES + " ZooKeeperTests"),
         *versions.own_steps("nats"),
@@ -298,6 +300,7 @@ def combined_modes() -> list[tuple[tuple[str, ...], int]]:
 def of_searches() -> list[Step]:
     return [
         *(search(f"trial-long-{engine}", trial(engine, "{seed}", minutes=12), 1800, needs=needs) for engine, needs in TRIED.items()),
+        search("trial-known-faults", PYTHON + "trial/known_faults.py", 7200),
         search("simulation-long", simulation(100_000), 7200, judge=reach.ordinary),
         search("simulation-placed", f"{simulation(10_000)} --placed", 3600),
         search("simulation-bad-nodes", f"{simulation(10_000)} --bad-nodes", 3600),

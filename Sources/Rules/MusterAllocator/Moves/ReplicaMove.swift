@@ -178,8 +178,9 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             return .superseded(in: group, change.node)
         }
         // Another voter has left since the move began, so the group now needs both the source and
-        // the target.
+        // the target. The target has to catch up first, or the end of the move would remove it again.
         if let new = move.newNode, let old = move.oldNode, new != old,
+            !ownedSeats.contains(where: { $0.node == new && $0.step.name == .catchUp }),
             cluster.isVoter(new, in: group), cluster.isVoter(old, in: group),
             groups[group]?.voters.count ?? 0 <= cluster.replicas(of: group)
         {

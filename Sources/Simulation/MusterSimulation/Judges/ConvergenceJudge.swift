@@ -196,6 +196,8 @@ struct ConvergenceJudge {
         for (group, model) in world.groups {
             for (node, seat) in model.members where seat.role == .voter {
                 guard let index = world.machineIndex(of: node) else { continue }
+                // Rule 8.2: the voter stays until a person adds a node, and `muster status` says so.
+                if hasNoSuccessor(node), !world.problems.isEmpty { continue }
                 let isStopped =
                     world.nodes[index].servers[group]?.isRunning != true
                     && !world.drifted.contains(group)

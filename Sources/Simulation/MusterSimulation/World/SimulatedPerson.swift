@@ -13,6 +13,8 @@ struct SimulatedPerson {
         fileprivate var actedAt = World.dawn
         /// How often the person has acted since the faults stopped.
         fileprivate var actions = 0
+        /// The time for the changes that an engine has left to the person. It does not count against Muster.
+        fileprivate(set) var timeOfManualChanges = Duration.zero
         /// When the person last followed each advice.
         fileprivate var followed: [Advice: Timestamp] = [:]
         /// When the person last did each work on a machine.
@@ -265,6 +267,7 @@ struct SimulatedPerson {
             }
             guard hasChanged == true else { continue }
             world.drifted.insert(group)
+            world.personMemory.timeOfManualChanges += .seconds(5)
             return note("uses the tools of an engine that shows no progress")
         }
         return false

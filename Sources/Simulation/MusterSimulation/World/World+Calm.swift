@@ -55,7 +55,8 @@ extension World {
         {
             throw violation(.everythingConverges, "\(moves) moves were started")
         }
-        let isLate = sinceDawn > options.calmAfter + Self.patience
+        let manualTime = min(personMemory.timeOfManualChanges, Self.patience * 3)
+        let isLate = sinceDawn > options.calmAfter + Self.patience + manualTime
         guard let text = ConvergenceJudge(world: self).unsettled else {
             return try rest(isLate: isLate)
         }
