@@ -89,7 +89,7 @@ package struct RecordedWorld {
             close(up.identity.node, at)
             open(up.identity.node, at)
         case .node(.suspected(let node, let heard, by: nil)): close(node, heard)
-        case .node(.returned(let node)):
+        case .node(.returned(let node, _)):
             endContact(node, at)
             open(node, at)
         case .cluster(.timeGap(let from, let to, _)):

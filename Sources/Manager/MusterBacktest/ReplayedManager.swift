@@ -220,7 +220,7 @@ struct FollowedRemovals: Sendable {
         var outcome = PolicyOutcome()
         for decision in decisions.map(\.decision) {
             outcome.note(decision)
-            for case .node(.returned(let node)) in decision.events {
+            for case .node(.returned(let node, _)) in decision.events {
                 returned[node, default: []].append(decision.at)
             }
         }

@@ -52,20 +52,41 @@ package struct NodeLiveness: RuleComponent {
             guard situation.hasPassed(silent + silenceBeforeSuspicion) else { return .none }
             return .fellSilent(NonEmptyEvents(.node(.suspected(node, lastHeard: heard, by: nil))))
         case .suspect where situation.hasPassed(silent + policy.lease * Policy.downLeases):
+            let down = NodeEvent.down(
+                node, lastHeard: heard, isExcused: isSilenceExcused(nodeState))
             return .fellSilent(
-                NonEmptyEvents(.node(.down(node, lastHeard: heard))).appending(
+                NonEmptyEvents(.node(down)).appending(
                     eventsSchedulingRemoval(nodeState)))
         case .suspect, .down:
             if now - heard <= policy.lease, heard > nodeState.livenessSince {
                 let cancelled: [Event] =
                     nodeState.removal == nil ? [] : [.removal(.cancelled(node, why: .heard))]
-                return .returned(NonEmptyEvents(.node(.returned(node))).appending(cancelled))
+                let isExcused = nodeState.liveness == .suspect && isSilenceExcused(nodeState)
+                return .returned(
+                    NonEmptyEvents(.node(.returned(node, isExcused: isExcused))).appending(
+                        cancelled))
             }
             guard nodeState.liveness == .down,
                 let deadline = NonEmptyEvents(eventsSchedulingRemoval(nodeState))
             else { return .none }
             return .removalScheduled(deadline)
         }
+    }
+
+    /// Rule 3.8: whether the silence of a suspect node adds nothing to its flap score. If no node at
+    /// all is heard, the log is the likely cause, and a few outages would make all nodes unstable.
+    ///
+    /// A node without a score is not excused. One silence does no harm, and older releases can then
+    /// still read the decision.
+    private func isSilenceExcused(_ nodeState: NodeState) -> Bool {
+        guard cluster.freeze != nil, nodeState.flaps.points(at: now) > 0, !nodeState.stopAnnounced
+        else { return false }
+        let isOutageGoingOn =
+            evidence.newestHeartbeat.map { now - $0.appended > policy.lease } ?? true
+        let outageEnd = evidence.latestHeartbeatGap?.to ?? .zero
+        let hasOutageJustEnded =
+            outageEnd >= nodeState.livenessSince && now - outageEnd <= policy.lease
+        return isOutageGoingOn || hasOutageJustEnded
     }
 
     // MARK: What other nodes say

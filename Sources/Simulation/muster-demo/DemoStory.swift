@@ -151,7 +151,7 @@ extension DemoStory {
     /// - Throws: `StoryFailure` if it was shorter than the removal delay.
     func delay(of node: NodeID) throws -> String {
         let down = events.first { moment in
-            if case .node(.down(node, _)) = moment.event { true } else { false }
+            if case .node(.down(node, _, _)) = moment.event { true } else { false }
         }
         let out = events.first { moment in
             guard case .command(.issued(let command, _)) = moment.event else { return false }

@@ -19,9 +19,10 @@ package enum NodeEvent: Hashable, Sendable {
     case stopAnnounced(NodeID)
     indirect case leaveAnnounced(NodeID, reason: String)
     case suspected(NodeID, lastHeard: Timestamp, by: Principal?)
-    case down(NodeID, lastHeard: Timestamp)
+    /// `isExcused`: no node at all was heard, so the silence adds nothing to the flap score.
+    case down(NodeID, lastHeard: Timestamp, isExcused: Bool = false)
     /// Heard again after it was suspected or down.
-    case returned(NodeID)
+    case returned(NodeID, isExcused: Bool = false)
     /// Rule 2.7: somebody else reports that a silent node is up.
     case seenUp(NodeID, by: Principal)
     indirect case refused(NodeID, store: StoreID, refusal: Refusal)
@@ -72,7 +73,7 @@ package enum NodeEvent: Hashable, Sendable {
             (node, group)
         case .groupsChanged(let node, _, _), .problemsChanged(let node, _),
             .stopAnnounced(let node), .leaveAnnounced(let node, _), .suspected(let node, _, _),
-            .down(let node, _), .returned(let node), .seenUp(let node, _),
+            .down(let node, _, _), .returned(let node, _), .seenUp(let node, _),
             .refused(let node, _, _), .identityConflict(let node, _), .conflictEnded(let node),
             .logAccepted(let node), .stopAllowed(let node, _, _), .wentAway(let node),
             .serverSeen(let node, _), .permitChanged(let node, _, _),

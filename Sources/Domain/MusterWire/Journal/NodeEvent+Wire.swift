@@ -144,13 +144,19 @@ extension NodeEvent: EventPart {
             try field("lastHeard", &lastHeard, "When it was last heard.")
             try field("by", &by, "Who reported it; absent if it was silent.")
             field.set(&self, to: .suspected(node, lastHeard: lastHeard, by: by))
-        case .down(var node, var lastHeard):
+        case .down(var node, var lastHeard, var isExcused):
             try field.kind("nodeDown", &node, "The node was silent for three leases.")
             try field("lastHeard", &lastHeard, "When it was last heard.")
-            field.set(&self, to: .down(node, lastHeard: lastHeard))
-        case .returned(var node):
+            try field(
+                "excused", &isExcused, since: 12, default: false,
+                "Whether the silence adds nothing to the flap score, because no node was heard.")
+            field.set(&self, to: .down(node, lastHeard: lastHeard, isExcused: isExcused))
+        case .returned(var node, var isExcused):
             try field.kind("nodeReturned", &node, "A suspected or down node was heard again.")
-            field.set(&self, to: .returned(node))
+            try field(
+                "excused", &isExcused, since: 12, default: false,
+                "Whether the silence adds nothing to the flap score, because no node was heard.")
+            field.set(&self, to: .returned(node, isExcused: isExcused))
         case .seenUp(var node, var by):
             try field.kind(
                 "nodeSeenUp", &node,

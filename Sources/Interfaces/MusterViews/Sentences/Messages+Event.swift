@@ -59,8 +59,8 @@ extension Messages {
             "\(node.text) asks to be removed" + (reason.isEmpty ? "" : ": \(reason)")
         case .suspected(let node, _, let by):
             "\(node.text) is suspected" + (by.map { " by \($0.text)" } ?? ", because it is silent")
-        case .down(let node, let heard): "\(node.text) is down, last heard \(moment(heard))"
-        case .returned(let node): "\(node.text) is back"
+        case .down(let node, let heard, _): "\(node.text) is down, last heard \(moment(heard))"
+        case .returned(let node, _): "\(node.text) is back"
         case .seenUp(let node, let by):
             "\(node.text) is silent, but \(by.text) reports that it is up"
         case .refused(let node, _, let refusal) where refusal.code == .floor:

@@ -346,7 +346,7 @@ struct ProblemSearch {
     private static func due(_ event: Event) -> String? {
         switch event {
         case .node(.suspected(let node, _, _)): "\(node.text) is suspected"
-        case .node(.down(let node, _)): "\(node.text) is down"
+        case .node(.down(let node, _, _)): "\(node.text) is down"
         case .cluster(.frozen): "removals are frozen"
         default: nil
         }

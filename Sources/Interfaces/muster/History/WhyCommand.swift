@@ -315,7 +315,7 @@ struct WhyRemoved {
                 + (reason?.unlessEmpty.map { ": \"\($0)\"" } ?? "")
         case .silence:
             let heard = last { event -> Timestamp? in
-                if case .node(.down(node, let heard)) = event { heard } else { nil }
+                if case .node(.down(node, let heard, _)) = event { heard } else { nil }
             }
             return (by ?? "by Muster") + ", because it was silent"
                 + (heard.map { ", last heard at \(Messages.moment($0))" } ?? "")

@@ -17,13 +17,13 @@ extension NodeState {
         case .stopAnnounced: stopAnnounced = true
         case .leaveAnnounced: leaving = true
         case .suspected: setLiveness(.suspect, at: now)
-        case .down:
-            if !stopAnnounced { flaps.add(FlapScore.down, at: now) }
+        case .down(_, _, let isExcused):
+            if !stopAnnounced && !isExcused { flaps.add(FlapScore.down, at: now) }
             setLiveness(.down, at: now)
-        case .returned:
+        case .returned(_, let isExcused):
             if liveness != .suspect {
                 returned = now
-            } else if !stopAnnounced {
+            } else if !stopAnnounced && !isExcused {
                 flaps.add(FlapScore.suspected, at: now)
             }
             (stopAnnounced, staysByRequest) = (false, false)

@@ -102,8 +102,8 @@ package struct StoryLine: Sendable {
             return (node.text, "reports that it stops and will return")
         case .node(.suspected(let node, _, _)):
             return (node.text, "is suspected, because it is silent")
-        case .node(.down(let node, _)): return (node.text, "is down")
-        case .node(.returned(let node)): return (node.text, "is back")
+        case .node(.down(let node, _, _)): return (node.text, "is down")
+        case .node(.returned(let node, _)): return (node.text, "is back")
         case .group(.leaderObserved(let group, let leader, let term)):
             return (group.text, "is led by \(leader) in term \(term)")
         case .cluster(.policyConfigured): return ("policy", "is set")

@@ -104,7 +104,7 @@ extension RemovalReasons {
                     let delay = journal.states[index + 1].policy?.removalDelay ?? .zero
                     let isFull = due >= journal.decisions[index].at + delay
                     text = isFull || event.isPutOff ? nil : "the deadline of \(node) is not full"
-                case .node(.down(node, _)): isDown = true
+                case .node(.down(node, _, _)): isDown = true
                 default: continue
                 }
             }
