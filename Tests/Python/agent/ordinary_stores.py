@@ -57,7 +57,7 @@ class ZooKeeper(Engine):
     name = group = "zookeeper"
     more = "preAllocSize=1024\n"
     # What the founders have beside the common settings.
-    of_founders = "reconfigEnabled=true\n"
+    of_founders = "reconfigEnabled=true\nforceSnapshotSync=true\n"
 
     @property
     def program(self):

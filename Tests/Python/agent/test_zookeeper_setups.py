@@ -111,7 +111,7 @@ class SetupTests(Stops, unittest.TestCase):
         return None if done.returncode in (1, 75) else f"{done.returncode}: {done.stderr}"
 
     def test_servers_without_reconfig_are_named_before_any_change(self):
-        self.engine.of_founders = ""
+        self.engine.of_founders = "forceSnapshotSync=true\n"
         self.begin()
         self.wait_for_status("reconfigEnabled=true")
         spare = self.spare("n4")

@@ -2,6 +2,7 @@
 import contextlib
 import logging
 import pathlib
+import re
 import socket
 from collections.abc import Iterator
 from typing import Any
@@ -26,6 +27,15 @@ def status(address: str) -> dict[str, str] | None:
     """The answer to `srvr`. It is empty without a leader, and None if no server listens."""
     lines = ask(address, "srvr")
     return None if lines is None else dict(line.split(": ", 1) for line in lines if ": " in line)
+
+
+def release(address: str) -> tuple[int, ...] | None:
+    """Such as (3, 8, 0), or (0,) if it has another form. Only a server that has a leader tells it."""
+    with contextlib.suppress(OSError):
+        if text := (status(address) or {}).get("Zookeeper version"):
+            found = re.match(r"(\d+)\.(\d+)\.(\d+)", text)
+            return tuple(map(int, found.groups())) if found else (0,)
+    return None
 
 
 def synced_followers(leader: str) -> int | None:

@@ -31,10 +31,10 @@ def write(own: list[str]) -> None:
     server.write(FILE, "\n".join([common_text(), "standaloneEnabled=false", "reconfigEnabled=true", NO_EMPTY_HISTORY, *own, ""]))
 
 
-def write_first(lines: dict[str, str]) -> None:
+def write_first(lines: dict[str, str], more: list[str]) -> None:
     host, port = server.split(OWN)
     secure = [f"secureClientPort={port}", f"secureClientPortAddress={host}"] if server.tls() else []
-    write([f"dataDir={DATA}", f"dataLogDir={DATA}", *secure, *(f"server.{number}={line}" for number, line in lines.items())])
+    write([*more, f"dataDir={DATA}", f"dataLogDir={DATA}", *secure, *(f"server.{number}={line}" for number, line in lines.items())])
 
 
 def is_edited() -> bool:
@@ -42,6 +42,6 @@ def is_edited() -> bool:
     return os.path.getmtime(server.SETTINGS["config"]) > service.LOCK.stat().st_mtime
 
 
-def update() -> None:
+def update(more: list[str]) -> None:
     """Only while the server does not run."""
-    write([line for line in server.read(FILE).splitlines() if re.match(OWN_KEYS, line, re.IGNORECASE)])
+    write(more + [line for line in server.read(FILE).splitlines() if re.match(OWN_KEYS, line, re.IGNORECASE)])

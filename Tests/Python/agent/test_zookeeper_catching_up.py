@@ -1,0 +1,142 @@
+#!/usr/bin/env python3
+"""Shows how real servers of ZooKeeper lose writes while one catches up, and tests what the hooks do against it.
+
+  test_zookeeper_catching_up.py MUSTER [TEST]      MUSTER is the built program
+"""
+import functools
+import pathlib
+import re
+import subprocess
+import sys
+import unittest
+
+import stoppable
+import test_ordinary_stores
+from ordinary_stores import ZooKeeper, class_path
+from patience import free_ports, wait_for
+from test_ordinary_stops import Stops
+from test_ordinary_stores import Servers, eventually
+from zookeeper_relay import Relay
+
+LINE = "forceSnapshotSync=true"
+WRITES = {f"w{number}" for number in range(20)}
+
+
+@functools.cache
+def release():
+    text = subprocess.check_output(["java", "-cp", class_path(), "org.apache.zookeeper.version.VersionInfoMain"], text=True)
+    return tuple(map(int, re.search(r"(\d+)\.(\d+)\.(\d+)", text).groups()))
+
+
+class EngineTests(Servers, unittest.TestCase):
+    """ZooKeeper alone. Among servers with the same data, the one with the highest number is elected."""
+
+    kind = ZooKeeper
+
+    def launch(self, node):
+        command = self.engine.founder(node, self.founders)
+        if node is self.founders[0]:
+            file = node.home / "zoo.cfg"
+            file.write_text(file.read_text().replace(f":{self.relay.target}:", f":{self.relay.listener.getsockname()[1]}:"))
+        node.server = self.start(f"{node.name}-server", command, MUSTER_DATA=str(node.data))
+
+    def through(self, node, action):
+        def attempt():
+            with self.engine.connect(node) as client:
+                return action(client)
+        return eventually(f"{node.name} serves", attempt)
+
+    def lost_by_a_broken_link(self, settings):
+        # The relay has to read the packets. Without reconfigEnabled, each server keeps its own addresses of the others.
+        self.edit_common("sslQuorum=true", "sslQuorum=false")
+        self.engine.of_founders = settings
+        behind, witness, leader = self.founders = [self.node(name) for name in ("n1", "n2", "n3")]
+        self.relay = Relay(free_ports(1)[0], leader.port + 1)
+        self.addCleanup(self.relay.close)
+        self.launch(leader)
+        for node in (witness, behind):
+            self.launch(node)
+            self.through(node, self.engine.prepare)
+        behind.kill()
+        self.through(witness, lambda client: [client.ensure_path(f"/orders/{each}") for each in WRITES])
+
+        # The leader begins a new epoch, of which the witness does not hear.
+        witness.kill()
+        leader.kill()
+        self.relay.is_armed = True
+        self.launch(leader)
+        self.launch(behind)
+        wait_for("the link breaks", lambda: self.relay.is_broken)
+        leader.kill()
+        self.launch(witness)
+        return WRITES - self.through(witness, self.engine.read)
+
+    def test_a_broken_link_loses_writes_before_3_9_3(self):
+        self.assertEqual(self.lost_by_a_broken_link(""), WRITES if release() < (3, 9, 3) else set())
+
+    def test_a_broken_link_loses_nothing_with_snapshots(self):
+        self.assertEqual(self.lost_by_a_broken_link(f"{LINE}\n"), set())
+
+
+class HookTests(Stops, unittest.TestCase):
+    kind = ZooKeeper
+
+    def setUp(self):
+        super().setUp()
+        self.engine.of_founders = "reconfigEnabled=true\n"
+
+    def begin_affected(self):
+        if release() >= (3, 9, 4):
+            self.skipTest("this release needs no snapshots")
+        self.begin()
+        self.wait_for_status(LINE, "zoo.cfg")
+
+    def test_only_the_restarts_that_bring_the_setting_are_permitted(self):
+        self.begin_affected()
+        first = self.founders[0]
+        self.assertIn(f"{LINE} to {first.home}/zoo.cfg", self.permit(first, code=6))
+        removal = self.run_hook(first, "removeMember", MUSTER_ID="2")
+        self.assertEqual((removal.returncode, LINE in removal.stderr), (78, True), removal.stderr)
+
+        self.engine.of_founders = ZooKeeper.of_founders
+        for node in self.founders:
+            with (node.home / "zoo.cfg").open("a") as file:
+                print(LINE, file=file)
+            self.assertIn(LINE, self.run_hook(node).stdout, "the edit alone has no effect")
+            (node.data / "muster-state/snapshots.json").unlink()
+            self.assertIn(LINE, self.run_hook(node).stdout, "hooks that are installed after the edit know that too")
+            if node is not first:
+                self.assertIn(node.address, self.run_hook(first, "checkStop", MUSTER_STOP="restart").stderr)
+            self.permit(node, "--wait")
+            self.restart(node)
+            self.wait_for_release()
+        wait_for("nothing is named any more", lambda: LINE not in self.muster("status", code=None), every=1)
+        self.settle("all have the setting")
+        self.permit(first, "--wait")
+        self.assert_nothing_is_lost()
+
+    def test_a_dead_server_is_replaced_by_one_with_the_setting(self):
+        self.begin_affected()
+        dead, spare = self.followers()[0], self.spare("n4")
+        self.nodes.pop(dead.name).kill()
+        self.muster("replace", dead.name, "--with", "n4", "--timeout", "5m")
+        self.assertEqual(self.group()["voters"], sorted(self.nodes))
+        self.assertIn(LINE, (spare.data / "muster-state/zoo.cfg").read_text())
+        self.assertNotIn(LINE, self.run_hook(spare).stdout)
+        self.assert_nothing_is_lost()
+
+    def test_a_safe_release_needs_no_setting(self):
+        if release() < (3, 9, 4):
+            self.skipTest("this release needs snapshots")
+        self.begin()
+        spare = self.spare("n4")
+        self.muster("add", "n4", "--timeout", "5m")
+        self.assertNotIn(LINE, (spare.data / "muster-state/zoo.cfg").read_text())
+        self.permit(self.founders[0], "--wait")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
+    test_ordinary_stores.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
+    stoppable.main()

@@ -1,0 +1,116 @@
+"""Whether the servers of an ensemble must catch up by whole snapshots, and whether they do.
+
+A leader normally sends a follower only the entries that it lacks. Before 3.9.3, the follower takes the leader's epoch before it applies them.
+If the link breaks between the two, it wins the next election with its old data, and the others truncate their logs. In 3.9.3, it applies
+them, but leaves them out of what it sends when it leads. A snapshot is applied and stored before the epoch, and has no such gap.
+
+The leader's setting decides, and each voter may come to lead. Only its own machine can tell what a server runs with, so the hooks there
+keep a znode for it, its mark. The hooks of the other machines read the marks.
+"""
+import concurrent.futures
+import contextlib
+import time
+from collections.abc import Iterable
+from typing import Any
+
+import config
+import founder
+import server
+import service
+from client import release, session
+from ensemble import Ensemble, address_in
+from server import OWN, STATE, Refusal
+
+SETTING = "forceSnapshotSync"
+LINE = f"{SETTING}=true"
+FIRST_SAFE_RELEASE = (3, 9, 4)
+DANGER = "ZooKeeper before 3.9.4 can lose acknowledged writes when a server catches up"
+MARKS = "/muster/snapshots/"
+# `start` identifies a run of the server, and `isForced` says whether it has the setting. `isNeeded` is from the review at the time `at`.
+NOTE = STATE / "snapshots.json"
+SECONDS_BETWEEN_REVIEWS = 30
+
+
+def are_needed(lines: Iterable[str]) -> bool:
+    """Whether one of these servers has an affected release. While one does not tell, the earlier answer stays."""
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        releases = list(pool.map(release, map(address_in, lines)))
+    if any(each and each < FIRST_SAFE_RELEASE for each in releases):
+        return True
+    return None in releases and bool(server.recall(NOTE).get("isNeeded", not any(releases)))
+
+
+def prepare_join(lines: Iterable[str]) -> None:
+    server.note(NOTE, {"isNeeded": are_needed(lines)})
+
+
+def settings() -> list[str]:
+    """For a server that the hooks start."""
+    return [LINE] if server.recall(NOTE).get("isNeeded", True) else []
+
+
+def are_forced_in(values: dict[str, str]) -> bool:
+    return values.get(SETTING, "").lower() == "true"
+
+
+def note_of_this_run(listener: int | None) -> server.Json:
+    """The first look at a run of the server counts, because a later edit of its file has no effect on it."""
+    note = server.recall(NOTE)
+    if service.process():
+        start, is_forced = service.LOCK.stat().st_mtime, are_forced_in(founder.settings_in(config.FILE))
+    elif found := founder.find():
+        start, is_forced = found.start or 0, are_forced_in(founder.settings_in(found.file)) and not found.is_edited()
+    else:
+        start, is_forced = -1, False
+    can_tell_runs_apart = listener is not None or start > 0
+    if note.get("start") == [listener, start] and (can_tell_runs_apart or note["isForced"] == is_forced):
+        return note
+    return {**note, "start": [listener, start], "isForced": is_forced, "at": 0}
+
+
+def review(number: str, listener: int | None) -> str | None:
+    """Keeps the mark of the own server true. Returns a warning if the server lacks the setting and needs it."""
+    note = note_of_this_run(listener)
+    if not 0 <= time.time() - note["at"] < SECONDS_BETWEEN_REVIEWS:
+        from kazoo import exceptions  # type: ignore
+
+        # If an election interrupts this, the next observation repeats it.
+        with contextlib.suppress(OSError, exceptions.KazooException), session(OWN) as client:
+            note["isNeeded"] = are_needed(Ensemble.read(client).lines.values())
+            set_mark(client, number, note["isForced"])
+            note["at"] = time.time()
+        server.note(NOTE, note)
+    if note["isForced"] or not note.get("isNeeded"):
+        return None
+    edit = missing_edit()
+    step = f"{edit}, and then restart the server with a permit" if edit else f"restart the server with a permit, so that it runs with {LINE}"
+    return f"{DANGER}; {step}"
+
+
+def set_mark(client: Any, number: str, is_forced: bool) -> None:
+    if is_forced:
+        client.ensure_path(MARKS + number)
+    elif client.exists(MARKS + number):
+        client.delete(MARKS + number)
+
+
+def missing_edit() -> str | None:
+    """What a person has to do so that the next start of the own server has the setting."""
+    if service.process():
+        return None
+    if found := founder.find():
+        return None if are_forced_in(founder.settings_in(found.file)) else f"add the line {LINE} to {found.file}"
+    return f"add the line {LINE} to the server's zoo.cfg, and name that file in the hooks' setting `founder-config`"
+
+
+def require(working: dict[str, str], restarting: str | None = None) -> None:
+    """Raises a refusal unless these voters can catch up safely. The restart that gives a server the setting is allowed."""
+    if not are_needed(working.values()):
+        return
+    if restarting and (edit := missing_edit()):
+        raise Refusal(f"{DANGER}; {edit}, and ask again")
+    with session(OWN) as client:
+        unmarked = [number for number in working if not client.exists(MARKS + number)]
+    if unmarked and restarting not in unmarked:
+        addresses = ", ".join(address_in(working[number]) for number in unmarked)
+        raise Refusal(f"{DANGER}; first restart these servers with {LINE}, while their agents run: {addresses}")
