@@ -90,7 +90,11 @@ class Clients:
                 if len(self.stores) < len(self.lasting) + 2 or self.chance.random() < 0.5:
                     self.write(self.create(self.chance.choice(self.engine.kinds)))
                     continue
-                store = self.stores.pop(self.chance.randrange(len(self.lasting), len(self.stores)))
+                store = self.chance.choice(self.stores[len(self.lasting):])
+                # The deletion would hide a loss, so such a store stays for the judge.
+                if not store.is_given_up and {*store.keys} - self.engine.read(self.server(), store.name):
+                    continue
+                self.stores.remove(store)
                 self.installation.timeline.note("client", f"deletes {store.name}")
                 self.installation.deleted.add(store.name)
                 self.deletions.append(store.name)

@@ -32,6 +32,8 @@ class Faults:
         # Muster changes little while several faults last, so some of the pauses are long.
         while not self.is_over.wait(self.chance.uniform(5, 25) * self.chance.choice((1, 1, 3))):
             kind, seconds = self.chance.choice(self.kinds), self.chance.choice((3, 10, 20, 45, 70))
+            if kind in OF_DISKS:
+                self.wait_for_spare_disk()
             machines = sorted(self.installation.machines, key=lambda each: self.chance.random() / self.weight(each))
             with self.installation.take([self.installation.manager] if kind in OF_MANAGER else machines) as machine:
                 if machine and kind in OF_DISKS:
@@ -105,10 +107,19 @@ class Faults:
         self.last(seconds, f"the disk of {machine} is full")
         machine.disk.leave_free(1000)
 
-    def risk_disk(self, fault, machine: Machine, seconds: float) -> None:
+    def can_spare_disk(self) -> bool:
         # A group of two needs both disks for its majority.
         can_spare_one = self.judge.whole_since and all(len(group.voters) != 2 for group in list(self.judge.groups.values()))
-        if can_spare_one and self.judge.last_whole > Faults.last_disk_fault + 10 and self.disk_at_risk.acquire(blocking=False):
+        return bool(can_spare_one) and self.judge.last_whole > Faults.last_disk_fault + 10
+
+    def wait_for_spare_disk(self) -> None:
+        """A busy engine is seldom whole at a given moment, so most faults of disks would be left out."""
+        for _ in range(30):
+            if self.can_spare_disk() or self.is_over.wait(1):
+                return
+
+    def risk_disk(self, fault, machine: Machine, seconds: float) -> None:
+        if self.can_spare_disk() and not self.is_over.is_set() and self.disk_at_risk.acquire(blocking=False):
             fault(machine, seconds)
             Faults.last_disk_fault = time.monotonic()
             self.disk_at_risk.release()

@@ -1,10 +1,9 @@
 """Judges a trial by what the engine, its processes and its clients show. It knows none of Muster's rules."""
-import contextlib
 import threading
 import time
 
 from clients import NO_ANSWER, Clients
-from engines.base import Group
+from engines.base import Group, Unavailable
 from installation import Installation
 
 # Muster need not know of a fault that is younger than this many seconds.
@@ -23,10 +22,14 @@ class Judge:
         self.groups: dict[str, Group] = {}
         self.whole_since: float | None = None
         self.last_whole = 0.0
+        # When each group was last seen with a leader.
+        self.last_led: dict[str, float] = {}
         # Since when each server has been ended, frozen or cut off.
         self.away_since: dict[str, float] = {}
         # The machines that somebody may stop at any moment, with the time of the permit.
         self.permitted: dict[str, float] = {}
+        # The running servers that a hook has stopped and that are not judged yet: when, and which others were away.
+        self.stopped: dict[str, tuple[float, set[str]]] = {}
         # When a person has last changed members by hand.
         self.changed_by_hand = -1e9
         self.is_only_observing = True
@@ -39,6 +42,7 @@ class Judge:
 
     def watch(self, is_over: threading.Event) -> None:
         while not is_over.wait(1):
+            self.look_at_stops()
             self.look_at_processes()
             if self.permitted:
                 self.last_intervention = time.monotonic()
@@ -60,6 +64,22 @@ class Judge:
         failed = {name for name, since in list(self.away_since.items()) if since < at - GRACE}
         return failed | {name for name, since in list(self.permitted.items()) if since < at}
 
+    def look_at_stops(self) -> None:
+        now = time.monotonic()
+        for machine in self.installation.machines:
+            if (sign := machine.logs / "stopped-by-hook").exists():
+                sign.unlink()
+                if machine.name not in self.away_since:
+                    self.installation.timeline.note("muster", f"a hook stops the server of {machine}")
+                    self.stopped[machine.name] = now, self.known_away(now - GRACE)
+        for name, (since, away) in list(self.stopped.items()):
+            # The server may have left its groups just before, and an election may hide that for a while.
+            if since < now - GRACE:
+                del self.stopped[name]
+                # A server with a wrong disk runs but does not vote, so its group may have had no majority before the stop.
+                working = {each: group for each, group in self.groups.items() if self.last_led[each] > since - GRACE}
+                self.check_majorities(working, name, away & {*self.away_since, *self.permitted}, "was stopped by Muster")
+
     def look_at_processes(self) -> None:
         now = time.monotonic()
         for machine in self.installation.machines:
@@ -70,8 +90,12 @@ class Judge:
 
     def compare(self, name: str, group: Group) -> None:
         before, now = self.groups.get(name), time.monotonic()
-        self.groups[name] = group
-        if not before or sorted(before.voters) == sorted(group.voters):
+        self.groups[name], self.last_led[name] = group, now
+        if not before or group.is_internal:
+            return
+        if self.is_only_observing and {*before.learners} != {*group.learners} and now - self.changed_by_hand >= GRACE:
+            self.find(f"Muster only observes, but the learners of {name} have changed from {before.learners} to {group.learners}")
+        if sorted(before.voters) == sorted(group.voters):
             return
         change = f"the voters of {name} have changed from {' '.join(sorted(before.voters))} to {' '.join(sorted(group.voters))}"
         self.installation.timeline.note("engine", change)
@@ -90,10 +114,13 @@ class Judge:
         self.permitted[machine] = time.monotonic()
         # The voters may have changed just before the answer.
         time.sleep(3)
-        for name, group in list(self.groups.items()):
+        self.check_majorities(dict(self.groups), machine, away, "may stop")
+
+    def check_majorities(self, groups: dict[str, Group], machine: str, away: set[str], what: str) -> None:
+        for name, group in groups.items():
             # A group of one or two pauses during a stop, and the answer says so.
             if len(group.voters) > 2 and has_majority(group.voters, away - {machine}) and not has_majority(group.voters, away | {machine}):
-                self.find(f"{machine} may stop, which takes the majority of {name}: its voters are {' '.join(sorted(group.voters))}, "
+                self.find(f"{machine} {what}, which takes the majority of {name}: its voters are {' '.join(sorted(group.voters))}, "
                           f"and {' '.join(sorted(away))} are away or may stop")
 
     def check_writes(self, clients: Clients) -> None:
@@ -116,11 +143,14 @@ class Judge:
 
     def read(self, clients: Clients, store: str) -> set[str]:
         """Some servers are no members, and a leader may just be elected."""
-        for _ in range(10):
-            with contextlib.suppress(*NO_ANSWER):
+        errors = set()
+        for _ in range(11):
+            try:
                 return self.engine.read(clients.server(), store)
+            except NO_ANSWER as error:
+                errors.add(str(error))
             time.sleep(2)
-        return self.engine.read(clients.server(), store)
+        raise Unavailable("; ".join(sorted(errors)))
 
     def check_foreign_files(self) -> None:
         for machine in self.installation.machines:

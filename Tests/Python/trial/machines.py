@@ -19,10 +19,16 @@ DATA = "/var/lib/store"
 # The address of the trial itself, and so of the clients.
 OUTSIDE = "10.91.0.254"
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
+UNSHARE = ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
 
 
 def run(line: str) -> None:
     subprocess.run(["sh", "-ec", line], check=True)
+
+
+def require_namespaces() -> None:
+    if os.geteuid() != 0 or not shutil.which("ip") or subprocess.run([*UNSHARE, "true"], capture_output=True, check=False).returncode:
+        leave_out("it needs root, namespaces and the program ip")
 
 
 def enter_namespaces() -> None:
@@ -30,11 +36,9 @@ def enter_namespaces() -> None:
     if os.getpid() == 1:
         run(f"ip link set lo up; ip link add room address 02:00:00:00:00:fe type bridge; ip address add {OUTSIDE}/24 dev room; ip link set room up")
         return
-    probe = ["unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
-    if os.geteuid() != 0 or not shutil.which("ip") or subprocess.run([*probe, "true"], capture_output=True, check=False).returncode:
-        leave_out("it needs root, namespaces and the program ip")
+    require_namespaces()
     environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
-    os.execvpe("unshare", [*probe, sys.executable, *sys.argv], environment)
+    os.execvpe("unshare", [*UNSHARE, sys.executable, *sys.argv], environment)
 
 
 class Disk:

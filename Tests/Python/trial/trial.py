@@ -27,6 +27,8 @@ from timeline import Timeline
 SHOWN = ("commandIssued", "sagaStarted", "sagaStalled", "nodeJoined", "nodeRemoved", "nodeDown", "nodeReleased")
 # After the faults, the cluster has this many seconds to become well. The advice is followed when it has been the same for a while.
 CALMING, WAIT_BEFORE_ADVICE = 330, 25
+# The most seconds that a trial may need beside those of its faults.
+OVERTIME = 1000
 
 
 class Trial:
@@ -48,11 +50,21 @@ class Trial:
         def guarded():
             try:
                 work(*arguments)
+            except TimeoutError as error:
+                self.judge.find(f"the trial cannot go on: {error}")
             except Exception:  # noqa: BLE001 - a trial with a dead actor must not pass
                 self.judge.find(f"the trial itself has failed: {traceback.format_exc()}")
         thread = threading.Thread(target=guarded, daemon=True)
         thread.start()
         return thread
+
+    def run_within_limit(self) -> None:
+        thread = self.begin(self.run)
+        thread.join(self.seconds + OVERTIME)
+        if thread.is_alive():
+            self.judge.find(f"the trial has not ended within {self.seconds + OVERTIME:.0f} s")
+        for end in (self.faults_end, self.writes_end, self.watch_ends):
+            end.set()
 
     def run(self) -> None:
         self.installation.start()
@@ -137,10 +149,7 @@ def main() -> int:
     logs = arguments.logs or pathlib.Path(tempfile.mkdtemp(prefix="muster-trial-"))
     (logs / "room").mkdir(parents=True)
     trial = Trial(arguments, machines.Room(arguments.muster, arguments.packaging.resolve(), logs.resolve() / "room", logs.resolve()))
-    try:
-        trial.run()
-    except TimeoutError as error:
-        trial.judge.find(f"the trial cannot go on: {error}")
+    trial.run_within_limit()
     trial.keep_evidence()
     timeline, writes = trial.timeline, sum(len(store.keys) for store in trial.clients.stores)
     print(f"{arguments.engine}, seed {arguments.seed}: {time.time() - timeline.began:.0f} s, {timeline.count('fault')} faults, "

@@ -26,6 +26,9 @@ class Group:
     voters: tuple[str, ...]
     # Whether all its members follow the leader, and have caught up.
     is_whole: bool
+    learners: tuple[str, ...] = ()
+    # Whether only the engine chooses its members.
+    is_internal: bool = False
 
 
 def block_of_guide(guide: str, language: str) -> str:

@@ -127,7 +127,8 @@ class Etcd(Engine):
             return state and state["header"]["member_id"] == member["ID"] and state.get("leader") and int(state["raftIndex"]) >= least
 
         voters = tuple(name for name, member in members if not member.get("isLearner"))
-        return {"etcd": Group(voters, all(has_caught_up(*each) for each in members))}
+        learners = tuple(name for name, member in members if member.get("isLearner"))
+        return {"etcd": Group(voters, all(has_caught_up(*each) for each in members), learners)}
 
     def remove_by_hand(self, machine: Machine) -> None:
         leader, _ = self.leader()

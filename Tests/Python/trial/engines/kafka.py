@@ -53,7 +53,8 @@ class Kafka(Engine):
         return f"--kafka-controller {machine.address}:9093"
 
     def write(self, machine: Machine, store: str, key: str, padding: str) -> None:
-        user = admin.UserScramCredentialUpsertion(f"{store}.{key}", admin.ScramCredentialInfo(admin.ScramMechanism.SCRAM_SHA_256, 4096), b"password")
+        mechanism = admin.ScramCredentialInfo(admin.ScramMechanism.SCRAM_SHA_256, 4096)
+        user = admin.UserScramCredentialUpsertion(f"{store}.{key}", mechanism, b"password", salt=f"salt{padding}".encode())
         try:
             for answer in self.client.alter_user_scram_credentials([user], request_timeout=HURRY).values():
                 answer.result()

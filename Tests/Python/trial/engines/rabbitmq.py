@@ -2,8 +2,10 @@
 import base64
 import contextlib
 import json
+import multiprocessing.pool
 import re
 import secrets
+import struct
 import subprocess
 import urllib.error
 import urllib.request
@@ -24,7 +26,9 @@ QUEUES = {
 }
 RECONCILIATION = "quorum_queue.continuous_membership_reconciliation.enabled"
 # For each quorum queue and stream: its name, the members as its leader knows them, and of each whether it votes and where its log ends.
+# A broker of 3.10 can hang for good if it is asked for its queues while it starts.
 MEMBERS = """
+true = rabbit:is_running(),
 Position = fun(Server) -> try {ok, Index, _} = ra:local_query(Server, fun(_) -> ok end, 500), element(1, element(1, Index)) catch _:_ -> -1 end end,
 Votes = fun(Leader, Server) ->
     try {ok, #{Server := Info}, _} = ra:members_info(Leader, 1000), maps:get(membership, maps:get(voter_status, Info, #{}), voter) == voter
@@ -42,8 +46,10 @@ Streams = [{element(4, amqqueue:get_name(Q)),
                 [[Node, true, case Pid of undefined -> -1; _ -> 0 end] || {Node, {Pid, _}} <- maps:to_list(Replicas)]
             catch _:_ -> [] end}
            || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_stream_queue],
+Coordinator = try {ok, Coordinators, _} = ra:members({rabbit_stream_coordinator, node()}, 1000), [Host || {_, Host} <- Coordinators] catch _:_ -> [] end,
 Khepri = try rabbit_khepri:is_enabled() catch error:undef -> false end,
-io:format("@@~ts@@", [rabbit_json:encode(#{queues => maps:from_list(Queues ++ Streams), brokers => Brokers, running => Running, khepri => Khepri})]).
+io:format("@@~ts@@", [rabbit_json:encode(#{queues => maps:from_list(Queues ++ Streams), brokers => Brokers, running => Running, khepri => Khepri,
+                                           coordinator => Coordinator})]).
 """
 
 
@@ -110,9 +116,12 @@ class RabbitMQ(Engine):
             last = secrets.token_hex(8)
             self.write(machine, store, last, "")
             try:
-                return {each.split()[0] for each in read_stream((machine.address, 5672), store, f"{last} ")}
-            except AssertionError as error:
-                raise Unavailable(str(error)) from error
+                # A replica that is cut off never delivers the last message.
+                with multiprocessing.pool.ThreadPool(1) as pool:
+                    messages = pool.apply_async(read_stream, [(machine.address, 5672), store, f"{last} "]).get(30)
+                return {each.split()[0] for each in messages}
+            except (AssertionError, struct.error, multiprocessing.TimeoutError) as error:
+                raise Unavailable(repr(error)) from error
         wish = {"count": 1_000_000, "ackmode": "ack_requeue_true", "encoding": "auto", "truncate": 30}
         return {each["payload"].split()[0] for each in self.ask(machine, "POST", f"queues/%2F/{store}/get", wish, 120)}
 
@@ -138,6 +147,9 @@ class RabbitMQ(Engine):
         needs_majority = found["khepri"] or self.handling == "pause_minority"
         brokers = tuple(each.partition("@")[2] for each in found["brokers"] if needs_majority)
         groups = {"brokers": Group(brokers, {*found["brokers"]} == {*found["running"]})}
+        if any(name.startswith("stream") for name in found["queues"]):
+            # The streams show whether it works.
+            groups["stream coordinator"] = Group(tuple(each.partition("@")[2] for each in found["coordinator"]), True, is_internal=True)
         for name, members in found["queues"].items():
             positions = [position for _, _, position in members]
             voters = tuple(broker.partition("@")[2] for broker, votes, _ in members if votes)

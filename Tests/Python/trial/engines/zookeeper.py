@@ -13,6 +13,8 @@ from ordinary_stores import class_path
 
 from .base import HURRY, PASSWORD, Engine, Group, Unavailable, block_of_guide
 
+OF_FOUNDERS = "reconfigEnabled=true\nstandaloneEnabled=false\nforceSnapshotSync=true\n"
+
 
 class ZooKeeper(Engine):
     program, units = "java", "founder muster-server"
@@ -29,7 +31,7 @@ class ZooKeeper(Engine):
             (machine.disk.folder / "myid").write_text(f"{machine.number}\n")
             lines = "".join(f"server.{each.number}={each.address}:2888:3888{':observer' * (each in self.observers)};{each.address}:2181\n"
                             for each in self.founders)
-            machine.write("/etc/zookeeper/zoo.cfg", f"{self.common}dataDir={DATA}\nreconfigEnabled=true\nstandaloneEnabled=false\n{lines}")
+            machine.write("/etc/zookeeper/zoo.cfg", f"{self.common}dataDir={DATA}\n{OF_FOUNDERS}{lines}")
             self.install_founder(machine, f"{server} /etc/zookeeper/zoo.cfg")
         return self.install_hooks(machine, "zookeeper", self.common, 2181, f"program = {server}\n")
 
@@ -76,7 +78,8 @@ class ZooKeeper(Engine):
             raise Unavailable("no leader")
         members = self.members(leader)
         voters = tuple(name for _, name, role in members if role == "participant")
-        return {"zookeeper": Group(voters, all(modes[name] for _, name, _ in members))}
+        learners = tuple(name for _, name, role in members if role == "observer")
+        return {"zookeeper": Group(voters, all(modes[name] for _, name, _ in members), learners)}
 
     def remove_by_hand(self, machine: Machine) -> None:
         numbers = [number for number, name, _ in self.members(machine) if name == machine.name]
