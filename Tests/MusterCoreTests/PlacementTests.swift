@@ -42,7 +42,8 @@ import Testing
                     canReceiveReplicas: node != suspect, isUp: true)
             }
             #expect(
-                RepairChooser(Placement(hosts: hosts)).repairMove(nodes, to: 3)?.source == suspect)
+                RepairChooser(Placement(hosts: hosts)).repairMove(for: nodes, wantedReplicas: 3)?
+                    .source == suspect)
         }
     }
 
@@ -147,7 +148,9 @@ private struct PlacedCluster {
         while true {
             let before = changes
             for index in groups.indices.shuffled(using: &random) {
-                if let change = RepairChooser(placement).repairMove(groups[index], to: replicas) {
+                if let change = RepairChooser(placement).repairMove(
+                    for: groups[index], wantedReplicas: replicas)
+                {
                     make(change, index, &changes)
                 }
             }

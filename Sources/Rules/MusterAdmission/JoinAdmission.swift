@@ -49,8 +49,8 @@ package struct JoinAdmission: RuleComponent {
     /// The refusal if one of these groups cannot have the node in that role.
     ///
     /// A readonly node stays a learner, so it may not take the only learner slot of a group: no
-    /// other node could ever join. A replica cannot join an engine without learners, because it
-    /// would get a vote.
+    /// other node could ever join. A node with the role `replica` is not meant to vote, so it
+    /// cannot join if the engine has no learners.
     package func refusalIfRoleIsUnavailable(
         _ role: Role, of node: NodeID, in selection: GroupSelection
     ) -> Refusal? {

@@ -4,8 +4,8 @@ package import MusterVerdicts
 
 /// Rule 6.12: which node may take the place of a member?
 ///
-/// The successor is another node, or the member's own node with a new or cleared disk. The second
-/// is a replacement *in place*.
+/// The successor is usually another node. In a replacement *in place*, the successor is the same
+/// node with a new or cleared disk.
 ///
 /// For example, n3 is dead, and the spare nodes n4 and n5 are up. n4 is held for maintenance, so n5
 /// becomes the successor.

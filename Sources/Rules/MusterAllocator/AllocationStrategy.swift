@@ -24,14 +24,15 @@ package protocol AllocationStrategy {
     func refusalToBegin(removal: Change, for request: Request?) -> Refusal?
     /// The groups from which the removal itself takes the node, without replica moves. Each needs a
     /// quorum proof before the removal begins.
-    func groupsLeftDirectly(byRemovalOf node: NodeID) -> [GroupID]
+    func groupsNeedingProof(byRemovalOf node: NodeID) -> [GroupID]
     /// Waits for moves to take the remaining replicas off a node that is being removed; nil if this
     /// strategy has no moves.
     func waitForReplicas(toLeave node: NodeID) -> Verdict?
-    /// The refusal if a removal may not stop the node, although it has left all groups.
+    /// The last check of a removal, after the node has left all groups: the refusal if its servers
+    /// may not be stopped yet.
     func refusalToFinish(removal: Change) -> Refusal?
-    /// Whether the node may be a member of a group that it says it hosts, but whose members no
-    /// leader has reported.
+    /// Whether the node may be a member of a group for which no leader has reported the members
+    /// yet. The node itself says that it hosts the group.
     func mayBeMember(_ nodeState: NodeState, ofUnreported group: GroupID) -> Bool
 
     /// The refusal if this strategy does not support replacing a whole node.

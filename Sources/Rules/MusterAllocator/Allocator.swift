@@ -22,8 +22,8 @@ package import MusterVerdicts
 /// flapping, reports no trouble, and has enough space on its disk. For a repair, the first of these
 /// differences decides among such nodes:
 ///
-/// 1. A node that has lost its disk gets its own replica back, and a learner of the group is
-///    promoted.
+/// 1. A node that has lost its disk gets its own replica back. In other repairs, a fit learner of
+///    the group is promoted.
 /// 2. A node that has not failed to take replicas comes before one that has.
 /// 3. The zone with the fewest other replicas of the group comes first.
 /// 4. The node that is furthest below its share of all replicas comes first.

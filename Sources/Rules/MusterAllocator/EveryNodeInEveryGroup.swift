@@ -34,7 +34,7 @@ struct EveryNodeInEveryGroup: AllocationStrategy, RuleComponent {
         ProtectedCopies(situation).refusalToRemove(disk: DepartingDisk(removal))
     }
 
-    func groupsLeftDirectly(byRemovalOf node: NodeID) -> [GroupID] { cluster.groups(of: node) }
+    func groupsNeedingProof(byRemovalOf node: NodeID) -> [GroupID] { cluster.groups(of: node) }
 
     func waitForReplicas(toLeave node: NodeID) -> Verdict? { nil }
 

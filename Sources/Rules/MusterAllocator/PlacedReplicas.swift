@@ -62,7 +62,7 @@ struct PlacedReplicas: AllocationStrategy, ComponentWithAllocator {
             ?? ProtectedCopies(situation).refusalToRemove(disk: DepartingDisk(removal))
     }
 
-    func groupsLeftDirectly(byRemovalOf node: NodeID) -> [GroupID] { [] }
+    func groupsNeedingProof(byRemovalOf node: NodeID) -> [GroupID] { [] }
 
     func waitForReplicas(toLeave node: NodeID) -> Verdict? {
         waitBuilder.waitForReplicas(toLeave: node)

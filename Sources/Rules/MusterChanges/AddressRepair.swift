@@ -80,9 +80,10 @@ package struct AddressRepair: RuleComponent {
         return nodeState.addressChange == nil ? .unsupported(node, reason) : nil
     }
 
-    /// When automation may try the next correction. After a success it waits, unless the problem is
-    /// reported anew, because the agent's old report may linger. After each failure the delay
-    /// doubles.
+    /// When automation may try the next correction. After each failure the delay doubles.
+    ///
+    /// There is also a delay after a success, because the state may still have the agent's old
+    /// report of the wrong address. A new report, or a restart of the agent, ends that delay.
     private var nextAttemptTime: Timestamp {
         guard let last = nodeState.addressCorrection else { return .zero }
         if last.failures == 0 {

@@ -165,8 +165,9 @@ struct ChangeCompletion: ComponentWithAllocator {
             let deletion = cluster.breaks.last, deletion.at >= change.began,
             situation.canReceiveStopCommand(change.own)
         else { return nil }
-        // Wait longer if the group had an incarnation, because reports about it are ignored for
-        // `reportDelayMax` after its deletion.
+        // Wait longer if the engine gave the group an incarnation id. Muster ignores reports with
+        // that id for `reportDelayMax` after the deletion, so the node cannot correct the mistake
+        // earlier.
         let unheard = deletion.ended == nil ? .zero : ClusterState.reportDelayMax
         let end = deletion.at + unheard + policy.lease * 2
         if !situation.hasReached(end) {
@@ -178,11 +179,11 @@ struct ChangeCompletion: ComponentWithAllocator {
         }
     }
 
-    /// Whether the removal of this disk was recorded before, so that this change has only stopped
-    /// its servers again. A removal made without Muster counts as recorded only after the first
-    /// stop.
+    /// Whether the journal already has the removal of this disk. If so, this change has only
+    /// stopped servers that had started again. If somebody else removed the disk, this is false
+    /// during Muster's first stop of its servers.
     private var isRemovalRecorded: Bool {
-        guard let tombstone = tombstones[change.store], !nodeChange.hasLeftAnyGroup else {
+        guard let tombstone = tombstones[change.store], !nodeChange.mayHaveLeftAnyGroup else {
             return false
         }
         let started = nodes[node]?.started ?? .zero

@@ -40,7 +40,7 @@ struct ChangeRecovery: ComponentWithAllocator {
         if change.kind == .join, !ownedSeats.contains(where: \.step.added) {
             return .act(Joins(allocator).eventsRestartingJoin(change, nodeState))
         }
-        if change.rejoinsAfterClearingDisk && nodeChange.hasLeftAnyGroup && nodeState.blank {
+        if change.rejoinsAfterClearingDisk && nodeChange.mayHaveLeftAnyGroup && nodeState.blank {
             // Do not let the node rejoin if it has announced that it leaves the cluster.
             if nodeState.leaving { return .act(nodeChange.eventsToEnd(.superseded(node))) }
             return eventsContinuingReplacement(with: node).map(Verdict.act)
@@ -89,8 +89,8 @@ struct ChangeRecovery: ComponentWithAllocator {
     /// otherwise.
     func eventsUndoingChange(_ refusal: Refusal) -> NonEmptyEvents {
         let wanted = WantedSeats(situation)
-        // Keep a member whose disk has lost log entries, because automation clears and rejoins only
-        // nodes that are members.
+        // Do not remove a member whose disk has lost log entries. Automation will clear that disk
+        // and add the node again, but only while the node is still a member.
         var cleanup =
             refusal.code == .storeRegressed
             ? [] : wanted.seatsUndoingAdditions(seats.of(nodeChange.owner))
@@ -100,7 +100,8 @@ struct ChangeRecovery: ComponentWithAllocator {
         case .join: isRetried = refusal.code != .superseded || change.reason != .request
         // Stall an automatic replacement instead of ending it. Otherwise automation would restart
         // it at once, without a backoff.
-        case .replace: isRetried = nodeChange.hasLeftAnyGroup || change.reason == .policy && !isOver
+        case .replace:
+            isRetried = nodeChange.mayHaveLeftAnyGroup || change.reason == .policy && !isOver
         case .remove, .leave: isRetried = true
         case .promote, .demote, .transfer: isRetried = false
         }
@@ -126,7 +127,7 @@ struct ChangeRecovery: ComponentWithAllocator {
     /// Waits until the retry time of a stalled change, and then plans the change again.
     func verdictWhileStalled(_ ownedSeats: [Seat]) -> Verdict? {
         guard case .stalled(let refusal, let retryAt) = change.phase else { return nil }
-        if change.kind == .replace && nodeChange.hasLeftAnyGroup,
+        if change.kind == .replace && nodeChange.mayHaveLeftAnyGroup,
             let events = eventsResolvingStalledReplacement(ownedSeats, after: refusal, retryAt)
         {
             return .act(events)
@@ -137,14 +138,14 @@ struct ChangeRecovery: ComponentWithAllocator {
         if change.isAutomatic, let holdOrPause = automation.refusalIfHeldOrPaused(node) {
             return .wait(waitBuilder.wait(for: holdOrPause, since: now))
         }
-        return Removals(allocator).planOrWaitIfRefused(for: node, since: retryAt) {
+        return Removals(allocator).verdictWaitingIfRefused(for: node, since: retryAt) {
             () throws(RefusalError) in
-            try planRetry()
+            try verdictRetryingChange()
         }
     }
 
     /// Plans a stalled change again.
-    func planRetry() throws(RefusalError) -> Verdict {
+    func verdictRetryingChange() throws(RefusalError) -> Verdict {
         switch change.kind {
         case .join:
             guard let nodeState = nodes[node], nodeState.liveness == .up else {
@@ -160,7 +161,7 @@ struct ChangeRecovery: ComponentWithAllocator {
             return .act(NodeChange(allocator, change.resumed).eventsToStart(with: wanted))
         case .replace:
             // If the old member has left no group, the replacement ends and is decided anew.
-            if !nodeChange.hasLeftAnyGroup { return .act(nodeChange.eventsToEnd(nil)) }
+            if !nodeChange.mayHaveLeftAnyGroup { return .act(nodeChange.eventsToEnd(nil)) }
             return eventsContinuingReplacement(with: change.joiningNode.node).map(Verdict.act)
                 ?? .wait(waitBuilder.wait(for: .noReplacement(node), since: now))
         case .remove, .leave:
@@ -169,7 +170,7 @@ struct ChangeRecovery: ComponentWithAllocator {
             if seats.of(nodeChange.owner).allSatisfy({ $0.group == nil }) {
                 return .act(nodeChange.eventsToEnd(nil))
             }
-            return try Removals(allocator).planRemoval(
+            return try Removals(allocator).verdictStartingRemoval(
                 of: node, because: change.reason, after: change)
         }
     }

@@ -65,7 +65,7 @@ package struct ChangeRequests: ComponentWithAllocator {
         case .replace
         where cluster.hasPromotedSuccessor(change.withProgress(ownedSeats))
             && ownedSeats.contains(where: \.step.name.isEntry),
-            .replace where nodeChange.hasLeftAnyGroup:
+            .replace where nodeChange.mayHaveLeftAnyGroup:
             throw RefusalError(.tooLate(node))
         case .join, .replace:
             let ending =
@@ -83,12 +83,13 @@ package struct ChangeRequests: ComponentWithAllocator {
             untouched.count == ownedSeats.count || !untouched.isEmpty && change.reason == .silence
                 || isOnlyVoter
         else { throw RefusalError(.tooLate(node)) }
-        return cancelRemovalAndRejoin(change, reason).appending(after)
+        return eventsCancellingRemovalAndRejoining(change, reason).appending(after)
     }
 
     /// The events that cancel a removal and let the node rejoin the groups that it has already
     /// left. If the removal had interrupted a join, that join starts again.
-    func cancelRemovalAndRejoin(_ removal: Change, _ reason: Refusal) -> NonEmptyEvents {
+    func eventsCancellingRemovalAndRejoining(_ removal: Change, _ reason: Refusal) -> NonEmptyEvents
+    {
         let (ownedSeats, ending) = (
             seats.of(.change(removal.node)), NodeChange(allocator, removal).eventsToEnd(reason)
         )
@@ -142,7 +143,7 @@ package struct ChangeRequests: ComponentWithAllocator {
         if var change = changes[node], case .stalled(let stalled, _) = change.phase {
             // The overrides of the request count for the proofs of this attempt.
             change.accept(request.overrides, risking: request.riskedGroups)
-            let plan = try ChangeRecovery(NodeChange(allocator, change)).planRetry()
+            let plan = try ChangeRecovery(NodeChange(allocator, change)).verdictRetryingChange()
             return (try plan.events(orThrow: stalled), stalled)
         }
         let notStalled = Refusal.notStalled(node)

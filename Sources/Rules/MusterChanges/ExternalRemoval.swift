@@ -38,16 +38,17 @@ struct ExternalRemoval: RuleComponent {
         }
         // Do not stop the server while one of its groups may have no majority, because that group
         // may still need it.
-        if let refusal = nodeState.groups.lazy.map(\.group).compactMap(refusalIfNotSeenWorking)
-            .first
-        {
+        if let refusal = nodeState.groups.lazy.map(\.group).compactMap(
+            refusalUnlessGroupHasMajority
+        )
+        .first {
             return waitBuilder.wait(for: refusal, since: removedAt)
         }
-        // Wait for one lease, because a server that has no leader or has just restarted looks like
-        // a removed one. After the deletion of a group, wait longer, because the group may be
-        // reported again.
-        let isBackSince = max(nodeState.started, nodeState.livenessSince, removedAt)
-        let heard = (hasRecentSelfReport ? removedAt : isBackSince) + policy.lease
+        // Give the server one lease to report a leader: during an election or after a restart, a
+        // member looks like a removed server. If a group was reported as deleted, wait longer,
+        // because that report may be wrong.
+        let runningSince = max(nodeState.started, nodeState.livenessSince, removedAt)
+        let heard = (hasRecentSelfReport ? removedAt : runningSince) + policy.lease
         let deletion = breaks.last { $0.at > removedAt }.map {
             $0.at + ClusterState.reportDelayMax + policy.lease * 2
         }
@@ -65,7 +66,7 @@ struct ExternalRemoval: RuleComponent {
     }
 
     /// The refusal unless reports show that the group has a working majority without the node.
-    private func refusalIfNotSeenWorking(_ group: GroupID) -> Refusal? {
+    private func refusalUnlessGroupHasMajority(_ group: GroupID) -> Refusal? {
         let observed = ObservedGroup(situation, group)
         if let version = observed.recordedState.disputed {
             return .disputed(in: group, "\(version)")

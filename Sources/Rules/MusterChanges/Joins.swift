@@ -135,10 +135,11 @@ package struct Joins: ComponentWithAllocator {
     private func eventsToStart(_ join: Change, with wanted: [Seat], clearsDisk: Bool = false)
         -> NonEmptyEvents
     {
-        let isToClear =
+        let needsClearing =
             (clearsDisk || tombstones[join.store] != nil) && !cluster.isMember(join.node)
         let blank = WantedSeats(situation).seat(forWholeNode: join.own, .blank, of: join)
-        return NodeChange(allocator, join).eventsToStart(with: (isToClear ? [blank] : []) + wanted)
+        return NodeChange(allocator, join).eventsToStart(
+            with: (needsClearing ? [blank] : []) + wanted)
     }
 }
 

@@ -70,9 +70,9 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
     /// since added the leaving node.
     package func additionalSeats(_ ownedSeats: [Seat]) -> [Seat] {
         guard ownedSeats.first?.want != .stopped else { return [] }
-        let followsGroups =
+        let extendsToNewGroups =
             change.kind == .join ? nodes[node]?.liveness == .up : change.kind.removesMember
-        return followsGroups ? seats(onlyAdditional: true) : []
+        return extendsToNewGroups ? seats(onlyAdditional: true) : []
     }
 
     /// Waits for the change's unfinished steps in groups; nil if all are done.
@@ -96,7 +96,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
     // MARK: Progress
 
     /// Whether the node has left a group, or a command for that is in progress.
-    var hasLeftAnyGroup: Bool { seats.hasLeftAnyGroup(node) }
+    var mayHaveLeftAnyGroup: Bool { seats.mayHaveLeftAnyGroup(node) }
 
     /// Whether the joining node now runs with a different disk than the change was planned for.
     var hasJoiningNodeChangedDisk: Bool {
@@ -106,8 +106,8 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
 
     /// Whether any group still lists the member that this change removes.
     var isOldMemberInAnyGroup: Bool {
-        // Ignore a member with the same name but another disk if it may be the successor, or if
-        // another change or a move will remove it.
+        // A group may list the same node with another disk. In the following cases that member does
+        // not count: it may be the successor, or another change or a move will remove it.
         let countsOnlyOwnDisk =
             change.kind == .replace || tombstones[change.store] != nil
             || !cluster.allocation.replacesLostDisksInPlace
@@ -203,7 +203,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             {
                 return nodeState.regressed
             }
-            if hasLeftAnyGroup { return nil }
+            if mayHaveLeftAnyGroup { return nil }
             if !change.isInPlace { return isHeardAgain ? .inContactAgain(node) : nil }
             // A node that is down cannot rejoin. End this change, so that the node can be removed
             // like any silent node.
@@ -224,7 +224,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         guard change.kind == .replace else {
             return RequestAdmission(situation).refusalIfUnknown(node)
         }
-        if hasLeftAnyGroup { return nil }
+        if mayHaveLeftAnyGroup { return nil }
         let nodeState = nodes[node]
         if nodeState?.liveness == .down { return .nodeDown(node) }
         let isLeaving = change.isInPlace && nodeState?.leaving == true

@@ -61,7 +61,7 @@ package struct Removals: ComponentWithAllocator {
             }
             throw RefusalError(.notMember(node))
         }
-        return try planRemoval(of: node, because: .request, for: request).events(
+        return try verdictStartingRemoval(of: node, because: .request, for: request).events(
             orThrow: .notMember(node))
     }
 
@@ -71,8 +71,8 @@ package struct Removals: ComponentWithAllocator {
     package func verdictOnAutomaticRemoval(
         of node: NodeID, because reason: Change.Reason, after earlier: Change? = nil
     ) -> Verdict {
-        planOrWaitIfRefused(for: node) { () throws(RefusalError) in
-            try planRemoval(of: node, because: reason, after: earlier)
+        verdictWaitingIfRefused(for: node) { () throws(RefusalError) in
+            try verdictStartingRemoval(of: node, because: reason, after: earlier)
         }
     }
 
@@ -81,7 +81,7 @@ package struct Removals: ComponentWithAllocator {
     ///
     /// - Parameter since: when the wait began. The default is the node's removal deadline or,
     ///   without one, the node's start.
-    func planOrWaitIfRefused(
+    func verdictWaitingIfRefused(
         for node: NodeID, since: Timestamp? = nil, _ plan: () throws(RefusalError) -> Verdict
     ) -> Verdict {
         do {
@@ -97,7 +97,7 @@ package struct Removals: ComponentWithAllocator {
     /// - Parameters:
     ///   - request: the operator's request; nil for an automatic removal.
     ///   - earlier: the change that this removal retries or supersedes.
-    func planRemoval(
+    func verdictStartingRemoval(
         of node: NodeID, because reason: Change.Reason, for request: Request? = nil,
         after earlier: Change? = nil
     ) throws(RefusalError) -> Verdict {
@@ -174,7 +174,7 @@ package struct Removals: ComponentWithAllocator {
     /// checks that later.
     private func proofs(of removal: Change) -> [Proof] {
         let node = removal.node
-        return strategy.groupsLeftDirectly(byRemovalOf: node)
+        return strategy.groupsNeedingProof(byRemovalOf: node)
             .filter { seats[node, $0]?.step.outstanding == nil }
             .map { group in
                 let member = ObservedGroup(situation, group, askedBy: node).view(of: node)?.member

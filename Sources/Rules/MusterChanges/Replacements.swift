@@ -47,7 +47,7 @@ package struct Replacements: ComponentWithAllocator {
             }
             let givesWay =
                 change.kind == .remove
-                || change.kind == .replace && !seats.hasLeftAnyGroup(change.node)
+                || change.kind == .replace && !seats.mayHaveLeftAnyGroup(change.node)
                 || change.isInPlace && successor == node
             if owner != node || !change.isStalled || !givesWay {
                 throw RefusalError(.busy(node, with: change, at: now))
@@ -80,14 +80,14 @@ package struct Replacements: ComponentWithAllocator {
     )
         -> Verdict
     {
-        removals.planOrWaitIfRefused(for: node) { () throws(RefusalError) in
+        removals.verdictWaitingIfRefused(for: node) { () throws(RefusalError) in
             automation.applyingMode(
                 to: .act(try eventsStartingReplacement(of: node, with: successor, because: reason)))
         }
     }
 
-    /// Whether the request only has to accept the loss of the node's last copies, because
-    /// automation will then bring the node back without a new change.
+    /// Whether the request needs no new change. That is so if automation will add the node again by
+    /// itself, as soon as the request has accepted the loss of the node's last copies.
     private func onlyAcceptsLossOfLastCopies(
         _ request: Request, of nodeState: NodeState, _ successor: NodeID?
     ) -> Bool {
@@ -152,8 +152,8 @@ package struct Replacements: ComponentWithAllocator {
         return NodeChange(allocator, change).eventsToStart(proofs: proofs).prepending(before)
     }
 
-    /// Chooses the successor, and throws if it is unfit. Without `wanted`, a node that has returned
-    /// without its data succeeds itself, and otherwise the best spare node is chosen.
+    /// Chooses the successor, and throws if it is unfit. If `wanted` is nil, the best spare node is
+    /// chosen. But a node that has returned without its data becomes its own successor.
     private func chooseSuccessor(
         _ wanted: NodeID?, of node: NodeID, on store: StoreID, for request: Request?
     ) throws(RefusalError) -> NodeState {

@@ -22,7 +22,7 @@ extension ClusterState {
             return result + requests
         }
 
-        var ofNodes: [Subject] = []
+        var nodeSubjects: [Subject] = []
         for (node, nodeState) in nodes {
             if nodeState.removal != nil && (reportedGroups == nil || isMember(node)) {
                 result.append(.removal(node))
@@ -31,7 +31,7 @@ extension ClusterState {
                 || nodeState.missesLastCopies
                 || nodeState.needsAddressRepair || mayNeedChange(nodeState, reportedGroups)
             {
-                ofNodes.append(.change(node))
+                nodeSubjects.append(.change(node))
             }
         }
         // Also include nodes without a `NodeState`: a member whose agent has never reported can
@@ -39,8 +39,10 @@ extension ClusterState {
         let others =
             changes.keys + seats.of(nil).map(\.node)
             + (reportedGroups == nil ? proposals : []).map(\.node)
-        for node in others where !ofNodes.contains(.change(node)) { ofNodes.append(.change(node)) }
-        result += groupsWithPendingWork(reportedGroups) + ofNodes + requests
+        for node in others where !nodeSubjects.contains(.change(node)) {
+            nodeSubjects.append(.change(node))
+        }
+        result += groupsWithPendingWork(reportedGroups) + nodeSubjects + requests
         if reportedGroups == nil && (allocation.movesReplicasIndividually || !drains.isEmpty) {
             result.append(.placement)
         }

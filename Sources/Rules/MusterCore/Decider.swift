@@ -25,7 +25,7 @@ internal import MusterVerdicts
 /// | safety | does this step or stop keep every majority and every last copy? | `MusterSafety` |
 ///
 /// An input is a fact, a request or a wake-up. A fact is only recorded. What follows from it is
-/// decided by wake-ups: after each decision the manager goes through `ClusterState.subjects`, and
+/// decided by wake-ups: after each decision the manager goes through `subjectsToEvaluate`, and
 /// the first subject with something to do gives the next decision.
 ///
 /// For example, the fact that n4 has started gives `nodeStarted`. The wake-up for the change of n4
@@ -34,11 +34,11 @@ struct Decider: ComponentWithAllocator {
     let allocator: Allocator
     /// The event that migrates the state of an old release; usually nil. It is already applied in
     /// memory, and is written to the journal with the next decision.
-    private let unrecordedEvent: Event?
+    private let migrationEvent: Event?
 
-    init(_ situation: Situation, unrecordedEvent: Event? = nil) {
+    init(_ situation: Situation, migrationEvent: Event? = nil) {
         allocator = Allocator(situation)
-        self.unrecordedEvent = unrecordedEvent
+        self.migrationEvent = migrationEvent
     }
 
     func decide(_ input: Input) -> [Event] {
@@ -50,12 +50,12 @@ struct Decider: ComponentWithAllocator {
         }
         switch input.content {
         case .fact(let fact):
-            return prependingUnrecordedEvent(events(for: fact, appendedAt: input.said ?? now))
+            return prependingMigrationEvent(events(for: fact, appendedAt: input.said ?? now))
         case .request(let request):
             let answer = situation.withRequestContext(correlation: input.correlation) {
                 RequestDispatcher(allocator).eventsAnswering(request, appendedAt: input.said)
             }
-            return prependingUnrecordedEvent(answer)
+            return prependingMigrationEvent(answer)
         case .wake(let subject): return decideWakeUp(subject)
         }
     }
@@ -70,13 +70,13 @@ struct Decider: ComponentWithAllocator {
         }
         // Record the migration even if nothing else happens. Until then, the manager evaluates only
         // `.liveness`.
-        if subject == .liveness, let unrecordedEvent { return [unrecordedEvent] + events }
-        return prependingUnrecordedEvent(events)
+        if subject == .liveness, let migrationEvent { return [migrationEvent] + events }
+        return prependingMigrationEvent(events)
     }
 
-    private func prependingUnrecordedEvent(_ events: [Event]) -> [Event] {
-        guard let unrecordedEvent, !events.isEmpty else { return events }
-        return [unrecordedEvent] + events
+    private func prependingMigrationEvent(_ events: [Event]) -> [Event] {
+        guard let migrationEvent, !events.isEmpty else { return events }
+        return [migrationEvent] + events
     }
 
     // MARK: Facts
@@ -152,7 +152,7 @@ struct Decider: ComponentWithAllocator {
     /// Evaluates a node in this order: missing last copies, its address, its permits, its
     /// proposals, its change, and the stop of its servers or the clearing of its disk.
     private func evaluateNode(_ node: NodeID, _ listener: VerdictListener) {
-        if let events = eventsCorrectingCopiesOrAddress(of: node) {
+        if let events = eventsForFoundCopiesOrAddressRepair(of: node) {
             _ = listener(.change(node), .act(events))
             return
         }
@@ -187,7 +187,7 @@ struct Decider: ComponentWithAllocator {
 
     /// The events that record that missing last copies were found on another node, or that correct
     /// the node's address.
-    private func eventsCorrectingCopiesOrAddress(of node: NodeID) -> NonEmptyEvents? {
+    private func eventsForFoundCopiesOrAddressRepair(of node: NodeID) -> NonEmptyEvents? {
         if nodes.look(node, { $0.missesLastCopies }) == true,
             let event = LastCopyGuard(situation, of: node)?.eventIfCopiesFoundElsewhere
         {

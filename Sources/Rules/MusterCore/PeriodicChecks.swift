@@ -53,7 +53,7 @@ struct PeriodicChecks: RuleComponent {
             events += IdentityConflicts(situation).eventsIfConflictBeginsOrEnds(for: nodeState)
             events += UnrecordedViews(situation).eventsEndingOverruling(
                 of: node, in: nodeState.overruledIn)
-            // Accepting a diverging view changes a group's configuration, so do not combine it with
+            // Accepting a stray view changes a group's configuration, so do not combine it with
             // other events in one decision.
             if events.isEmpty,
                 let strayEvents = NonEmptyEvents(

@@ -51,9 +51,10 @@ struct VerdictRecorder: RuleComponent {
         }
     }
 
-    /// Whether a refusal differs from the recorded refusal, and should be recorded. Once the wait
-    /// is overdue, refusals about late reports are skipped, because they could alternate with
-    /// another refusal forever.
+    /// Whether a refusal is new and should be recorded.
+    ///
+    /// Once the wait is overdue, a refusal that only says that a report is late is not recorded. It
+    /// could alternate with the lasting refusal forever, and fill the journal.
     private func shouldRecord(
         _ refusal: Refusal, after recorded: Refusal?, since: Timestamp, anyGroup: Bool = false
     ) -> Bool {

@@ -19,8 +19,8 @@ package import MusterVerdicts
 /// ```
 ///
 /// The state keeps a goal only until the goal is reached or abandoned. A goal that ends leaves no
-/// plan to undo: it only gives up its seats. And whatever would end a goal also keeps it from
-/// beginning, so decisions never alternate between the two.
+/// plan to undo: it only gives up its seats. The conditions that end a goal early are also checked
+/// before it begins, so a goal cannot begin and end in an endless loop.
 ///
 /// For example, the join of n4 asks for the seat "n4 votes in g1". If g2 is created meanwhile, the
 /// join asks for a seat there too. When n4 votes in both, the join ends and its request is
@@ -32,8 +32,8 @@ package protocol MembershipGoal: RuleComponent {
     var owner: Seat.Owner { get }
     /// The seats that this goal would need if it started now.
     var wantedSeats: [Seat] { get }
-    /// The recorded series of earlier attempts, and what the present attempt aims at. Both
-    /// determine the backoff.
+    /// The earlier attempts, and the aim of this attempt. The goal backs off only if the earlier
+    /// attempts had the same aim.
     var attemptHistory: (series: AttemptSeries?, aim: AttemptSeries.Aim) { get }
 
     /// The event that records the start of this goal.

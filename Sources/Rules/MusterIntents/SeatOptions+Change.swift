@@ -29,7 +29,7 @@ extension SeatOptions {
         oldMemberLeavesFirst = change.reason == .silence
         removesOnlyWhileSilent =
             change.reason == .silence && change.requests.isEmpty && !change.isInPlace
-        // Rule 4.3: a group's wanted size shrinks only after a request or an announced leave, and
+        // Rule 4.3: a group's target size shrinks only after a request or an announced leave, and
         // never through a replacement.
         if change.reason == .request || change.reason == .leave {
             stepsThatShrinkGroup = change.kind.isRemoval ? [.remove, .demote] : [.demote]

@@ -110,8 +110,9 @@ package struct WantedSeats: RuleComponent {
             let isLost = hasOldMemberLeft && nodes[seat.node]?.identity.store != seat.store
             let votesWithoutData =
                 seat.step.name == .catchUp
-                && ObservedGroup(situation, group, askedBy: seat.node).isSuccessorVotingWithoutData(
-                    seat)
+                && ObservedGroup(situation, group, askedBy: seat.node)
+                    .isSuccessorVotingBeforeCatchUp(
+                        seat)
             guard isLearner || votesWithoutData || seat.step.hasCommand, seat.step.added || isLost
             else { return nil }
             var rollback = seat

@@ -20,8 +20,8 @@ package struct AcknowledgedEntries: RuleComponent {
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// The event that records the node's last committed log index in each of its groups that
-    /// contains a node in `silent`.
+    /// The event that records the node's last committed log index in its groups. Only groups with a
+    /// member in `silent` are included.
     package func eventsRecordingIndexes(of nodeState: NodeState, inGroupsWith silent: [NodeID])
         -> [Event]
     {

@@ -35,7 +35,7 @@ package struct PendingRemovals: RuleComponent {
         func verdictWhileBlocked(by refusal: Refusal) -> Verdict {
             waitBuilder.recordedWait(RefusalError(refusal), in: .removal(node), since: removal.due)
         }
-        func restartDelay(because why: RemovalEvent.RescheduleReason) -> Verdict {
+        func verdictRestartingDelay(because why: RemovalEvent.RescheduleReason) -> Verdict {
             .act(
                 NonEmptyEvents(
                     RemovalDeadlines(situation).eventRestartingDelay(
@@ -52,14 +52,16 @@ package struct PendingRemovals: RuleComponent {
         {
             return verdictWhileBlocked(by: refusal)
         }
-        if removal.blocked?.code == .stillInContact { return restartDelay(because: .evidence) }
+        if removal.blocked?.code == .stillInContact {
+            return verdictRestartingDelay(because: .evidence)
+        }
         if let refusal = automation.refusalIfHeldOrPaused(node)
             ?? automation.refusalIfFlapping(node)
         {
             return verdictWhileBlocked(by: refusal)
         }
         if let code = removal.blocked?.code, code == .held || code == .paused || code == .damped {
-            return restartDelay(because: .released)
+            return verdictRestartingDelay(because: .released)
         }
         if now < removal.due { return .wait(Wait(.removalDelay, until: .time(removal.due))) }
         if let refusal = cluster.refusalIfRemovalsAreSuspended {

@@ -101,8 +101,8 @@ package struct MaintenanceHolds: RuleComponent {
             }
             // Wake up when the node stops counting as flapping. No event marks that time, but
             // blocked work may continue then.
-            if let dampingEnd = nodeState.flaps.endOfFlapping(after: now) {
-                situation.scheduleWakeUp(at: dampingEnd)
+            if let flappingEnd = nodeState.flaps.endOfFlapping(after: now) {
+                situation.scheduleWakeUp(at: flappingEnd)
             }
         }
         return events

@@ -50,9 +50,9 @@ package struct PermitRequest: RuleComponent {
             + eventsTransferringLeaderships
     }
 
-    /// Whether the request repeats the one for which this unused permit was granted, for example
-    /// because the answer was lost. Both must come from the same session, since two programs may
-    /// share a name.
+    /// Whether this request is a retry of the request that obtained `permit`, and the permit is
+    /// still unused. A client retries if the answer was lost. Both requests must come from the same
+    /// session, because two programs may use the same name.
     private func isRenewalOf(_ permit: Permit) -> Bool {
         permit.awaitsStop && permit.lastStop == nil && request.sender?.session != nil
             && permit.interval.principal == request.principal

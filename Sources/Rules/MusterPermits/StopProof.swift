@@ -60,7 +60,7 @@ struct StopProof: RuleComponent {
         let check = answer?.check ?? .unavailable(reasonEngineCheckIsUnavailable)
         let provedHarms =
             (groups.compactMap { $0.unavoidableOutage(without: node) } + harmsToProtectedGroups)
-            .compactMap { omittingOutagesReportedBy(check, $0) }
+            .compactMap { harmNotSupersededBy(check, $0) }
         try throwIfRefused(refusalForUnacceptedHarms(among: provedHarms, and: check))
 
         var grant = PermitGrant(
@@ -119,8 +119,10 @@ struct StopProof: RuleComponent {
     /// The refusal of the first group that cannot spare the node. Its text also lists the other
     /// affected groups.
     private func refusalIfNeeded(by groups: [StopConditions]) -> Refusal? {
-        let acceptsNeed = request.overrides.contains(.alreadyDown)
-        let refusals = groups.compactMap { $0.refusalToStop(node, allowIfAlreadyDown: acceptsNeed) }
+        let allowIfAlreadyDown = request.overrides.contains(.alreadyDown)
+        let refusals = groups.compactMap {
+            $0.refusalToStop(node, allowIfAlreadyDown: allowIfAlreadyDown)
+        }
         let lasting = refusals.filter { !PendingEvidence(situation).expectsReportsSoon(after: $0) }
         guard var first = lasting.first else { return refusals.first }
         let others = lasting.dropFirst().filter { $0.code == .quorumAfter }.compactMap(
@@ -132,9 +134,10 @@ struct StopProof: RuleComponent {
         return first
     }
 
-    /// Removes from an expected outage those groups for which the engine's own check reports a
-    /// different harm, because the engine knows better. Nil if no group remains.
-    private func omittingOutagesReportedBy(_ check: EngineCheck, _ harm: Harm) -> Harm? {
+    /// Muster predicts an outage for some groups. If the engine's own check reports a different
+    /// harm for such a group, the engine's result wins. Returns `harm` without those groups; nil if
+    /// no group remains.
+    private func harmNotSupersededBy(_ check: EngineCheck, _ harm: Harm) -> Harm? {
         guard harm.effect == .pause else { return harm }
         let named = check.harms.filter { $0.effect != .pause || $0.kind != harm.kind }
             .flatMap(\.names)

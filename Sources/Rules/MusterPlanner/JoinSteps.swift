@@ -25,7 +25,7 @@ struct JoinSteps: PlannerComponent {
             ?? group.flatMap { cluster.strayView(node, in: $0) }?.refusal(of: node)
     }
 
-    func copyData() throws(RefusalError) -> Verdict {
+    func verdictCopyingData() throws(RefusalError) -> Verdict {
         let proof = try stepCommands.prove(.sync, of: node)
         guard let source = observedGroup.leader?.node else { return waitForLeaderReport }
         let copies = situation.seatsCopyingData.compactMap { seat in
@@ -44,11 +44,11 @@ struct JoinSteps: PlannerComponent {
                 isFull ? "" : source.text)
             throw RefusalError(refusal, [proof])
         }
-        return try stepCommands.issueToNode(
+        return try stepCommands.verdictCommandingNode(
             .syncGroup(source: source, scope: .full), within: policy.copyLimit, [proof])
     }
 
-    func startServer() throws(RefusalError) -> Verdict {
+    func verdictStartingServer() throws(RefusalError) -> Verdict {
         let capabilities = capabilities
         // If the node has one server for all groups, and that server is already being started for
         // another group, wait for that start.
@@ -69,20 +69,20 @@ struct JoinSteps: PlannerComponent {
                 leaderReport.heard.appended > since
             else { return waitForLeaderReport }
             if !newcomerData.canCatchUpFromLeaderLog {
-                return step.misses < 2 ? switchToStep(.seed) : failBecauseLogWasCompacted()
+                return step.misses < 2 ? verdictSwitchingToStep(.seed) : verdictAfterLogCompaction()
             }
         }
         let addsVoter = capabilities.votesOnStart && observedGroup.view(of: node) == nil
         let proof = try stepCommands.prove(addsVoter ? .addVoter : .start, of: node)
         let leaderReport = observedGroup.latestLeaderReport
-        return try stepCommands.issueToNode(
+        return try stepCommands.verdictCommandingNode(
             .startMember(
                 index: newcomerData.lastLogIndex, minTerm: leaderReport?.term,
                 votedFor: leaderReport?.leader.node),
             within: policy.startLimit, [proof])
     }
 
-    func addMember() throws(RefusalError) -> Verdict {
+    func verdictAddingMember() throws(RefusalError) -> Verdict {
         let capabilities = capabilities
         // Rule 6.15: on this engine the started server adds itself to the group, so only wait for
         // that.
@@ -100,18 +100,18 @@ struct JoinSteps: PlannerComponent {
             as: capabilities.selfPromotes ? .nonVoter : .learner)
         let addition =
             capabilities.learnersMax == 0
-            ? try stepCommands.issueMembershipChange(.addVoter, .addMember(as: .voter))
-            : try stepCommands.issueMembershipChange(.addLearner, asLearner)
+            ? try stepCommands.verdictChangingMembers(.addVoter, .addMember(as: .voter))
+            : try stepCommands.verdictChangingMembers(.addLearner, asLearner)
         // The leader may have compacted its log since the node got its copy of the data. Do not add
         // the node then: it could never catch up, and would weaken the quorum or block a learner
         // slot.
         let isTooOld =
             capabilities.needsDataCopyBeforeStart && newcomerData.lastLogIndex != nil
             && !newcomerData.canCatchUpFromLeaderLog
-        return isTooOld ? failBecauseLogWasCompacted() : addition
+        return isTooOld ? verdictAfterLogCompaction() : addition
     }
 
-    func catchUp() throws(RefusalError) -> Verdict {
+    func verdictWhileCatchingUp() throws(RefusalError) -> Verdict {
         if situation.hasReached(lastProgressTime + policy.catchUpTimeout) {
             return .act(eventsFailingStep(.catchUpTimeout(in: group, node, policy.catchUpTimeout)))
         }
@@ -121,7 +121,7 @@ struct JoinSteps: PlannerComponent {
         throw RefusalError(behind)
     }
 
-    func promote() throws(RefusalError) -> Verdict {
+    func verdictPromotingLearner() throws(RefusalError) -> Verdict {
         let proof = try stepCommands.prove(.promote, of: node)
         if options.waitsForThirdVoter, observedGroup.voters.count == 1,
             let third = awaitedThirdVoter
@@ -131,13 +131,15 @@ struct JoinSteps: PlannerComponent {
         if let request = options.promotionRequestToPropose,
             automation.mode(.promotion, of: node) != .act
         {
-            return automation.proposeOrReport(.promotion, node, request, proofs: [proof])
+            return automation.verdictProposingOrReporting(
+                .promotion, node, request, proofs: [proof])
         }
-        return try stepCommands.issueToLeader(.promoteMember, within: policy.changeLimit, proof)
+        return try stepCommands.verdictCommandingLeader(
+            .promoteMember, within: policy.changeLimit, proof)
     }
 
     /// Fails the step, because the leader has compacted log entries that the node still needs.
-    private func failBecauseLogWasCompacted() -> Verdict {
+    private func verdictAfterLogCompaction() -> Verdict {
         let end = newcomerData.lastLogIndex?.value ?? 0
         let first = observedGroup.latestLeaderReport?.view.firstIndex?.value ?? 0
         return .act(
@@ -145,9 +147,10 @@ struct JoinSteps: PlannerComponent {
         )
     }
 
-    /// Rule 6.5: another joining node that has to catch up before a group of one promotes its
-    /// second voter. Two voters tolerate no failure, so both learners are promoted in quick
-    /// succession. Nil if there is no node to wait for.
+    /// Rule 6.5: the joining node that this promotion waits for; nil if there is none.
+    ///
+    /// A group of two voters tolerates no failure. So a group of one waits until both joining nodes
+    /// have caught up, and then promotes them in quick succession.
     private var awaitedThirdVoter: NodeID? {
         let hasFreeSlot =
             observedGroup.learners.count

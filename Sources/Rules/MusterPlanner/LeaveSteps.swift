@@ -15,13 +15,13 @@ struct LeaveSteps: PlannerComponent {
 
     /// Transfers the leadership to the node if it is meant to lead. Otherwise the node is leaving,
     /// and the leadership goes to another voter.
-    func transferLeadership() throws(RefusalError) -> Verdict {
+    func verdictTransferringLeadership() throws(RefusalError) -> Verdict {
         let targets = LeadershipTargets(observedGroup)
         if seat.want == .leader {
             if let refusal = targets.refusalIfUnsupported {
                 return .act(eventsFailingStep(refusal))
             }
-            return try transfer(to: node)
+            return try verdictIssuingTransfer(to: node)
         }
         try throwIfRefused(observedGroup.refusalIfViewIsUnusable ?? targets.refusalIfUnsupported)
         let candidates = targets.candidates(insteadOf: node)
@@ -29,36 +29,36 @@ struct LeaveSteps: PlannerComponent {
             throw RefusalError(targets.refusalBecauseNoVoterCanLead(insteadOf: node))
         }
         // Each attempt tries the next candidate.
-        return try transfer(to: candidates[Int(step.attempt - 1) % candidates.count])
+        return try verdictIssuingTransfer(to: candidates[Int(step.attempt - 1) % candidates.count])
     }
 
-    private func transfer(to target: NodeID) throws(RefusalError) -> Verdict {
-        try stepCommands.issueToLeader(
+    private func verdictIssuingTransfer(to target: NodeID) throws(RefusalError) -> Verdict {
+        try stepCommands.verdictCommandingLeader(
             .transferLeadership(to: target), within: policy.transferLimit,
             stepCommands.prove(.transfer, of: target))
     }
 
-    func removeMember() throws(RefusalError) -> Verdict {
+    func verdictRemovingMember() throws(RefusalError) -> Verdict {
         try throwIfRefused(
             refusalIfNotSilent ?? ReplacementOrder(context).refusalIfSuccessorIsNotReady)
         try throwIfRefused(refusalByProtectedGroups)
-        let ofVoter: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
-        return try stepCommands.issueMembershipChange(
-            observedGroup.isVoter(node) ? ofVoter : .removeLearner, .removeMember)
+        let voterRemoval: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
+        return try stepCommands.verdictChangingMembers(
+            observedGroup.isVoter(node) ? voterRemoval : .removeLearner, .removeMember)
     }
 
-    /// Removes a member again whose join has failed or was cancelled.
-    func rollBackNewcomer() throws(RefusalError) -> Verdict {
+    /// Removes the member that a failed or cancelled join has added.
+    func verdictRollingBackNewcomer() throws(RefusalError) -> Verdict {
         try throwIfRefused(
             protectedCopies.refusalIfLastCopiesAreMissing(on: node, accepting: departingDisk.risks)
                 ?? (leavesEngineCluster
                     ? protectedCopies.refusalToRollBackJoin(departingDisk) : nil))
-        return try stepCommands.issueMembershipChange(
-            observedGroup.isSuccessorVotingWithoutData(seat) ? .removeVoter : .removeLearner,
+        return try stepCommands.verdictChangingMembers(
+            observedGroup.isSuccessorVotingBeforeCatchUp(seat) ? .removeVoter : .removeLearner,
             .removeMember)
     }
 
-    func stopServer() throws(RefusalError) -> Verdict {
+    func verdictStoppingServer() throws(RefusalError) -> Verdict {
         // This stop is the cleanup after a failed join. It waits until the node's learners are
         // removed, and is abandoned if the node is a member again or its agent is unreachable.
         if seat.owner == nil {
@@ -71,7 +71,7 @@ struct LeaveSteps: PlannerComponent {
                 return .act(eventsFailingStep(.nodeDown(node)))
             }
         }
-        return try stepCommands.issueForAllGroups(.stop, .stopMember)
+        return try stepCommands.verdictCommandingWholeNode(.stop, .stopMember)
     }
 
     private var departingDisk: DepartingDisk { options.diskOfNodeChange.withDisk(node, on: store) }

@@ -25,9 +25,10 @@ struct NewcomerData: PlannerComponent {
         return index.next >= first
     }
 
-    /// Whether the node can join without a new copy of the data. If the engine has no learners, the
-    /// node votes at once, so its data must also be newer than the oldest tenth of the leader's
-    /// log, which may be compacted soon.
+    /// Whether the node can join without a new copy of the data.
+    ///
+    /// If the engine has no learners, the node votes at once, so a margin is needed. The node must
+    /// not depend on the oldest tenth of the leader's log, which may be compacted soon.
     var needsNoSnapshot: Bool {
         guard capabilities.learnersMax == 0, let index = lastLogIndex,
             let view = observedGroup.latestLeaderReport?.view, let first = view.firstIndex

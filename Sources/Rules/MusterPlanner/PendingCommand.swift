@@ -6,8 +6,9 @@ internal import MusterVerdicts
 /// Section 5 of the rules: what has become of a command in progress?
 ///
 /// A change of members is never repeated blindly. If its outcome is unknown, it is *in doubt*, and
-/// its group takes no other change. The doubt ends when a view shows the effect, or shows that
-/// there can be none any more. A command that only affects the agent's own node is safe to repeat.
+/// its group takes no other change. The doubt ends when a view shows that the command has taken
+/// effect, or can no longer do so. A command that only affects the agent's own node is safe to
+/// repeat.
 ///
 /// For example, the command to remove n4 times out. A later leader then reports a committed
 /// configuration that still has n4. The command can no longer take effect, so it is issued again.

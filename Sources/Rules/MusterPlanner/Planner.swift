@@ -79,14 +79,14 @@ package struct Planner: RuleComponent {
     /// Orders two seats. The health of members is read only if the order depends on it, because a
     /// decision has to store all evidence that it reads.
     private func hasHigherPriority(_ one: SeatContext, _ other: SeatContext) -> Bool {
-        if precedesAllRemovals(one) != precedesAllRemovals(other) {
-            return precedesAllRemovals(one)
+        if outranksAllRemovals(one) != outranksAllRemovals(other) {
+            return outranksAllRemovals(one)
         }
         return (priority(one), one.options.changeStartTime, one.seat.node)
             < (priority(other), other.options.changeStartTime, other.seat.node)
     }
 
-    private func precedesAllRemovals(_ context: SeatContext) -> Bool {
+    private func outranksAllRemovals(_ context: SeatContext) -> Bool {
         let step = context.seat.step
         let weakens = step.name == .transfer || step.name == .remove || step.name == .demote
         return step.hasCommand || !weakens && priority(context) < .removalOfUnhealthyMember

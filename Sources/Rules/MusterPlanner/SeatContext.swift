@@ -48,7 +48,7 @@ extension PlannerComponent {
         return step.outstanding?.command.store ?? lost?.store ?? seat.store
     }
 
-    /// How long the step waits for a restarting node, as a point in time.
+    /// When the step stops waiting for a node that restarts.
     var restartDeadline: Timestamp { step.since + policy.catchUpTimeout }
 
     /// When the learner last reduced its lag or received snapshot data; the start of the step if it
@@ -58,7 +58,7 @@ extension PlannerComponent {
     }
 
     /// Begins another step in place of the current one.
-    func switchToStep(_ name: Step.Name) -> Verdict {
+    func verdictSwitchingToStep(_ name: Step.Name) -> Verdict {
         .act(NonEmptyEvents(.step(.started(node, group, name))))
     }
 

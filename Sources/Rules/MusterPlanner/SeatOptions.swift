@@ -7,8 +7,8 @@ package struct SeatOptions {
     /// The disk that the owning change is about, with the data losses that an operator has accepted
     /// for that change.
     var diskOfOwningChange: DepartingDisk
-    /// The disk and the accepted losses of the change of the seat's node. This differs from
-    /// `diskOfOwningChange` if a move takes a replica off a node that is being removed.
+    /// Like `diskOfOwningChange`, but taken from the node's own change, if the node has one. The
+    /// two differ if a move takes a replica off a node that is being removed.
     package var diskOfNodeChange: DepartingDisk
     /// The policy checks that an operator has chosen to skip.
     package var overrides: [Request.Override] = []
@@ -30,12 +30,12 @@ package struct SeatOptions {
     package var successorStore: StoreID?
     /// Whether the node replaces itself, by rejoining with a new or cleared disk.
     package var isReplacedInPlace = false
-    /// Whether the old member leaves before its successor votes. A silent member may return, and
-    /// would then be one voter too many.
+    /// Whether the old member leaves before its successor is promoted. This applies to a silent
+    /// member: if it returned after the promotion, the group would have one voter too many.
     package var oldMemberLeavesFirst = false
     /// Whether the removal has to wait if the leader regains contact with the member.
     package var removesOnlyWhileSilent = false
-    /// The steps that lower the group's wanted number of voters when they finish: `remove`,
+    /// The steps that lower the group's target size when they finish: `remove`,
     /// `demote`, both or neither.
     package var stepsThatShrinkGroup: [Step.Name] = []
 

@@ -26,15 +26,15 @@ struct StepCommands: PlannerComponent {
     }
 
     /// Proves a change of the members, and issues its command to the leader's agent.
-    func issueMembershipChange(_ change: Proof.Change, _ action: Command.Action)
+    func verdictChangingMembers(_ change: Proof.Change, _ action: Command.Action)
         throws(RefusalError) -> Verdict
     {
-        try issueToLeader(action, within: policy.changeLimit, prove(change, of: node))
+        try verdictCommandingLeader(action, within: policy.changeLimit, prove(change, of: node))
     }
 
     /// Issues a command to the leader's agent. The agent executes it only if the leader, the term
     /// and the configuration are still those of the proof.
-    func issueToLeader(_ action: Command.Action, within limit: Duration, _ proof: Proof)
+    func verdictCommandingLeader(_ action: Command.Action, within limit: Duration, _ proof: Proof)
         throws(RefusalError) -> Verdict
     {
         guard let leader = observedGroup.leader, let leaderReport = observedGroup.latestLeaderReport
@@ -50,7 +50,7 @@ struct StepCommands: PlannerComponent {
     }
 
     /// Issues a command to the node's own agent.
-    func issueToNode(_ action: Command.Action, within limit: Duration, _ proofs: [Proof])
+    func verdictCommandingNode(_ action: Command.Action, within limit: Duration, _ proofs: [Proof])
         throws(RefusalError) -> Verdict
     {
         guard let nodeState = nodes[node], nodeState.identity.store == store,
@@ -64,7 +64,8 @@ struct StepCommands: PlannerComponent {
 
     /// Issues a command that affects all groups of the node to its own agent. Each group needs a
     /// proof.
-    func issueForAllGroups(_ change: Proof.Change, _ action: Command.Action) throws(RefusalError)
+    func verdictCommandingWholeNode(_ change: Proof.Change, _ action: Command.Action)
+        throws(RefusalError)
         -> Verdict
     {
         let departingDisk = options.diskOfOwningChange.withDisk(node, on: store)
@@ -76,7 +77,7 @@ struct StepCommands: PlannerComponent {
         for proof in proofs {
             if let refusal = proof.refusal { throw RefusalError(refusal, [proof]) }
         }
-        return try issueToNode(action, within: policy.startLimit, proofs)
+        return try verdictCommandingNode(action, within: policy.startLimit, proofs)
     }
 
     func makeCommand(

@@ -41,10 +41,10 @@ struct StepEffect: PlannerComponent {
         case .demote: return role == .learner
         case .remove: return role == nil
         case .takeBack:
-            let isOfVoter =
+            let removesVoter =
                 step.voter && seat.instead != node
-                || observedGroup.isSuccessorVotingWithoutData(seat)
-            return role == nil || role == .voter && !isOfVoter
+                || observedGroup.isSuccessorVotingBeforeCatchUp(seat)
+            return role == nil || role == .voter && !removesVoter
         default: return hasTransferredLeadership(leaderReport, issuedCommand)
         }
     }
@@ -132,7 +132,7 @@ struct StepEffect: PlannerComponent {
         return [.node(.groupsAdded(nodeState.identity, version: nodeState.groupsVersion, listed))]
     }
 
-    /// Rule 4.3: the event that adjusts the group's wanted number of voters after a step. A new
+    /// Rule 4.3: the event that adjusts the group's target size after a step. A new
     /// voter raises the number. A leaving voter lowers it only if `stepsThatShrinkGroup` says so.
     private func eventsUpdatingTargetSize(of group: GroupID) -> [Event] {
         guard cluster.allocation.derivesTargetSizeFromMembers else { return [] }
@@ -147,7 +147,7 @@ struct StepEffect: PlannerComponent {
             guard options.stepsThatShrinkGroup.contains(step.name), wasVoter,
                 desired > max(1, count)
             else { return [] }
-            // Do not lower the wanted size below the minimum, unless an operator has allowed that.
+            // Do not lower the target size below the minimum, unless an operator has allowed that.
             // The removed voter still has to be replaced.
             let isMissing =
                 Int(desired) <= cluster.minimumVoters(of: group)

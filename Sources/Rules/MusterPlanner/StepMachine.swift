@@ -47,7 +47,8 @@ struct StepMachine: PlannerComponent {
         if seat.want == .out, let first = replacement.seatThatGoesFirst {
             // If the step has a recorded reason for being blocked, restart the step to clear that
             // outdated reason.
-            return step.blocked == nil ? waitBuilder.waitForSeat(first) : switchToStep(step.name)
+            return step.blocked == nil
+                ? waitBuilder.waitForSeat(first) : verdictSwitchingToStep(step.name)
         }
         if let other = verdictIfOtherStepIsNeeded { return other }
         if effect.isObserved(since: nil) { return .act(effect.eventsFinishingStep()) }
@@ -69,37 +70,39 @@ struct StepMachine: PlannerComponent {
             // The old member waits for the successor's server, so restart that server if it has
             // stopped.
             return mayRestartServer && hasServerStopped
-                ? switchToStep(.start) : waitBuilder.waitForSeat(first)
+                ? verdictSwitchingToStep(.start) : waitBuilder.waitForSeat(first)
         }
         do {
-            return try attemptStep()
+            return try verdictAttemptingStep()
         } catch {
             let needsServer = error.refusal.code == .notHealthy || error.refusal.code == .notSeeded
-            // Also restart the server after a timeout. An agent that was watching the wrong server
-            // would never report the stop.
+            // Start the server again if it has stopped, or after a timeout. The timeout is needed
+            // because an agent that watches the wrong server never reports the stop.
             let starts =
                 needsServer && mayRestartServer
                 && (hasServerStopped || situation.hasReached(restartDeadline))
-            return starts ? switchToStep(.start) : verdictWhileBlocked(by: error)
+            return starts ? verdictSwitchingToStep(.start) : verdictWhileBlocked(by: error)
         }
     }
 
     /// Tries to carry out the current step, usually by issuing its command.
-    private func attemptStep() throws(RefusalError) -> Verdict {
+    private func verdictAttemptingStep() throws(RefusalError) -> Verdict {
         let (entry, exit) = (JoinSteps(context), LeaveSteps(context))
         try throwIfRefused(entry.refusalIfNewcomerIsInvalid)
         switch step.name {
-        case .clear: return try StepCommands(context).issueForAllGroups(.prepare, .prepareNode)
-        case .seed: return try entry.copyData()
-        case .start: return try entry.startServer()
-        case .learner: return try entry.addMember()
-        case .catchUp: return try entry.catchUp()
-        case .promote: return try entry.promote()
-        case .transfer: return try exit.transferLeadership()
-        case .demote: return try StepCommands(context).issueMembershipChange(.demote, .demoteMember)
-        case .remove: return try exit.removeMember()
-        case .takeBack: return try exit.rollBackNewcomer()
-        case .stop: return try exit.stopServer()
+        case .clear:
+            return try StepCommands(context).verdictCommandingWholeNode(.prepare, .prepareNode)
+        case .seed: return try entry.verdictCopyingData()
+        case .start: return try entry.verdictStartingServer()
+        case .learner: return try entry.verdictAddingMember()
+        case .catchUp: return try entry.verdictWhileCatchingUp()
+        case .promote: return try entry.verdictPromotingLearner()
+        case .transfer: return try exit.verdictTransferringLeadership()
+        case .demote:
+            return try StepCommands(context).verdictChangingMembers(.demote, .demoteMember)
+        case .remove: return try exit.verdictRemovingMember()
+        case .takeBack: return try exit.verdictRollingBackNewcomer()
+        case .stop: return try exit.verdictStoppingServer()
         case .done: return .settled
         }
     }
@@ -107,8 +110,8 @@ struct StepMachine: PlannerComponent {
     /// Waits because the step was refused. While a learner catches up, the timeout counts from its
     /// last progress.
     private func verdictWhileBlocked(by refused: RefusalError) -> Verdict {
-        let isAsBefore = step.blocked?.code.remedy == refused.refusal.code.remedy
-        let before = isAsBefore ? step.blockedSince : nil
+        let hasSameRemedy = step.blocked?.code.remedy == refused.refusal.code.remedy
+        let before = hasSameRemedy ? step.blockedSince : nil
         let since = step.name == .catchUp ? lastProgressTime : before ?? now
         return waitBuilder.recordedWait(refused, in: .step(node, group), since: since, of: seat)
     }
@@ -119,7 +122,8 @@ struct StepMachine: PlannerComponent {
         let next = SeatPlan(seat, observedGroup).nextStep
         if step.name.leads(to: next) { return nil }
         let isDone = next == .done || step.name == .remove && next.isEntry
-        return isDone ? .act(StepEffect(context).eventsFinishingStep()) : switchToStep(next)
+        return isDone
+            ? .act(StepEffect(context).eventsFinishingStep()) : verdictSwitchingToStep(next)
     }
 
     /// Rule 7.7: no command is issued while the node is held, or while automation is paused. The

@@ -43,10 +43,10 @@ package struct AdoptRequests: RuleComponent {
         guard let nodeState = nodes[node], cluster.hasLostEntries(nodeState) else { return false }
         let groupsOfNode = cluster.groups(of: node).filter { cluster.isVoter(node, in: $0) }
             .map { ObservedGroup(situation, $0) }
-        let isNoReplacementDue =
+        let cannotBeReplacedAutomatically =
             cluster.refusalIfOnlyLeaderReportsLoss(nodeState) != nil
             || groupsOfNode.contains { $0.refusalIfQuorumIsLost != nil }
-        return isNoReplacementDue
+        return cannotBeReplacedAutomatically
             && groupsOfNode.allSatisfy { GroupAvailability($0).hasRegainedEntries(nodeState) }
     }
 
@@ -68,8 +68,9 @@ package struct AdoptRequests: RuleComponent {
         let proofs = groups.keys.compactMap {
             proofOfRunningMajority(in: $0, against: node, dataIdentity)
         }
-        // An adoption can be reversed if the running nodes that it excluded are at least as many as
-        // the running voters with the present data.
+        // The running majority does not prevent undoing an earlier adoption, if enough nodes would
+        // return. Count the running nodes that the earlier adoption excluded: there must be at
+        // least as many as there are running voters with the present data.
         let returning = nodes.values.count {
             $0.engine == dataIdentity && DataAdoption(cluster).wasExcludedByAdoption($0)
                 && isUpWithRecentHeartbeat($0)

@@ -2,13 +2,13 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// Rule 2.5: which changes of a group's members has Muster not caused?
+/// Rule 2.5: has somebody other than Muster changed the members of a group?
 ///
-/// Muster never undoes what somebody has changed with the engine's own tools. It reports the change
-/// as *drift*, and wants the result from then on.
+/// A change that was made with the engine's own tools is called *drift*. Muster records it. Where
+/// every node is in every group, Muster also accepts the new members as the wanted ones.
 ///
 /// For example, an operator removes n3 from a group of five voters with `etcdctl`. No command of
-/// Muster explains that, so Muster records drift, and lowers the wanted number of voters to four.
+/// Muster explains that, so Muster records drift, and lowers the target size to four.
 package struct DriftDetection: RuleComponent {
     package let situation: Situation
 
@@ -40,7 +40,7 @@ package struct DriftDetection: RuleComponent {
         events += appeared.filter(wasOnlyReportedAsRemoved).map {
             .group(.removalWithdrawn(group, $0.node))
         }
-        // The wanted number of voters follows changes that were made manually.
+        // The target size follows changes that were made manually.
         let voters = new.filter { $0.role == .voter }.map(\.node)
         let staying = UInt32(cluster.countOfStayingVoters(voters, of: group))
         let unreplaced = UInt32(cluster.countOfUnreplacedVoters(voters, of: group))
@@ -55,15 +55,15 @@ package struct DriftDetection: RuleComponent {
         return events
     }
 
-    /// Rule 4.3: the events that raise a group's wanted number of voters if more voters stay than
+    /// Rule 4.3: the events that raise a group's target size if more voters stay than
     /// expected, for example after a cancelled removal. Groups with a command in progress are
     /// skipped.
     package var eventsRaisingTargetSizes: [Event] {
         guard cluster.allocation.derivesTargetSizeFromMembers else { return [] }
-        let isOneLarger = groups.hasValue { group in
+        let isAnyGroupAboveTargetSize = groups.hasValue { group in
             (group.configuration?.members.count { $0.role == .voter } ?? 0) > Int(group.desired)
         }
-        if !isOneLarger { return [] }
+        if !isAnyGroupAboveTargetSize { return [] }
         return groups.compactMap { group, state in
             if seats.of(group).contains(where: { $0.step.hasCommand }) { return nil }
             let staying = cluster.countOfStayingVoters(state.voters, of: group)

@@ -128,10 +128,10 @@ package struct GroupReports: RuleComponent {
 
     /// Whether the report may add a new group to the state.
     ///
-    /// The reporting node must be a member, so that it can later report the group's deletion. It
-    /// must also have announced the group, or else the report is probably stale. A confirmed report
-    /// with an incarnation is exempt from that, because a recreated group may be missing from the
-    /// announced list.
+    /// The reporting node must be a member, so that it can later report the group's deletion. The
+    /// node must also have announced the group, or else the report is probably stale. A recreated
+    /// group may not be announced yet, so a confirmed report with an incarnation id needs no
+    /// announcement.
     private func mayIntroduceGroup(_ groupReport: GroupReport, _ observer: NodeState) -> Bool {
         if groupReport.view != nil, !groups.isEmpty,
             !groupReport.listsMember(observer.identity.node)

@@ -81,13 +81,14 @@ package struct NodeReports: RuleComponent {
     /// disk.
     private func isOnReplacedDisk(_ identity: NodeIdentity, appendedAt: Timestamp) -> Bool {
         let nodeState = nodes[identity.node]
-        let isPresentDiskDown =
+        let isDownOnPresentDisk =
             nodeState.map { $0.liveness == .down && appendedAt > $0.livenessSince } ?? false
-        if tombstones[identity.store]?.reason == .replaced { return !isPresentDiskDown }
+        if tombstones[identity.store]?.reason == .replaced { return !isDownOnPresentDisk }
         guard let change = changes[identity.node], change.kind == .replace, change.isInPlace,
             change.store == identity.store
         else { return false }
-        return !isPresentDiskDown && seats.of(.change(change.node)).contains(where: \.step.removed)
+        return !isDownOnPresentDisk
+            && seats.of(.change(change.node)).contains(where: \.step.removed)
     }
 
     /// The events that record the start of a node, and any problem with its data.

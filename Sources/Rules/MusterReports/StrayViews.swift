@@ -25,7 +25,7 @@ package struct StrayViews: RuleComponent {
 
     package init(_ situation: Situation) { self.situation = situation }
 
-    /// The event that records a leader's diverging view. Empty if the view is already recorded, or
+    /// The event that records a leader's stray view. Empty if the view is already recorded, or
     /// may just be a stale report of a former leader.
     func eventsRecordingViewUnlessStale(_ groupReport: GroupReport, by observer: NodeIdentity)
         -> [Event]
@@ -42,7 +42,7 @@ package struct StrayViews: RuleComponent {
         return eventsRecordingView(groupReport, by: observer)
     }
 
-    /// The event that records a leader's diverging view; empty if the view is already recorded.
+    /// The event that records a leader's stray view; empty if the view is already recorded.
     func eventsRecordingView(_ groupReport: GroupReport, by observer: NodeIdentity) -> [Event] {
         guard let view = groupReport.view else { return [] }
         let old = cluster.strayView(observer.node, in: groupReport.group)
@@ -56,7 +56,7 @@ package struct StrayViews: RuleComponent {
         return [.node(.strayObserved(observer.node, stray))]
     }
 
-    /// Whether the event records a diverging view that is already obsolete, so that the next
+    /// Whether the event records a stray view that is already obsolete, so that the next
     /// decision would drop it.
     func recordsObsoleteView(_ event: Event) -> Bool {
         guard case .node(.strayObserved(let node, let stray)) = event, let nodeState = nodes[node]
@@ -64,7 +64,7 @@ package struct StrayViews: RuleComponent {
         return isObsolete(stray, of: nodeState)
     }
 
-    /// Goes through the node's diverging views, and returns the events for the first view that is
+    /// Goes through the node's stray views, and returns the events for the first view that is
     /// obsolete or can be accepted.
     package func eventsEndingOrAcceptingView(on nodeState: NodeState) -> [Event] {
         let node = nodeState.identity.node
@@ -88,7 +88,7 @@ package struct StrayViews: RuleComponent {
         return []
     }
 
-    /// The events that accept all diverging views of the node at an operator's request. Throws if
+    /// The events that accept all stray views of the node at an operator's request. Throws if
     /// one of the groups has another confirmed leader.
     func eventsAcceptingAllViews(of node: NodeID) throws(RefusalError) -> [Event] {
         var events: [Event] = []
@@ -122,7 +122,7 @@ package struct StrayViews: RuleComponent {
         let group = ObservedGroup(situation, stray.group)
         // The view no longer diverges, because the recorded configuration has caught up with it.
         let members = stray.configuration.members.map {
-            $0.withStoreFilledIn(from: nodeState.identity)
+            $0.withDiskFilledIn(from: nodeState.identity)
         }
         if group.recordedState.configuration?.isMajorityAbsent(from: members) != true,
             !cluster.isOutsider(node, to: stray.group)
@@ -138,9 +138,9 @@ package struct StrayViews: RuleComponent {
         switch group.selfReportedState(node) {
         case .leader, .candidate: return false
         case .follower, .learner: return true
-        // Keep the view of a stopped server unless its term is outdated, because the server would
-        // disturb the group after a restart. Drop a view that omits the node itself: its agent was
-        // watching the wrong server.
+        // A stopped server would disturb the group again after a restart, so its view normally
+        // stays. The view is obsolete if its term is outdated. It is also obsolete if it omits the
+        // node itself, because the agent was then watching the wrong server.
         case .stopped:
             return stray.term < group.recordedState.term || !members.contains { $0.node == node }
         // If the agent sends heartbeats but has not reported the group for a lease, the node no

@@ -30,14 +30,14 @@ package struct UnrecordedViews: RuleComponent {
 
     /// The events that resolve the first unrecorded view that can be resolved now.
     package var eventsResolvingFirstView: [Event] {
-        evidence.firstUnrecordedView { !eventsExceptForObsoleteViews(for: $0).isEmpty }.map(
-            eventsExceptForObsoleteViews(for:))
+        evidence.firstUnrecordedView { !eventsOmittingObsoleteStrays(for: $0).isEmpty }.map(
+            eventsOmittingObsoleteStrays(for:))
             ?? []
     }
 
-    /// The events for a view, except one that would record it as stray only for the next decision
-    /// to undo that. Otherwise these two decisions would alternate forever.
-    private func eventsExceptForObsoleteViews(for view: UnrecordedView) -> [Event] {
+    /// The events for a view, without any event that records an obsolete stray view. The next
+    /// decision would drop such a view, and the two decisions would repeat forever.
+    private func eventsOmittingObsoleteStrays(for view: UnrecordedView) -> [Event] {
         events(for: view).filter { !StrayViews(situation).recordsObsoleteView($0) }
     }
 
@@ -125,7 +125,7 @@ package struct UnrecordedViews: RuleComponent {
             return [.group(.majorityPrevailed(groupReport.group, leader: leader, overruled: node))]
         }
         guard groupReport.incarnation ?? groupState.incarnation == groupState.incarnation,
-            leaderRetractsLaterTerm(view, groupState)
+            leaderCorrectsOwnTerm(view, groupState)
                 || followerReports.hasMajority(for: node, in: groupReport.term)
         else { return [] }
         let corrections = eventsCorrectingState(by: view, groupState)
@@ -150,10 +150,10 @@ package struct UnrecordedViews: RuleComponent {
             + corrections
     }
 
-    /// Whether the recorded leader withdraws a higher term that it had reported itself, which needs
-    /// no majority. A view with a lower term must list all recorded voters, to rule out a forced
-    /// recovery.
-    private func leaderRetractsLaterTerm(_ view: UnrecordedView, _ groupState: GroupState) -> Bool {
+    /// Whether the recorded leader now reports a lower term than it did before. A leader may
+    /// correct its own report without a majority. If the term is below the recorded term, the view
+    /// must list all recorded voters, to rule out a forced recovery.
+    private func leaderCorrectsOwnTerm(_ view: UnrecordedView, _ groupState: GroupState) -> Bool {
         guard groupState.leader == view.observer.node else { return false }
         if view.report.term == groupState.term { return view.outrankedBy == groupState.leader }
         let listed = view.report.view?.members.map(\.member.node) ?? []

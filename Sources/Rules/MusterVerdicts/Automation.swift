@@ -40,7 +40,7 @@ package struct Automation: RuleComponent {
             case .leave, .promote, .demote, .transfer: continue
             }
             if mode(rule, of: node) != .act {
-                return proposeOrReport(rule, node, action, proofs: proofs)
+                return verdictProposingOrReporting(rule, node, action, proofs: proofs)
             }
         }
         return plan
@@ -55,7 +55,7 @@ package struct Automation: RuleComponent {
 
     /// Records once that automation would make this change. After that, the verdict waits for an
     /// operator to request the change.
-    package func proposeOrReport(
+    package func verdictProposingOrReporting(
         _ rule: Rule, _ node: NodeID, _ action: Request.Action, proofs: [Proof]
     ) -> Verdict {
         let withheld = refusalToPropose(rule, node)
@@ -119,10 +119,10 @@ package struct Automation: RuleComponent {
     /// The refusal if the node is flapping: it has gone down and come back so often that Muster
     /// does not rely on it for a while.
     package func refusalIfFlapping(_ node: NodeID) -> Refusal? {
-        guard let flaps = nodes[node]?.flaps, let dampingEnd = flaps.endOfFlapping(after: now)
+        guard let flaps = nodes[node]?.flaps, let flappingEnd = flaps.endOfFlapping(after: now)
         else {
             return nil
         }
-        return .damped(node, flaps.points(at: now), (dampingEnd - now))
+        return .damped(node, flaps.points(at: now), (flappingEnd - now))
     }
 }

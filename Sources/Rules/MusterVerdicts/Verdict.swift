@@ -16,7 +16,7 @@ package enum Verdict: Sendable {
         NonEmptyEvents(events).map(Verdict.act) ?? .settled
     }
 
-    /// Returns the events of an `.act` verdict, and throws forevery other verdict. Requests use
+    /// Returns the events of an `.act` verdict, and throws for every other verdict. Requests use
     /// this, because a request that cannot start now is refused.
     ///
     /// - Parameter refusal: the refusal to throw if the verdict does not contain one.

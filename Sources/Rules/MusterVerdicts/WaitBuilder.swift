@@ -114,8 +114,8 @@ package struct WaitBuilder: RuleComponent {
         return .wait(wait(for: .nodeDown(node), since: since))
     }
 
-    /// After an operator has adopted other data, such as a restored backup, waits until each group
-    /// has been reported again. Nil if no report is missing.
+    /// Waits until each group has been reported again after the cluster has adopted other data,
+    /// such as a restored backup. Nil if no report is missing.
     package var waitForReportsAfterAdoption: Verdict? {
         guard DataAdoption(cluster).awaitsReportsAfterAdoption else { return nil }
         let overdueAt = overdueTime(cluster.engineSince ?? now)

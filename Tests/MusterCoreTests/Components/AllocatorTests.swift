@@ -24,10 +24,10 @@ import Testing
 
     @Test func `a removal leaves the groups itself, unless replicas are placed`() {
         #expect(
-            allocator(replicas: 0).strategy.groupsLeftDirectly(byRemovalOf: member) == [
+            allocator(replicas: 0).strategy.groupsNeedingProof(byRemovalOf: member) == [
                 VotingGroup.group
             ])
-        #expect(allocator(replicas: 3).strategy.groupsLeftDirectly(byRemovalOf: member).isEmpty)
+        #expect(allocator(replicas: 3).strategy.groupsNeedingProof(byRemovalOf: member).isEmpty)
     }
 
     @Test func `a placed node cannot go while no other one can take its replica`() {

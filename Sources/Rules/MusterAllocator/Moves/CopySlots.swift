@@ -38,8 +38,8 @@ struct CopySlots {
             (self.group, targetNode, began) = (group, seat.node, move.change.began)
             urgency = Urgency(of: move, in: state, cluster)
             toleratedFailures = cluster.toleratedFailures(among: state.voters)
-            // Preempt only a move that has added its learner itself, because removing that learner
-            // is what stops the copy.
+            // Preempting a move stops its copy by removing the learner. A move may remove only a
+            // learner that it has added, so other moves cannot be preempted.
             canBePreempted =
                 move.change.requests.isEmpty && seat.step.added && seat.step.name != .promote
                 && !move.isTooLateToCancel(in: group, cluster)
@@ -72,7 +72,7 @@ struct CopySlots {
 
     init(_ situation: Situation) {
         let seats = situation.cluster.seats
-        let (limit, limitOfNode) = (Int(situation.policy.movesMax), situation.policy.copiesPerNode)
+        let (limit, limitPerNode) = (Int(situation.policy.movesMax), situation.policy.copiesPerNode)
         var waiting: [ReplicaCopy] = []
         for copy in seats.all.compactMap({ ReplicaCopy($0, in: situation.cluster) }) {
             if seats.isCopyWaiting(in: copy.group) {
@@ -104,7 +104,7 @@ struct CopySlots {
             )
         }
         for copy in waiting {
-            let isNodeBusy = slotTargets.count { $0 == copy.targetNode } >= limitOfNode
+            let isNodeBusy = slotTargets.count { $0 == copy.targetNode } >= limitPerNode
             // A move that is blocked, or whose group has no majority, may try to start. It reserves
             // no slot, because it will probably make no progress.
             if copy.toleratedFailures < 0

@@ -16,7 +16,8 @@ struct MovePlanning: ComponentWithAllocator {
     /// Who starts the planned moves.
     enum Initiator {
         case automation
-        /// Automation only looks for a move to propose, so it ignores whether it may act.
+        /// Automation is looking for a move to propose. The move is planned even if automation may
+        /// not start it.
         case proposal
         /// An operator has requested the moves, so backoffs after failures are ignored.
         case person
@@ -134,8 +135,8 @@ struct MovePlanning: ComponentWithAllocator {
         let staying = (state.configuration?.members ?? []).filter(placement.mayKeepReplicas).map(
             \.node)
         let others = placement.hosts.filter { node, host in
-            // Include full nodes with incoming copies. Their bytes are counted twice during a copy,
-            // so there may be enough space afterwards.
+            // Include nodes that look full while they receive copies. The bytes of such a copy
+            // count both as used and as incoming, so there may be enough space when the copy ends.
             host.mayKeepReplicas && !staying.contains(node)
                 && (host.hasDiskSpace(for: state.bytes) || host.incomingReplicas > 0)
         }

@@ -66,7 +66,7 @@ package struct MoveScheduler: ComponentWithAllocator {
             let node = dueMoves(atMost: 1, for: .proposal).first?.change.joiningNode.node,
             nodes[node] != nil
         {
-            return automation.proposeOrReport(.placement, node, .place, proofs: [])
+            return automation.verdictProposingOrReporting(.placement, node, .place, proofs: [])
         }
         if let suspension = planning.waitWhileSuspended { return .wait(suspension) }
         let open =

@@ -18,8 +18,8 @@ struct Rebalancing: ComponentWithAllocator {
         let (moving, planning) = (cluster.movingGroups, MovePlanning(allocator, for: initiator))
         guard initiator == .automation || moving.isEmpty else { return MovePlanning.Plan() }
         let allowed = situation.hasPolicy ? Int(policy.movesMax) : 0
-        // Moves off full disks can preempt load balancing, so load balancing does not count against
-        // their limit.
+        // A move off a full disk can preempt a move that only balances the load. So count only the
+        // more urgent moves against the limit here.
         let urgent = moving.count { ![.zones, .load, .leaders].contains(groups[$0]?.move?.why) }
         let movesOffFullDisks = planMovesOffFullDisks(atMost: min(allowed - urgent, most), planning)
         let limit = min(allowed - moving.count, most)

@@ -17,7 +17,7 @@ struct Repairs: ComponentWithAllocator {
     /// block the target nodes.
     func plan(atMost limit: Int, for initiator: MovePlanning.Initiator) -> MovePlanning.Plan {
         let (mayHaveMisplacedMember, defaultReplicas) = (
-            mayHaveMisplacedMemberByGroup, cluster.replicas
+            misplacedMemberHints, cluster.replicas
         )
         let groups = groups
         func needsRepair(_ state: borrowing GroupState, _ index: Int) -> Bool {
@@ -39,7 +39,7 @@ struct Repairs: ComponentWithAllocator {
         let planning = MovePlanning(allocator, for: initiator)
         return planning.plan(atMost: limit, in: ranked.sorted(by: <).map(\.2)) {
             group, state, placement in
-            repairMove(of: state, placement, retries: initiator == .person).map(
+            repairMove(of: state, placement, ignoresBackoff: initiator == .person).map(
                 MovePlanning.GroupNeed.choice)
                 ?? .wait(planning.waitForTarget(in: group, placement))
         }
@@ -49,11 +49,11 @@ struct Repairs: ComponentWithAllocator {
     /// replica back on the new disk if possible; otherwise another node gets it.
     ///
     /// - Parameters:
-    ///   - learner: a learner of the group, which is preferred as the target.
-    ///   - retries: whether to ignore the backoff of a target that has just failed.
+    ///   - learner: a learner of the group, which may be promoted as the new replica.
+    ///   - ignoresBackoff: whether to ignore the backoff of a target that has just failed.
     func moveRepairingVoters(
         of state: GroupState, _ placement: Placement, with learner: NodeID? = nil,
-        retries: Bool = false
+        ignoresBackoff: Bool = false
     ) -> Placement.ChosenMove? {
         let members = state.configuration?.members ?? []
         let onLostDisks = members.filter { member in
@@ -74,16 +74,19 @@ struct Repairs: ComponentWithAllocator {
             requirements.previouslyFailedNodes = failedTargets(of: state)
             if let returning {
                 return RepairChooser(placement).repairMove(
-                    state.voters, returning: returning.node, with: learner, requirements)
+                    for: state.voters, nodeWithNewDisk: returning.node, fallbackLearner: learner,
+                    requirements)
             }
             if let stranded,
                 let elsewhere = RepairChooser(placement).repairMove(
-                    state.voters, returning: stranded.node, with: learner, requirements)
+                    for: state.voters, nodeWithNewDisk: stranded.node, fallbackLearner: learner,
+                    requirements)
             {
                 return elsewhere
             }
             return RepairChooser(placement).repairMove(
-                state.voters, to: cluster.replicas(of: state), with: learner, requirements,
+                for: state.voters, wantedReplicas: cluster.replicas(of: state),
+                preferredLearner: learner, requirements,
                 unableToVote: unableToVote)
         }
         let failed = state.setback.flatMap {
@@ -92,13 +95,15 @@ struct Repairs: ComponentWithAllocator {
         if let choice = chooseRepair(without: failed?.node) { return choice }
         // Rule 8.5: no other node can take the replica, so retry the failed node after a short
         // backoff.
-        guard let failed, retries || situation.hasReached(failed.again(policy)) else { return nil }
+        guard let failed, ignoresBackoff || situation.hasReached(failed.again(policy)) else {
+            return nil
+        }
         return chooseRepair(without: nil)
     }
 
     /// The most urgent repair of a group; nil if none is possible. Learners that Muster has not
     /// added are removed first, except one that can be promoted to fill a missing replica.
-    private func repairMove(of state: GroupState, _ placement: Placement, retries: Bool)
+    private func repairMove(of state: GroupState, _ placement: Placement, ignoresBackoff: Bool)
         -> Placement.ChosenMove?
     {
         let learners = state.externallyAddedLearners(placement)
@@ -106,9 +111,10 @@ struct Repairs: ComponentWithAllocator {
             placement.canPromoteLearner($0)
                 && placement.hosts[$0.node]?.hasDiskSpace(for: state.bytes) == true
         }
-        let repair = moveRepairingVoters(of: state, placement, with: next?.node, retries: retries)
-        // Remove every such learner that the repair will not promote. That includes a learner on a
-        // former disk of the repair's target.
+        let repair = moveRepairingVoters(
+            of: state, placement, with: next?.node, ignoresBackoff: ignoresBackoff)
+        // Remove every externally added learner that the repair will not promote. A learner on the
+        // target node is removed too, if the learner's disk was lost.
         if let other = learners.first(where: { $0 != next || $0.node != repair?.target }) {
             return .init(source: other.node, target: nil, why: .surplus)
         }
@@ -128,7 +134,7 @@ struct Repairs: ComponentWithAllocator {
 
     /// For each group, whether it may have a member on a leaving node or on a lost disk. The search
     /// starts from those few nodes, which is cheaper than checking every group.
-    private var mayHaveMisplacedMemberByGroup: [Bool] {
+    private var misplacedMemberHints: [Bool] {
         var marks = Array(repeating: !cluster.index.isKept, count: groups.count)
         guard cluster.index.isKept else { return marks }
         for (node, host) in placement.hosts
@@ -162,7 +168,7 @@ extension GroupState {
         return members.count == count && members.allSatisfy { $0.role == .voter }
     }
 
-    /// Whether the group has the wanted number of voters, and all its members may stay where they
+    /// Whether the group has the target size, and all its members may stay where they
     /// are.
     fileprivate borrowing func isFullyReplicated(with replicas: Int, _ placement: Placement) -> Bool
     {

@@ -70,7 +70,7 @@ extension Placement {
             if trust == .readyForProbation { trust = .onProbation }
         }
 
-        mutating func countOutgoing(bytes: UInt64) {
+        mutating func countOutgoingReplica(bytes: UInt64) {
             if let outgoingBytes = disk?.outgoingBytes {
                 disk?.outgoingBytes = outgoingBytes.saturating(plus: bytes)
             }

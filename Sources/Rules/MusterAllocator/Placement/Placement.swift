@@ -63,7 +63,7 @@ package struct Placement: Sendable {
 
     /// Accounts for the bytes of a running move on its source and its target.
     mutating func countBytesInTransit(from old: NodeID?, to new: NodeID?, bytes: UInt64) {
-        if let old, old != new { hosts.update(old) { $0.countOutgoing(bytes: bytes) } }
+        if let old, old != new { hosts.update(old) { $0.countOutgoingReplica(bytes: bytes) } }
         if let new { hosts.update(new) { $0.countIncomingReplica(bytes: bytes) } }
     }
 

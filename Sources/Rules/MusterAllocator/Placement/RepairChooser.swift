@@ -27,7 +27,8 @@ package struct RepairChooser {
     ///   - learner: a learner of the group, which is preferred as the target.
     ///   - unableToVote: the members that are down or have lost their disk.
     package func repairMove(
-        _ replicaNodes: [NodeID], to replicas: Int, with learner: NodeID? = nil,
+        for replicaNodes: [NodeID], wantedReplicas replicas: Int,
+        preferredLearner learner: NodeID? = nil,
         _ requirements: Placement.TargetRequirements = Placement.TargetRequirements(),
         unableToVote: [NodeID] = []
     ) -> Placement.ChosenMove? {
@@ -65,11 +66,12 @@ package struct RepairChooser {
         return Placement.ChosenMove(source: worst, target: nil, why: .surplus)
     }
 
-    /// The move for a member whose node has a new disk. The same node gets the replica back if it
-    /// can take it and has not failed to before; otherwise another node gets it. Nil if no node can
-    /// take it.
+    /// The move for a member whose node has a new disk; nil if no node can take the replica.
+    ///
+    /// The same node gets the replica back, unless it is unfit or has failed to copy this replica
+    /// before. The second choice is `repairTarget`, and the last is `learner`.
     func repairMove(
-        _ replicaNodes: [NodeID], returning node: NodeID, with learner: NodeID?,
+        for replicaNodes: [NodeID], nodeWithNewDisk node: NodeID, fallbackLearner learner: NodeID?,
         _ requirements: Placement.TargetRequirements
     ) -> Placement.ChosenMove? {
         let others = replicaNodes.filter { $0 != node }

@@ -8,6 +8,7 @@ extension NodeChange {
             return ChangeRecovery(self).eventsUndoingChange(refusal)
         }
         guard change.isCancelledRemoval else { return nil }
-        return ChangeRequests(allocator).cancelRemovalAndRejoin(change, .superseded(change.node))
+        return ChangeRequests(allocator).eventsCancellingRemovalAndRejoining(
+            change, .superseded(change.node))
     }
 }

@@ -84,8 +84,9 @@ struct Adviser: ComponentWithAllocator {
         return suggestions
     }
 
-    /// Adds an override to the request. For protected groups, it names the groups at risk instead
-    /// if that suffices, because the blanket override would also cover unknown groups.
+    /// Adds an override to the request. The override for protected groups would also put unknown
+    /// groups at risk. So the advice names the affected groups instead, if a manager would accept
+    /// that request.
     func addingOverride(_ override: Request.Override, in refusedRequest: Advice) -> Advice {
         var advice = refusedRequest
         advice.purpose = override.purposeWithWarning(
@@ -94,7 +95,7 @@ struct Adviser: ComponentWithAllocator {
         case .remove(let node) where override == .protected,
             .replace(let node, _) where override == .protected:
             var named = advice
-            let earlier = LastCopyGuard(situation, of: node)?.copiesAtRisk.harms ?? []
+            let earlier = LastCopyGuard(situation, of: node)?.formerDisksAtRisk.harms ?? []
             named.riskedGroups += (earlier + ProtectedCopies(situation).harms(ofRemoving: node))
                 .riskedGroups
                 .filter { !refusedRequest.riskedGroups.contains($0) }

@@ -129,7 +129,7 @@ struct ProblemAdviceSearch {
             .replace(node: node, with: node),
             to: "go on without that data if the disk is gone for good")
         advice.riskedGroups =
-            LastCopyGuard(adviser.situation, nodeState).copiesAtRisk.harms.riskedGroups
+            LastCopyGuard(adviser.situation, nodeState).formerDisksAtRisk.harms.riskedGroups
         return adviser.addingOverrideIfNeeded(advice)
     }
 

@@ -61,8 +61,8 @@ struct ClusterInvariants {
         }
     }
 
-    /// Checks that a request is recorded as accepted exactly if something in progress will answer
-    /// it.
+    /// Checks that each accepted request belongs to running work that will answer it, and that no
+    /// running work refers to a request that is already answered.
     private func checkRequests(_ violations: inout InvariantViolations) {
         let count = cluster.requests.count
         violations.expect(count <= ClusterState.requestsMax, "\(count) requests are remembered")

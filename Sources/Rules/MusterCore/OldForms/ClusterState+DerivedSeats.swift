@@ -29,7 +29,7 @@ extension ClusterState {
         let event = OldEvent.seatsDerived(Seats(seats).all)
         bare.apply(event)
         return Decider(
-            Situation(bare, evidence: evidence, at: moment), unrecordedEvent: .old(event))
+            Situation(bare, evidence: evidence, at: moment), migrationEvent: .old(event))
     }
 }
 

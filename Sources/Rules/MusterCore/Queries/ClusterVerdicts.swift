@@ -68,7 +68,7 @@ package struct ClusterVerdicts: Sendable {
 
     /// The work items that need an operator. Items that only wait for such an item are not listed.
     package var stuckWork: [StuckWork] {
-        let stuck = hasPendingDecision ? SortedMap() : deadlockedItems
+        let stuck = hasPendingDecision ? SortedMap() : isDeadlockedByItem
         return unfinishedItems.compactMap { workItem in
             let wait = self[workItem].wait
             if let series = reportableAttemptSeries(of: workItem) {
@@ -108,7 +108,7 @@ package struct ClusterVerdicts: Sendable {
 
     /// For each unfinished work item, whether it is deadlocked: none of the items that it waits for
     /// can ever make progress.
-    private var deadlockedItems: SortedMap<WorkItem, Bool> {
+    private var isDeadlockedByItem: SortedMap<WorkItem, Bool> {
         var stuck = SortedMap<WorkItem, Bool>()
         for workItem in verdicts.keys {
             _ = stuck.append(workItem, itemsAwaited(by: workItem) != nil)
@@ -130,12 +130,12 @@ package struct ClusterVerdicts: Sendable {
         if case .others(let others)? = self[workItem].wait?.until { others } else { nil }
     }
 
-    /// This many failures of a command are not reported, because engines often refuse changes for a
-    /// few seconds after an election.
+    /// A failing command is reported only after more failures than this. Engines often refuse
+    /// changes for a few seconds after an election.
     private static let toleratedFailureCount: UInt32 = 2
 
-    /// How often the work item's command or replica copy has failed; nil if that is too few times
-    /// to report.
+    /// How often the work item's command or replica copy has failed; nil unless the count exceeds
+    /// `toleratedFailureCount`.
     private func reportableFailureCount(of workItem: WorkItem) -> UInt32? {
         if case .replicas = workItem,
             case .targetHasFailures(_, let distrust)? = self[workItem].wait?.reason

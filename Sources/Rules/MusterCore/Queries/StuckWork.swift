@@ -25,7 +25,8 @@ package struct StuckWork: Sendable {
 }
 
 extension StuckWork {
-    /// The key by which problems in different groups are combined, if one remedy solves them all.
+    /// The key for grouping stuck work. Items with the same cause are shown as one problem, because
+    /// one remedy solves them all.
     struct Cause: Hashable {
         /// The work item, with its group left out.
         let workItem: WorkItem

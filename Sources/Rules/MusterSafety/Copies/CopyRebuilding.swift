@@ -25,14 +25,14 @@ package struct CopyRebuilding: RuleComponent {
         guard let nodeState = nodes[node], nodeState.identity.store == departingDisk.store,
             nodeState.inventory?.protected.contains(where: { $0.wanted != nil }) == true,
             tombstones[departingDisk.store] == nil, !ServerLiveness(situation).isDead(node),
-            !seats.hasLeftAnyGroup(node)
+            !seats.mayHaveLeftAnyGroup(node)
         else { return nil }
         let harms = ProtectedCopies(situation).groups(on: node)
-            // Include groups whose lagging copy is on this very node, because that copy may have
-            // caught up since the last report.
+            // Refuse even if the lagging copy is on the departing node itself. The report may be
+            // outdated: that copy may have caught up, and the group may now rely on it.
             .filter(isRebuildingCopy)
-            // Treat this like the loss of a majority, which a request can accept only by naming the
-            // group.
+            // Classify the harm as the loss of a majority. A request can then accept the harm only
+            // by naming the group.
             .map { $0.harm(.majority) }.filter { !departingDisk.risks.covers($0) }
         return harms.isEmpty ? nil : .copiesPending(harms.subject)
     }

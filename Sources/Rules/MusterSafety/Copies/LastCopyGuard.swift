@@ -30,22 +30,24 @@ package struct LastCopyGuard: RuleComponent {
 
     private var node: NodeID { nodeState.identity.node }
     /// The node's former disks that, according to the journal, have the last copy of some group.
-    private var recordedMissingCopies: [LastCopies.Disk] { nodeState.lastCopies?.missing ?? [] }
+    private var recordedMissingDisks: [LastCopies.Disk] { nodeState.lastCopies?.missing ?? [] }
 
     /// The node's former disks, each with the groups whose last copy may be on that disk.
-    package var copiesAtRisk: [LastCopies.Disk] { recordedMissingCopies + groupsWithoutWorkingCopy }
+    package var formerDisksAtRisk: [LastCopies.Disk] {
+        recordedMissingDisks + formerDisksWithUncopiedGroups
+    }
 
-    /// The groups that the engine still expects on the node's former disk, and that have no working
-    /// copy anywhere. They may be absent from `recordedMissingCopies`, if they were first reported
-    /// after the disk changed.
-    private var groupsWithoutWorkingCopy: [LastCopies.Disk] {
+    /// The node's former disk, with the groups that have no working copy anywhere else; empty if
+    /// there are no such groups. This also finds groups that were first reported after the disk
+    /// changed, which `recordedMissingDisks` lacks.
+    private var formerDisksWithUncopiedGroups: [LastCopies.Disk] {
         guard cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil,
             let store = groups.values.lazy.compactMap({ $0.member(node)?.store })
                 .first(where: { $0 != nodeState.identity.store })
         else { return [] }
         let accepted = AcceptedRisks(groups: nodeState.lastCopies?.risks.groups ?? [])
         let groups = ProtectedCopies(situation).groups(on: node).filter { groups in
-            groups.copies.isEmpty && groups.storage != .memory && groups.canLoseUserDataByRemoval
+            groups.copies.isEmpty && groups.storage != .memory && groups.removalCanLoseUserData
                 && !accepted.covers(groups.harm(.loss))
         }
         // Remove duplicates, because several nodes report each group.
@@ -58,20 +60,20 @@ package struct LastCopyGuard: RuleComponent {
     /// The events that update the missing last copies when the node restarts with a different disk.
     package func events(afterStartOn store: StoreID) -> [Event] {
         if DeliberateBug.lastCopiesForgotten.isOn { return [] }
-        var disks = recordedMissingCopies.filter { $0.store != store }
+        var disks = recordedMissingDisks.filter { $0.store != store }
         // Skip a disk that was already removed, because the loss of its copies was accepted then.
         if tombstones[nodeState.identity.store] == nil {
             let durable = cluster.protectedGroups(on: node) { other in
                 other.identity.node == node || ServerLiveness(situation).isStopped(other)
-            }.filter { $0.storage != .memory && $0.canLoseUserDataByRemoval }
+            }.filter { $0.storage != .memory && $0.removalCanLoseUserData }
             disks += withoutGroupsCopiedElsewhere([
                 LastCopies.Disk(nodeState.identity.store, groups: durable)
             ])
         }
-        var events: [NodeEvent] = disks == recordedMissingCopies ? [] : [.copiesMissed(node, disks)]
+        var events: [NodeEvent] = disks == recordedMissingDisks ? [] : [.copiesMissed(node, disks)]
         // A missing disk is back. Protect its groups at once, without waiting for its server to
         // report them.
-        if let returned = recordedMissingCopies.first(where: { $0.store == store }) {
+        if let returned = recordedMissingDisks.first(where: { $0.store == store }) {
             var inventory = nodeState.inventory ?? Inventory()
             inventory.protected = returned.groups
             events.append(.inventoryChanged(node, inventory))
@@ -88,11 +90,11 @@ package struct LastCopyGuard: RuleComponent {
         }
         guard command.action == .removeMember, !lost.isEmpty else { return [] }
         if command.store != nodeState.identity.store {
-            let disk = recordedMissingCopies.first { $0.store == command.store }
+            let disk = recordedMissingDisks.first { $0.store == command.store }
             let groups = (disk?.groups ?? []).appendingDistinct(lost)
             let disks =
-                recordedMissingCopies.filter { $0 != disk } + [.init(command.store, groups: groups)]
-            return disks == recordedMissingCopies ? [] : [.node(.copiesMissed(node, disks))]
+                recordedMissingDisks.filter { $0 != disk } + [.init(command.store, groups: groups)]
+            return disks == recordedMissingDisks ? [] : [.node(.copiesMissed(node, disks))]
         }
         // If the server is running, its agent will report these groups, so nothing has to be
         // recorded here.
@@ -105,15 +107,15 @@ package struct LastCopyGuard: RuleComponent {
     /// The event that takes groups off the list of missing copies, because another node now reports
     /// a working copy. Nil if there is no such group.
     package var eventIfCopiesFoundElsewhere: Event? {
-        let remaining = withoutGroupsCopiedElsewhere(recordedMissingCopies)
-        return remaining == recordedMissingCopies ? nil : .node(.copiesMissed(node, remaining))
+        let remaining = withoutGroupsCopiedElsewhere(recordedMissingDisks)
+        return remaining == recordedMissingDisks ? nil : .node(.copiesMissed(node, remaining))
     }
 
     /// The refusal if a former disk of the node has the last copy of a group that `risks` does not
     /// name. The blanket option `--risk-protected` is ignored here, because scripts tend to pass it
     /// always.
     func refusalIfCopiesAreMissing(accepting risks: AcceptedRisks = AcceptedRisks()) -> Refusal? {
-        let harms = copiesAtRisk.harms
+        let harms = formerDisksAtRisk.harms
         return harms.allSatisfy(AcceptedRisks(groups: risks.groups).covers)
             ? nil : .missesCopy(node, 1, harms.subject)
     }
@@ -149,7 +151,8 @@ package struct LastCopyGuard: RuleComponent {
     /// disks, and changes no members.
     package func eventsAcceptingLoss(by request: Request) throws(RefusalError) -> NonEmptyEvents {
         try throwIfRefused(refusalIfCopiesAreMissing(accepting: request.risks))
-        let waiver = LastCopies.Waiver(copiesAtRisk, by: request.principal, risks: request.risks)
+        let waiver = LastCopies.Waiver(
+            formerDisksAtRisk, by: request.principal, risks: request.risks)
         return request.completionEvents.prepending([.node(.copiesGivenUp(node, waiver))])
     }
 
@@ -160,7 +163,7 @@ package struct LastCopyGuard: RuleComponent {
             return nil
         }
         let disks =
-            (refusalIfCopiesAreMissing(accepting: change.risks) == nil ? copiesAtRisk : [])
+            (refusalIfCopiesAreMissing(accepting: change.risks) == nil ? formerDisksAtRisk : [])
             + lastCopiesOnPresentDisk(lostBy: change).filter {
                 [$0].harms.allSatisfy(change.risks.covers)
             }
@@ -181,7 +184,7 @@ package struct LastCopyGuard: RuleComponent {
         let recorded = (nodeState.lastCopies?.givenUp ?? []).filter { $0.store == store }
             .flatMap(\.groups).flatMap(\.names)
         let last = ProtectedCopies(situation).groups(on: node).filter { groups in
-            groups.canLoseUserDataByRemoval && groups.copies.allSatisfy { $0 == node }
+            groups.removalCanLoseUserData && groups.copies.allSatisfy { $0 == node }
                 && !groups.names.allSatisfy(recorded.contains)
         }
         return last.isEmpty ? [] : [LastCopies.Disk(store, groups: last)]
@@ -204,5 +207,5 @@ extension ProtectedGroups {
 
     /// Whether these groups hold user data, and the engine drops a node's copy of them when Muster
     /// removes the node.
-    fileprivate var canLoseUserDataByRemoval: Bool { !outlivesRemoval && !belongsToEngine }
+    fileprivate var removalCanLoseUserData: Bool { !outlivesRemoval && !belongsToEngine }
 }

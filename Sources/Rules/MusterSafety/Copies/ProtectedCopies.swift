@@ -151,7 +151,7 @@ package struct ProtectedCopies: RuleComponent {
             // that they do not block each other.
             let isLater =
                 since.map { changes[node] != nil && ($0, node) < (change.began, other) } ?? false
-            if !isLater || seats.hasLeftAnyGroup(other) { return false }
+            if !isLater || seats.mayHaveLeftAnyGroup(other) { return false }
         }
         let stillServes = nodeState.inventory?.protected.contains(where: \.outlivesRemoval) == true
         return nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.isHeld(at: now)

@@ -38,10 +38,10 @@ package struct LeadershipTargets: RuleComponent {
         }
         // Refuse a voter that has announced its leave only if another voter stays. If all of them
         // are leaving, one still has to take over.
-        let isOneStaying = group.healthyVoters.contains {
+        let hasStayingVoter = group.healthyVoters.contains {
             $0 != group.latestLeaderReport?.leader.node && nodes[$0]?.leaving == false
         }
-        if nodeState.leaving && isOneStaying {
+        if nodeState.leaving && hasStayingVoter {
             return .busy(in: group.id, [node], nil, nil, Change.Kind.leave.rawValue)
         }
         if let returned = nodeState.returned, now < returned + policy.trustDelay {

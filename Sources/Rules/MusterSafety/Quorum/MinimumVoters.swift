@@ -41,24 +41,24 @@ struct MinimumVoters: RuleComponent {
             + incomingVoters.count {
                 group.view(of: $0.node) != nil && group.refusalIfNotCaughtUp($0.node) == nil
             }
-        var placesToBeFilled = readySuccessors > 0 && after.canSafelyAddVoter ? 1 : 0
+        var expectedNewVoters = readySuccessors > 0 && after.canSafelyAddVoter ? 1 : 0
         // A dead voter adds no fault tolerance. It may leave early if a successor is ready, or if
         // its presence prevents the successor from joining.
         if group.isDead(node) {
             let mayGo =
                 readySuccessors > 0 || group.capabilities().addNeedsAllVoters
                 || successor.map { nodes.shareAddress($0, node) } ?? false
-            placesToBeFilled = mayGo ? ownSuccessors + incomingVoters.count : 0
+            expectedNewVoters = mayGo ? ownSuccessors + incomingVoters.count : 0
         }
-        return max(0, minimum - min(placesToBeFilled, max(ownSuccessors, minimum - after.voters)))
+        return max(0, minimum - min(expectedNewVoters, max(ownSuccessors, minimum - after.voters)))
     }
 
     /// The refusal if too few voters would remain in the end, because others are leaving too. Such
     /// a change could never finish.
-    func refusalIfOthersLeaveToo(after proof: Proof) -> Refusal? {
+    func refusalIfConcurrentRemovalsLeaveTooFew(after proof: Proof) -> Refusal? {
         guard proof.change == .removeVoter || proof.change == .demote else { return nil }
-        // If the minimum was already lowered for an incoming voter, count all members that are
-        // being replaced as leaving. Otherwise one successor would justify two removals.
+        // If the minimum was lowered because a successor is about to vote, the member that it
+        // replaces must count as leaving. Otherwise one successor would allow two voters to leave.
         let isLowered = proof.floor < cluster.minimumVoters(of: group.id)
         let leavingVoters = group.wantedSeats.filter { seat in
             seat.node != proof.node && seat.isExit && cluster.isInProgress(seat)

@@ -191,8 +191,9 @@ package final class ObservedGroup: RuleComponent {
             in: id, node, match ?? LogIndex(0), commit ?? LogIndex(0), stable, policy.stabilization)
     }
 
-    /// Whether the reports of the member's own agent show that it does not work. This is checked
-    /// because a leader notices a failure late, or on some engines never.
+    /// Whether the member's own agent reports a failure, such as a stopped server or a lost disk.
+    /// The leader's view is not enough: a leader notices failures late, and on some engines not at
+    /// all.
     private func reportsOwnFailure(_ member: Member) -> Bool {
         let group = id
         let isBroken = nodes.look(member.node) { nodeState in
@@ -267,7 +268,7 @@ package final class ObservedGroup: RuleComponent {
 
     /// Rule 6.6: whether the seat's node has become a voter without catching up, while the member
     /// that it should replace is still a voter.
-    package func isSuccessorVotingWithoutData(_ seat: Seat) -> Bool {
+    package func isSuccessorVotingBeforeCatchUp(_ seat: Seat) -> Bool {
         guard seat.instead != seat.node, cluster.isVoter(seat.node, in: id),
             let old = seat.instead, cluster.isVoter(old, in: id)
         else { return false }
@@ -295,7 +296,7 @@ package final class ObservedGroup: RuleComponent {
         return nil
     }
 
-    // MARK: Whether anything can be proved
+    // MARK: Whether the view can be used in a proof
 
     /// Rules 2.2 to 2.4: why the leader's newest report cannot be used to prove a change safe; nil
     /// if it can be used.
@@ -339,9 +340,9 @@ package final class ObservedGroup: RuleComponent {
     /// The refusal because there is no view of a current leader.
     package var refusalForMissingLeader: Refusal { .noLeader(in: id, term) }
 
-    /// The refusal if the leader has reported only once in its term, which is too little to tell
-    /// which voters are caught up. Nil if that knowledge would not change whether a majority is
-    /// healthy.
+    /// The refusal if the leader has reported only once in its term. It takes two reports to tell
+    /// which voters are caught up. Nil if a majority is already known to be healthy, or if too few
+    /// voters would be healthy even after catching up.
     var refusalIfTermIsTooNew: Refusal? {
         guard let latestLeaderReport, latestLeaderReport.commitBefore == nil else { return nil }
         let needed = Proof.quorum(of: voters.count)

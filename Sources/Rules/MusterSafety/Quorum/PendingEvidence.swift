@@ -2,11 +2,11 @@ package import MusterModel
 internal import MusterState
 package import MusterVerdicts
 
-/// Rule 7.12: is a request refused only because reports are missing that will arrive soon?
+/// Rule 7.12: should a refused request wait, because the reports that it lacks will arrive soon?
 ///
 /// After a manager's start, an election or the creation of a group, the missing reports come within
-/// seconds. The request waits, and is decided again with each report. A request never waits for a
-/// repair, such as the restart of a stopped majority.
+/// seconds. So the request waits, and is decided again with each report. If the reports can come
+/// only after a repair, such as the restart of stopped servers, the request is rejected at once.
 package struct PendingEvidence: RuleComponent {
     package let situation: Situation
 
@@ -33,8 +33,8 @@ package struct PendingEvidence: RuleComponent {
     /// - Parameter group: nil for any group.
     private func canLeaderReport(_ group: GroupID?) -> Bool {
         guard let group, let members = groups[group]?.configuration?.members else {
-            // The group was reported as deleted. That will be settled soon: its last reports
-            // expire, or its leader reports it again.
+            // The group was reported as deleted. Muster will soon know whether that is true: either
+            // the last reports about the group expire, or a leader reports the group again.
             if cluster.breaks.contains(where: { $0.group == group }) { return true }
             return nodes.hasValue { nodeState in
                 canReportOnServer(nodeState)

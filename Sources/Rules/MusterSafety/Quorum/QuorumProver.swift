@@ -14,7 +14,11 @@ package import MusterVerdicts
 ///    voter, which may fail at once. Only the second voter of a group is exempt. `ChangeConditions`
 ///    has these conditions.
 /// 4. No policy forbids the step, such as the minimum number of voters. A request can override
-///    policies, but never the first three.
+///    policies, but cannot skip the first three conditions.
+///
+/// Flapping voters normally do not count as healthy in 2 and 3. They do count if the request has
+/// the override `damped`, or if the majority already depends on them and the step only strengthens
+/// the group.
 ///
 /// `ObservedGroup` defines *usable* and *healthy*. The stop of a server that has left the group
 /// needs neither 1 nor 2, because a removed server may be what prevents an election.
@@ -83,7 +87,8 @@ package struct QuorumProver: RuleComponent {
     ) -> Refusal? {
         if overrides.contains(.belowFloor) { return nil }
         return proofs.compactMap {
-            MinimumVoters(ObservedGroup(situation, $0.group)).refusalIfOthersLeaveToo(after: $0)
+            MinimumVoters(ObservedGroup(situation, $0.group))
+                .refusalIfConcurrentRemovalsLeaveTooFew(after: $0)
         }.first
     }
 

@@ -33,7 +33,7 @@ package struct StopConditions: RuleComponent {
         guard hasVote(node), !needsEveryVoter,
             let refusal = refusalIfHealthIsUnknown ?? refusalIfNoMajority(without: node)
         else { return nil }
-        guard isProvedAbsentFromQuorum(node) else { return refusal }
+        guard isProvedUnavailable(node) else { return refusal }
         if allowIfAlreadyDown { return nil }
         // The voter is unavailable now, but could recover before it is stopped. The majority would
         // then depend on it, so refuse.
@@ -70,8 +70,8 @@ package struct StopConditions: RuleComponent {
                 || group.latestLeaderReport?.commitBefore == nil)
     }
 
-    /// The refusal if the leader's report cannot show which voters are healthy. That the engine
-    /// manages its own membership is no reason here, because a stop changes no members.
+    /// The refusal if the leader's report cannot show which voters are healthy. An engine that
+    /// manages its own members blocks Muster's changes, but not a stop, so that refusal is ignored.
     private var refusalIfHealthIsUnknown: Refusal? {
         group.refusalIfViewIsUnusable.flatMap {
             $0.isOfReconciliation ? group.refusalIfTermIsTooNew : $0
@@ -85,7 +85,7 @@ package struct StopConditions: RuleComponent {
     /// Whether reports prove that the voter does not contribute to the majority now. Being
     /// unhealthy is no proof: a voter that lags, or whose agent is silent, may still be needed for
     /// commits.
-    private func isProvedAbsentFromQuorum(_ node: NodeID) -> Bool {
+    private func isProvedUnavailable(_ node: NodeID) -> Bool {
         let availability = GroupAvailability(group)
         guard let latest = availability.freshLeaderReport, latest.view.confirmed else {
             let isEmpty = nodes.look(node) { nodeState in

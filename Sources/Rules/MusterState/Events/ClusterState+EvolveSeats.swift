@@ -67,7 +67,7 @@ extension ClusterState {
                 }
             }
             let voter = command.action == .removeMember && isVoter(command.node, in: command.group)
-            updateStep(nodeThatStoresStep(command), command.group) { step in
+            updateStep(nodeUnderWhichStepIsStored(command), command.group) { step in
                 step.phase = .issued(IssuedCommand(id: id, command: command, issued: now))
                 (step.blocked, step.blockedSince) = (nil, nil)
                 if case .addMember = command.action { step.added = true }
@@ -96,7 +96,7 @@ extension ClusterState {
         case .doubtResolved(_, let node, let group, let hadEffect):
             if !hadEffect { scheduleRetry(node, group, notBefore: now) }
         case .observationAsked(let command):
-            updateStep(nodeThatStoresStep(command), command.group) {
+            updateStep(nodeUnderWhichStepIsStored(command), command.group) {
                 $0.outstanding?.observeAsked = now
             }
         case .addressAsked(let command, let request):

@@ -74,8 +74,8 @@ extension ClusterState {
         return filtered
     }
 
-    /// Discards the views and terms of each listed group whose highest term came from a server
-    /// outside the group.
+    /// For each listed group, checks whether its highest term came from a server outside the group.
+    /// If so, discards the group's views and terms.
     ///
     /// A report can enter the evidence before the manager has learned that its server is an
     /// outsider. The term in that report would make all views of the real leader look outdated.
@@ -100,7 +100,7 @@ extension ClusterState {
             return true
         }
         if let last = groupEvidence.view, last.term > groupState.term {
-            let members = last.view.members.map { $0.member.withStoreFilledIn(from: last.leader) }
+            let members = last.view.members.map { $0.member.withDiskFilledIn(from: last.leader) }
             return groupState.configuration?.isMajorityAbsent(from: members) == true
                 || isOutsider(last.leader, to: group, groupState)
         }
@@ -208,14 +208,14 @@ extension ClusterState {
             let old = groupState.configuration,
             !DeliberateBug.strayBelieved.isOn
         else { return false }
-        let members = view.members.lazy.map { $0.member.withStoreFilledIn(from: observer) }
+        let members = view.members.lazy.map { $0.member.withDiskFilledIn(from: observer) }
         guard old.isMajorityAbsent(from: members) else { return false }
         // Most recorded voters are missing from the view. That is plausible if the view is old, or
         // if the recorded leader has made several changes since its last report.
         let isKnown =
             groupReport.term < groupState.term
             || groupReport.term == groupState.term && groupState.leader == observer.node
-        return !isKnown || !old.hasMemberVoting(in: members)
+        return !isKnown || !old.hasAnyMemberAmongVoters(in: members)
     }
 
     /// The recorded view with which the node claims to lead a separate group of this name; nil if

@@ -42,9 +42,9 @@ extension ClusterState {
                 newViews.count < Self.unrecordedViewsPerNodeMax,
                 !predatesHistoryReset(of: group, appendedAt)
             else { continue }
-            // A manager that has just started reads reports that are older than its state. Count
-            // the disagreement only from the time of the state, because the reports may have been
-            // right before.
+            // A manager that has just started reads reports that are older than its state. Such a
+            // report may have been right when it was sent. So the disagreement begins no earlier
+            // than the last decision.
             let since = before?.firstReportTime(ifContinuedBy: entries[index]) ?? max(moment, at)
             var view = UnrecordedView(
                 observer: report.observer, report: entries[index], since: since)
@@ -92,8 +92,8 @@ extension ClusterState {
 
     /// Whether a confirmed view differs from the recorded group.
     ///
-    /// - Parameter isDeferred: whether to compare disks and settings too. That is needed only if
-    ///   the fact that reported them was not applied.
+    /// - Parameter isDeferred: whether an agent published this view as a fact that may not have
+    ///   been applied yet. Only then are disks and settings compared too.
     private func differsFromRecordedGroup(
         _ groupReport: borrowing GroupReport, by observer: NodeIdentity, _ isDeferred: Bool,
         _ next: inout Int
@@ -131,7 +131,7 @@ extension ClusterState {
 
 extension GroupState.Configuration {
     /// Whether the view has the same nodes in the same roles as this configuration. This runs
-    /// forevery heartbeat, so it avoids allocations.
+    /// for every heartbeat, so it avoids allocations.
     fileprivate func hasSameNodesAndRoles(as view: borrowing LeaderView) -> Bool {
         view.members.count == members.count
             && view.members.allSatisfy { viewed in

@@ -77,8 +77,8 @@ extension Evidence {
         return groupsWithLaterTerm
     }
 
-    /// Discards the evidence about each group that predates its deletion, recreation or forced
-    /// recovery.
+    /// Discards outdated evidence about groups that were deleted, recreated or recovered by force.
+    /// Terms from before such a reset cannot be compared with later terms.
     ///
     /// Call this after every decision, whichever manager has made it.
     ///
@@ -151,10 +151,10 @@ extension NodeEvidence {
     fileprivate mutating func ingest(
         _ heartbeat: Heartbeat, _ new: Evidence.Heard, isCurrent: Bool
     ) -> Bool {
-        let isSameStore = heartbeat.identity.store == identity.store
+        let isSameDisk = heartbeat.identity.store == identity.store
         let start = heartbeat.identity.start
-        let isSecondProcess = isSameStore && start == identity.start && heartbeat.boot != boot
-        let isOtherDiskOrOlderStart = !isSameStore || start < identity.start
+        let isSecondProcess = isSameDisk && start == identity.start && heartbeat.boot != boot
+        let isOtherDiskOrOlderStart = !isSameDisk || start < identity.start
         if isOtherDiskOrOlderStart && !isCurrent || isSecondProcess {
             recordConflictingProcess(heartbeat, new)
             return !isOtherDiskOrOlderStart
@@ -191,8 +191,9 @@ extension NodeEvidence {
         if new.position.partition.topic == .heartbeats {
             (answersQuestions, answer) = (heartbeat.answersQuestions, heartbeat.answer)
         } else if answer != nil {
-            // The age of the agent's last stop answer is relative to `heard`. An announcement
-            // advances `heard` without a new answer, so add the difference.
+            // The time of the last `StopAnswer` is computed as `heard` minus the answer's age. An
+            // announcement advances `heard`, but brings no new answer. Raise the age by the same
+            // amount, so that the old answer does not look newer than it is.
             let pause = new.appended - heard.appended
             answer?.age += pause
         }
@@ -281,8 +282,8 @@ extension GroupEvidence {
         }
     }
 
-    /// Updates since when each member has been caught up or out of contact. These periods restart
-    /// if two confirmed views are more than a lease apart.
+    /// Updates two times for each member: when it caught up, and when the leader lost contact with
+    /// it. Both are reset if two confirmed views are more than a lease apart.
     ///
     /// - Parameter commit: the commit index of the previous confirmed view of the term.
     private mutating func trackMembersAcrossViews(

@@ -35,7 +35,7 @@ extension ClusterState {
     }
 
     /// Whether the node is known to belong to the cluster from a source other than its own reports.
-    /// In a cluster without members, this is true forevery node.
+    /// In a cluster without members, this is true for every node.
     package func belongsToCluster(_ node: NodeID) -> Bool {
         isMember(node) || nodeWithChange(involving: node) != nil
             || nodes.look(node) { $0.wasInDeletedGroup } == true

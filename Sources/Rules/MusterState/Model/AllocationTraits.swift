@@ -5,7 +5,7 @@ package import MusterModel
 /// A rule reads the one trait that it depends on, and does not ask which strategy is in use.
 /// `MusterAllocator` has the strategies themselves.
 package struct AllocationTraits: Sendable {
-    /// Whether the wanted number of voters of a group follows its observed members. Otherwise the
+    /// Whether the target size of a group follows its observed members. Otherwise the
     /// policy or the engine sets that number.
     package let derivesTargetSizeFromMembers: Bool
     /// Whether Muster keeps the members and roles that somebody has set with the engine's own

@@ -57,7 +57,7 @@ extension ClusterState {
         group.member(identity.node).map { !$0.isOn(identity.store) } ?? false
     }
 
-    /// Whether the node can only return as a new member: it has a blank disk, or its store lost
+    /// Whether the node can only return as a new member: it has a blank disk, or its disk has lost
     /// acknowledged entries.
     package func mustRejoinAsNewMember(_ nodeState: NodeState) -> Bool {
         nodeState.blank
@@ -71,7 +71,7 @@ extension ClusterState {
                 && isMemberWithCurrentDisk(nodeState.identity))
     }
 
-    /// Whether the node is a member whose store lost acknowledged entries.
+    /// Whether the node is a member whose disk has lost acknowledged entries.
     package func hasLostEntries(_ nodeState: NodeState) -> Bool {
         nodeState.regressed != nil && tombstones[nodeState.identity.store] == nil
             && isMemberWithCurrentDisk(nodeState.identity)

@@ -48,8 +48,9 @@ extension ClusterState {
             if isDown && groups.copies.count > 1 {
                 return !recent.contains(where: groups.mayBeSameGroups)
             }
-            // A node that is cut off reports all other copies as lagging. Ignore its report if a
-            // node that sees enough working copies reports it as lagging.
+            // A node that is cut off wrongly reports all other copies as lagging. Ignore such a
+            // report if another node sees enough working copies, and says that the reporter is the
+            // one that lags.
             return groups.hasEnoughCopies
                 || !recent.contains {
                     $0.mayBeSameGroups(as: groups) && $0.hasEnoughCopies

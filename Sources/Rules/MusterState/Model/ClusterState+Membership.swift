@@ -85,8 +85,8 @@ extension ClusterState {
     @inline(__always)
     package func minimumVoters(of group: GroupID) -> Int {
         var desired = Int(groups[group]?.desired ?? 0)
-        // With replica placement, a group may not have reached its wanted size yet. Base the
-        // minimum on no more voters than it has now.
+        // With replica placement, a group may not have reached its target size yet. In that case,
+        // compute the minimum from its present number of voters.
         if !allocation.derivesTargetSizeFromMembers {
             desired = min(replicas(of: group), groups[group]?.voters.count ?? 0)
         }

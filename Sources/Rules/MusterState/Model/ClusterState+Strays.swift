@@ -1,7 +1,7 @@
 package import MusterModel
 
 extension ClusterState {
-    /// Rule 2.8: whether a leader's diverging view may be a later state of the recorded group. The
+    /// Rule 2.8: whether a leader's stray view may be a later state of the recorded group. The
     /// view must keep at least one recorded voter as a voter, and its term and log index must not
     /// be lower. A shared learner is not enough, because a learner may never have had the log.
     package func mayHaveEvolved(into stray: Stray, of node: NodeID) -> Bool {
@@ -10,8 +10,8 @@ extension ClusterState {
             stray.configuration.version.index >= old.version.index
         else { return false }
         old.members.removeAll { $0.role != .voter }
-        return old.hasMemberVoting(
-            in: stray.configuration.members.map { $0.withStoreFilledIn(from: identity) })
+        return old.hasAnyMemberAmongVoters(
+            in: stray.configuration.members.map { $0.withDiskFilledIn(from: identity) })
     }
 }
 

@@ -20,8 +20,8 @@ extension ClusterState {
 }
 
 extension WaitingRequest {
-    /// Whether this request was made before the group was created. Such a group does not delay the
-    /// permit to stop a node, just as if it had been created after the permit was granted.
+    /// Whether this request was made before the group was created. A request for a permit does not
+    /// wait for the first reports of such a group.
     package func predatesCreation(of group: GroupID, in cluster: ClusterState) -> Bool {
         guard let unreported, !unreported.contains(group) else { return false }
         return cluster.groups[group]?.wasFirstRecorded(after: sequence) ?? true

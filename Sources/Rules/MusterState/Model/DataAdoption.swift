@@ -22,9 +22,9 @@ package struct DataAdoption {
         cluster.engine != nil && cluster.groups.isEmpty && !hasLiveNodeWithCurrentData
     }
 
-    /// Whether a node that never reported which data it has must have the data from before the
-    /// adoption. That is assumed if the node has not restarted since, and no running node has the
-    /// adopted data.
+    /// Whether Muster assumes that the node still has the data from before the adoption. It does so
+    /// if the node has never reported which data it has, the node has not restarted since the
+    /// adoption, and no running node has the adopted data.
     package func hasOnlyDataFromBeforeAdoption(_ nodeState: NodeState) -> Bool {
         guard let engineSince = cluster.engineSince, nodeState.engine == nil,
             nodeState.started < engineSince

@@ -22,7 +22,7 @@ extension GroupState.Configuration {
 extension Member {
     /// This member with the disk of `observer` filled in, if the member is that observer and its
     /// disk is unknown.
-    package func withStoreFilledIn(from observer: NodeIdentity) -> Member {
+    package func withDiskFilledIn(from observer: NodeIdentity) -> Member {
         store == nil && node == observer.node
             ? Member(node: node, store: observer.store, role: role) : self
     }
@@ -36,8 +36,9 @@ extension Member {
 }
 
 extension GroupState.Configuration {
-    /// Whether a majority of this configuration's voters is absent from `others`. No single
-    /// membership change has that result, and the absent voters could still form a quorum.
+    /// Whether a majority of this configuration's voters is absent from `others`. That suggests a
+    /// split group: one membership change cannot remove so many voters, and they could form a
+    /// quorum of their own.
     package func isMajorityAbsent(from others: some Collection<Member>) -> Bool {
         var (voters, missing) = (0, 0)
         for member in members where member.role == .voter {
@@ -50,7 +51,7 @@ extension GroupState.Configuration {
 
     /// Whether a member of this configuration is a voter in `others`, and so may have carried the
     /// log over.
-    func hasMemberVoting(in others: some Collection<Member>) -> Bool {
+    func hasAnyMemberAmongVoters(in others: some Collection<Member>) -> Bool {
         others.contains { $0.role == .voter && members.contains(where: $0.isSameDisk) }
     }
 }

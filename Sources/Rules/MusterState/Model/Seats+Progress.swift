@@ -3,7 +3,7 @@ package import MusterModel
 extension Seats {
     /// Whether the node's change has removed the node from at least one group, or has issued the
     /// command to do so.
-    package func hasLeftAnyGroup(_ node: NodeID) -> Bool {
+    package func mayHaveLeftAnyGroup(_ node: NodeID) -> Bool {
         all.contains { $0.node == node && $0.owner == .change(node) && $0.hasLeft }
     }
 

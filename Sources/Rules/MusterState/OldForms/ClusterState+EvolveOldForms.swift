@@ -30,7 +30,7 @@ extension ClusterState {
 
     /// The node under which the command's step is stored. That is the command's own node, except
     /// that old releases stored a successor's steps under the replaced node.
-    func nodeThatStoresStep(_ command: Command) -> NodeID {
+    func nodeUnderWhichStepIsStored(_ command: Command) -> NodeID {
         seats[command.node, command.group] == nil
             ? nodeWithChange(involving: command.node) ?? command.node : command.node
     }
