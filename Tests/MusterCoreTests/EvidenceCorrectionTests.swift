@@ -59,9 +59,9 @@ import Testing
     @Test func `only what was heard before the acceptance of other data goes`() {
         var evidence = Evidence()
         ingest(voters[0], term: 1, members: voters, &evidence)
-        evidence.apply([], engineSince: VotingGroup.now - .seconds(1))
+        evidence.discardOutdated(after: [], engineSince: VotingGroup.now - .seconds(1))
         #expect(evidence.groups[group] != nil)
-        evidence.apply([], engineSince: VotingGroup.now)
+        evidence.discardOutdated(after: [], engineSince: VotingGroup.now)
         #expect(evidence.groups[group] == nil)
     }
 }

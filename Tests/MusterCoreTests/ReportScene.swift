@@ -137,7 +137,7 @@ struct ReportScene {
             correlation: "", manager: ManagerIdentity(id: Identifier(high: 1, low: 1), version: ""),
             events: answer.events)
         state.evolve(decision, hash: .zero)
-        evidence.apply(state.breaks, engineSince: state.engineSince)
+        evidence.discardOutdated(after: state.breaks, engineSince: state.engineSince)
         events += answer.events
         return answer.events
     }

@@ -43,7 +43,7 @@ import Testing
         try #require(states.count > 10)
         for (index, seated) in states.enumerated() where index.isMultiple(of: min(3, Self.step)) {
             var state = seated
-            for change in seated.nodeChanges {
+            for change in seated.nodeChangeViews {
                 state.changes[change.node] = Self.withOldSteps(change)
             }
             for (group, move) in seated.movesByGroup {
@@ -103,7 +103,7 @@ import Testing
     private static func errors(of state: ClusterState) -> [String] {
         var world = ScriptWorld(continuing: state)
         world.wait(.seconds(900))
-        let waiting = world.state.allChanges.flatMap { change in
+        let waiting = world.state.allChangeViews.flatMap { change in
             change.isStalled || world.state.proposals.contains { $0.node == change.node }
                 ? []
                 : change.steps.filter { !hasReason($0.value, in: $0.key, world.state) }.map {

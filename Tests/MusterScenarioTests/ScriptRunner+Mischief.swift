@@ -443,7 +443,7 @@ extension ScriptRunner {
         for (node, known) in world.state.nodes {
             if let why = known.removal?.blocked { lines.append("\(node): \(why.sentence)") }
         }
-        for change in world.state.nodeChanges {
+        for change in world.state.nodeChangeViews {
             for (group, step) in change.steps {
                 if let why = step.blocked {
                     lines.append("\(change.node)/\(group): \(why.sentence)")

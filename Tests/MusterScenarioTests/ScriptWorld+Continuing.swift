@@ -28,7 +28,7 @@ extension ScriptWorld {
             guard let configuration = known.configuration else { continue }
             found(name, known, configuration, commit: newest.max() ?? 0)
         }
-        for change in state.allChanges {
+        for change in state.allChangeViews {
             let steps = change.steps.map { $0.value } + (change.nodeLevelStep.map { [$0] } ?? [])
             for step in steps {
                 guard let outstanding = step.outstanding else { continue }
@@ -64,7 +64,7 @@ extension ScriptWorld {
         group.versionIndex = configuration.version.index.value
         group.commit = max(commit, group.versionIndex, group.commit)
         groups[name] = group
-        let changes = state.allChanges
+        let changes = state.allChangeViews
         for node in nodes.keys {
             let step = changes.first { $0.joiningNode.node == node && $0.steps[name] != nil }?
                 .steps[

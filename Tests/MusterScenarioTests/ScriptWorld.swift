@@ -134,7 +134,7 @@ struct ScriptWorld {
         let (engineSince, breaks) = (state.engineSince, state.breaks)
         state.evolve(decision, hash: hash)
         if state.breaks != breaks || state.engineSince != engineSince {
-            evidence.apply(state.breaks, engineSince: state.engineSince)
+            evidence.discardOutdated(after: state.breaks, engineSince: state.engineSince)
         }
         if state.engineSince != engineSince {
             // Agents report their groups again.

@@ -146,7 +146,7 @@ extension ChangeStory {
 extension FleetRun {
     /// The changes in progress, for failure messages.
     fileprivate var changeSummary: String {
-        state.allChanges.map { change in
+        state.allChangeViews.map { change in
             let steps = change.steps.map { "\($0.key):\($0.value.name) \($0.value.phase)" }
             return "\(change.kind) \(change.node): \(steps.joined(separator: ", "))"
         }.joined(separator: "; ")
@@ -170,7 +170,7 @@ extension FleetRun {
 
     /// Whether no change is in progress in any group.
     var isCalmNow: Bool {
-        state.allChanges.isEmpty && fleet.groups.allSatisfy { $0.value.pending == nil }
+        state.allChangeViews.isEmpty && fleet.groups.allSatisfy { $0.value.pending == nil }
             && tracker.laterCommands.isEmpty && tracker.laterFacts.isEmpty
     }
 }

@@ -51,7 +51,7 @@ package struct HeardMessages {
         -> Evidence
     {
         var evidence = Evidence()
-        evidence.apply(state.breaks, engineSince: state.engineSince)
+        evidence.discardOutdated(after: state.breaks, engineSince: state.engineSince)
         // Each group gets its place first. An insertion would move thousands of others.
         for group in state.groups.keys { _ = evidence.groups.append(group, GroupEvidence()) }
         for (message, heard) in messages {
@@ -71,7 +71,7 @@ package struct HeardMessages {
             }
             let observer = report.observer.node
             report.groups.removeAll { isNeeded?($0.group, observer) != true }
-            evidence.apply(state.breaks, engineSince: state.engineSince)
+            evidence.discardOutdated(after: state.breaks, engineSince: state.engineSince)
             state.ingest(report, heard, said: heard.appended, isFact: false, into: &evidence)
         }
         let places = evidence.groups
@@ -107,7 +107,7 @@ extension ClusterState {
     package func ingest(
         _ message: InputMessage, _ heard: Evidence.Heard, _ evidence: inout Evidence
     ) {
-        evidence.apply(breaks, engineSince: engineSince)
+        evidence.discardOutdated(after: breaks, engineSince: engineSince)
         switch message.content {
         case .heartbeat(let heartbeat):
             let isCurrent = nodes.isCurrent(heartbeat.identity)

@@ -24,7 +24,7 @@ extension SeatOptions {
                 node: seat.node, role: change.role, groups: change.groups, wipe: nil)
         }
 
-        successorStore = change.joiningNode.store
+        successorDisk = change.joiningNode.store
         isReplacedInPlace = change.isInPlace
         oldMemberLeavesFirst = change.reason == .silence
         removesOnlyWhileSilent =

@@ -38,7 +38,7 @@ package struct BlindnessGuard: RuleComponent {
 
     /// The events that suspend removals when half of the members are silent, and resume them when
     /// enough members are back. Nil if nothing changes.
-    package var eventsIfFreezeChanges: NonEmptyEvents? {
+    package var eventsFreezingOrResumingRemovals: NonEmptyEvents? {
         var members = 0
         var silent: [NodeID] = []
         nodes.eachValue { nodeState in

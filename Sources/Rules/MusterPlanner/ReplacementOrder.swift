@@ -87,7 +87,7 @@ struct ReplacementOrder: PlannerComponent {
     /// and able to start. If the successor is a member already, it must have caught up.
     var refusalIfSuccessorIsNotReady: Refusal? {
         guard let name = seat.instead else { return nil }
-        guard let nodeState = nodes[name], nodeState.identity.store == options.successorStore,
+        guard let nodeState = nodes[name], nodeState.identity.store == options.successorDisk,
             nodeState.conflict == nil, situation.hasRecentHeartbeat(name)
         else { return .nodeDown(in: group, name) }
         if name == node { return nil }

@@ -27,7 +27,7 @@ package struct SeatOptions {
     package var promotionRequestToPropose: Request.Action?
 
     /// The disk of the successor, if the seat belongs to a replacement.
-    package var successorStore: StoreID?
+    package var successorDisk: StoreID?
     /// Whether the node replaces itself, by rejoining with a new or cleared disk.
     package var isReplacedInPlace = false
     /// Whether the old member leaves before its successor is promoted. This applies to a silent

@@ -24,7 +24,7 @@ import Testing
     @Test(arguments: [(0b0111, false), (0b0011, true)])
     func `removals are frozen when half of the members are silent`(heard: Int, isFrozen: Bool) {
         let situation = VotingGroup(count: 4, healthy: heard, desired: 4).situation()
-        #expect((BlindnessGuard(situation).eventsIfFreezeChanges != nil) == isFrozen)
+        #expect((BlindnessGuard(situation).eventsFreezingOrResumingRemovals != nil) == isFrozen)
     }
 
     @Test(arguments: [(0b111, Refusal.Code.stillInContact), (0b011, .evidenceTooShort)])

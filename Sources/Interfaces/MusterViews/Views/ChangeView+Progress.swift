@@ -63,7 +63,7 @@ extension ClusterState {
     ///
     /// - Parameter node: the node of the request. Another request may have started its change.
     package func change(for request: RequestID, of node: NodeID?) -> ChangeView? {
-        allChanges.first { $0.requests.contains(request) }
+        allChangeViews.first { $0.requests.contains(request) }
             ?? node.flatMap { change(of: $0) }
     }
 

@@ -86,7 +86,7 @@ extension ClusterSnapshot {
     /// Everything in progress, with what each step waits for.
     package var changes: [ChangeView] {
         let (verdicts, words) = (verdicts, WaitWords(state, at: now, named: nil))
-        return state.allChanges.map { change in
+        return state.allChangeViews.map { change in
             var change = change
             for each in GroupStep.all(of: change) {
                 let own = state.seats.of(each.group).filter { change.record.joins($0.node) }

@@ -44,7 +44,7 @@ package struct ClusterView: ResultObject {
         },
         .init("groups", "number of groups", minor: 1) { $0.state.groups.count },
         .init("changes", "number of changes in progress") {
-            $0.state.allChanges.count
+            $0.state.allChangeViews.count
         },
         .init("removals", "number of pending removals") {
             $0.state.nodes.values.count { $0.removal != nil }

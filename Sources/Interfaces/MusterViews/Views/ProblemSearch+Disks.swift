@@ -25,7 +25,7 @@ extension ProblemSearch {
     /// A member has no data, and Muster cannot tell that by the id of its disk.
     mutating func checkEmptyDisk(_ id: NodeID, _ node: NodeState) {
         let advice = advice(on: .disk(id))
-        guard let group = state.groupNotReportingMemberDisk(of: id) else {
+        guard let group = state.groupWithUnknownMemberDisk(of: id) else {
             if advice.isEmpty { return }
             if state.awaitsReplacementByRequest(id) {
                 return add(
@@ -64,7 +64,7 @@ extension ProblemSearch {
     /// Rule 1.7: a node that is back after its disk was given up may need a request.
     mutating func checkReturn(of id: NodeID) {
         let advice = advice(on: .node(id))
-        guard !advice.isEmpty, state.hasReturnedAndNeedsRequest(id),
+        guard !advice.isEmpty, state.needsRequestToRejoin(id),
             let refusal = state.refusalStillInEffect(of: id)
         else { return }
         add(

@@ -99,7 +99,7 @@ struct PublisherReview {
     }
 
     private func announcement(_ known: NodeState) -> [PublisherMistake] {
-        guard let group = state.groupNotReportingMemberDisk(of: node),
+        guard let group = state.groupWithUnknownMemberDisk(of: node),
             ownReport(group)?.applied != nil
         else { return [] }
         return [

@@ -80,7 +80,7 @@ private struct StateProperties {
         }
         for (id, group) in state.groups { add(id.text, group, isBrief: isBrief) }
         if isBrief { return }
-        for change in state.nodeChanges { add(change) }
+        for change in state.nodeChangeViews { add(change) }
         for proposal in state.proposals {
             let withheld = proposal.withheld.map { ", not done: \(Messages.sentence($0))" } ?? ""
             add(

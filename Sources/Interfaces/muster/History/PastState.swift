@@ -69,7 +69,7 @@ private struct PastCluster: ResultObject {
                 without: ["healthy", "spare", "observed", "unusable.code"])
         ) { GroupView.all($0.snapshot) },
         .init("changes", "the changes in progress, by node", .table("changes")) {
-            $0.state.nodeChanges
+            $0.state.nodeChangeViews
         },
         .init("removals", "the removals, by node", .table("removals", without: ["unreached"])) {
             RemovalView.all($0.snapshot)

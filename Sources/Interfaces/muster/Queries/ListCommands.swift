@@ -155,7 +155,7 @@ enum ListCommands {
     ) { call in
         try await Query.run(call) { query in
             let state = try query.cluster()
-            let all = state.allChanges.flatMap { change in
+            let all = state.allChangeViews.flatMap { change in
                 GroupStep.all(of: change).compactMap { each in
                     each.step.outstanding.map {
                         OutstandingCommand(

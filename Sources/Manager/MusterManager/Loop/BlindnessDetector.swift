@@ -36,7 +36,7 @@ struct BlindnessDetector: Sendable {
         mutating func add(_ state: ClusterState, _ evidence: Evidence, at time: Timestamp) {
             if state.blind != nil { isBlindnessRecorded = true }
             guard let lease = state.policy?.lease else { return }
-            let counts = state.nodes.countSilentNodes(evidence, lease: lease, at: time)
+            let counts = state.nodes.countServedAndSilentNodes(evidence, lease: lease, at: time)
             leases.append(lease)
             nodeCount += counts.served
             newlySilentCount += counts.silent

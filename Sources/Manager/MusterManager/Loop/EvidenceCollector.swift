@@ -80,7 +80,7 @@ struct EvidenceCollector: Sendable {
 
     /// Must follow each decision, of this manager or of another.
     mutating func dropEvidenceOfEndedGroups(in state: ClusterState) {
-        evidence.apply(state.breaks, engineSince: state.engineSince)
+        evidence.discardOutdated(after: state.breaks, engineSince: state.engineSince)
     }
 
     /// Forgets the evidence when the cluster goes to another manager.

@@ -52,7 +52,7 @@ extension ClusterState {
     /// For a node with an empty disk: the first group that lists the node without saying with which
     /// disk. Muster cannot tell whether that member has lost its data. Nil if there is no such
     /// group.
-    package func groupNotReportingMemberDisk(of node: NodeID) -> GroupID? {
+    package func groupWithUnknownMemberDisk(of node: NodeID) -> GroupID? {
         guard let nodeState = nodes[node], nodeState.blank, nodeState.groups.isEmpty,
             nodeState.liveness == .up,
             nodeWithChange(blocking: node) == nil,

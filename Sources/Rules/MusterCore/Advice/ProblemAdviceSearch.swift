@@ -79,7 +79,7 @@ struct ProblemAdviceSearch {
         of nodeState: NodeState
     ) -> [Advice] {
         let node = nodeState.identity.node
-        if cluster.groupNotReportingMemberDisk(of: node) != nil {
+        if cluster.groupWithUnknownMemberDisk(of: node) != nil {
             return requestOrRemedies(Advice(.remove(node: node), to: "remove \(node.text)"))
         }
         guard

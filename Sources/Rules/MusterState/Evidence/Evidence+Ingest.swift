@@ -84,7 +84,7 @@ extension Evidence {
     ///
     /// - Parameter engineSince: when the cluster last adopted other data. All older evidence about
     ///   groups is discarded.
-    package mutating func apply(_ breaks: [HistoryReset], engineSince: Timestamp?) {
+    package mutating func discardOutdated(after breaks: [HistoryReset], engineSince: Timestamp?) {
         if engineSince != engineApplied {
             engineApplied = engineSince
             for (group, groupEvidence) in groups

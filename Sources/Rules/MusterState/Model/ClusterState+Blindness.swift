@@ -39,7 +39,7 @@ extension ClusterState {
 extension SortedMap where Key == NodeID, Value == NodeState {
     /// Rule 3.7: how many nodes should be sending heartbeats (`served`), and how many of those have
     /// recently stopped doing so (`silent`).
-    package func countSilentNodes(
+    package func countServedAndSilentNodes(
         _ evidence: Evidence, lease: Duration, at moment: Timestamp
     ) -> (served: Int, silent: Int) {
         var (served, silent) = (0, 0)

@@ -46,7 +46,7 @@ extension ClusterState {
 
     /// Whether the node is running again after its disk was removed or replaced, and needs an
     /// operator's request to rejoin.
-    package func hasReturnedAndNeedsRequest(_ node: NodeID) -> Bool {
+    package func needsRequestToRejoin(_ node: NodeID) -> Bool {
         guard let nodeState = nodes[node], nodeState.liveness == .up, !nodeState.stopAnnounced,
             !nodeState.leaving,
             !isMember(node), nodeWithChange(blocking: node) == nil,

@@ -9,7 +9,7 @@ extension ClusterState {
     }
 
     /// The changes of nodes with their progress, in node order.
-    package var nodeChanges: [ChangeView] { changes.keys.compactMap { progress(of: .change($0)) } }
+    package var nodeChangeViews: [ChangeView] { changes.keys.compactMap { progress(of: .change($0)) } }
 
     /// The moves, in group order.
     package var movesByGroup: [(group: GroupID, move: Move)] {
@@ -33,8 +33,8 @@ extension ClusterState {
     package var moves: [Move] { movesByGroup.map(\.move) }
 
     /// All running changes and moves, and the cleanups of those that have ended.
-    package var allChanges: [ChangeView] {
-        nodeChanges + movesByGroup.map { $1.change.withProgress(seats.of(.move($0))) }
+    package var allChangeViews: [ChangeView] {
+        nodeChangeViews + movesByGroup.map { $1.change.withProgress(seats.of(.move($0))) }
             + unfinishedCleanups
     }
 

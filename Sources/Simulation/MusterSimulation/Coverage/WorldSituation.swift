@@ -17,7 +17,7 @@ package enum WorldSituation: String, CaseIterable, Sendable {
 extension World {
     var situations: [WorldSituation] {
         var found: Set<WorldSituation> = []
-        for change in reference.state.nodeChanges {
+        for change in reference.state.nodeChangeViews {
             switch change.kind {
             case .join: found.insert(.joining)
             case .remove, .leave, .demote: found.insert(.removing)

@@ -36,7 +36,7 @@ struct ConvergenceJudge {
             return
                 "\(group) moves (\(move.why)): \(move.change.withProgress(state.seats.of(.move(group))).told)"
         }
-        for change in state.allChanges where !change.waitsForOthers && !waitsForNodes(change) {
+        for change in state.allChangeViews where !change.waitsForOthers && !waitsForNodes(change) {
             return change.told
         }
         if let text = misplaced ?? leftOfHistories ?? nodeWithoutPlace { return text }
@@ -67,7 +67,7 @@ struct ConvergenceJudge {
     /// cannot leave or give up its replicas, and for one that only a damaged message has announced.
     var problemWithoutCause: String? {
         let isPersonNeeded =
-            !state.allChanges.isEmpty
+            !state.allChangeViews.isEmpty
             || state.allNodes.contains { node in
                 let isLeaving =
                     state.nodes[node]?.leaving == true || state.nodes[node]?.drained != nil
