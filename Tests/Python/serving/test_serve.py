@@ -57,22 +57,27 @@ class ServeTests(unittest.TestCase):
         wait_for(f"the server has read decision {wanted}", lambda: newest(self.world.server.get("/api/v1/clusters")[1]) >= wanted)
 
     def test_answers_are_those_of_the_command_line(self) -> None:
-        for words in (["nodes"], ["groups"], ["status"], ["clusters"], ["policy"], ["removals"], ["changes"], ["commands"], ["proposals"],
-                      ["node", "n1"], ["why", "n1"], ["at", "3"], ["diff", "1", "5"]):
-            with self.subTest(words=words):
-                def answers() -> tuple[Any, Any]:
-                    expected = json.loads(self.world.muster(*words, "-o", "json"))
-                    status, text, headers = self.world.server.get("/api/v1/" + "/".join(words) + "?cluster=c")
-                    self.assertEqual((status, headers["Content-Type"]), (200, "application/json"), text)
-                    return lasting(json.loads(text)), lasting(expected)
+        queries = ("nodes", "groups", "status", "clusters", "policy", "removals", "changes", "commands", "proposals",
+                   "node/n1", "why/n1", "at/3", "diff/1/5")
 
-                # The state may change between the two queries, and the server keeps its answers for a moment.
-                for _ in range(100):
-                    found, expected = answers()
-                    if found == expected:
-                        break
-                    time.sleep(0.1)
-                self.assertEqual(found, expected)
+        def of_command_line() -> dict[str, Any]:
+            return {query: lasting(json.loads(self.world.muster(*query.split("/"), "-o", "json"))) for query in queries}
+
+        def of_server(query: str) -> Any:
+            status, text, headers = self.world.server.get(f"/api/v1/{query}?cluster=c")
+            self.assertEqual((status, headers["Content-Type"]), (200, "application/json"), text)
+            return lasting(json.loads(text))
+
+        def answers_at_rest() -> tuple[dict[str, Any], dict[str, Any]] | None:
+            """None if the cluster has changed meanwhile. What the server answers is no reason to ask again."""
+            before = of_command_line()
+            self.catch_up()
+            # The server keeps its answers for less than a second, and follows the heartbeats with a delay.
+            time.sleep(2)
+            served = {query: of_server(query) for query in queries}
+            return (served, before) if of_command_line() == before else None
+
+        self.assertEqual(*wait_for("the cluster is at rest", answers_at_rest))
         rows = [json.loads(line) for line in self.world.muster("log", "-o", "jsonl").splitlines()]
         some = json.loads(self.world.server.get("/api/v1/log?cluster=c&from=3&limit=4")[1])
         self.assertEqual(some, [row for row in rows if 3 <= int(row["seq"]) < 7])
