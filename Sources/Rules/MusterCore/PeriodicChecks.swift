@@ -25,7 +25,8 @@ struct PeriodicChecks: RuleComponent {
         if let events = NonEmptyEvents(expired + resized) { return .act(events) }
         let blindness = BlindnessGuard(situation)
         if situation.hasPolicy,
-            let events = blindness.eventsForNewHeartbeatGap ?? blindness.eventsFreezingOrResumingRemovals
+            let events = blindness.eventsForNewHeartbeatGap
+                ?? blindness.eventsFreezingOrResumingRemovals
         {
             return .act(events)
         }

@@ -76,7 +76,9 @@ struct ProblemSearch {
             health.state.nodes.update(id) { ($0.ordinaryHold, $0.permits) = (nil, nil) }
         }
         for (id, group) in state.groups { check(id, group, health) }
-        for change in state.nodeChangeViews + state.unfinishedCleanups { check(change.node, change) }
+        for change in state.nodeChangeViews + state.unfinishedCleanups {
+            check(change.node, change)
+        }
         checkConcerns()
         checkEngine()
         checkUnrecordedGroups()

@@ -9,7 +9,9 @@ extension ClusterState {
     }
 
     /// The changes of nodes with their progress, in node order.
-    package var nodeChangeViews: [ChangeView] { changes.keys.compactMap { progress(of: .change($0)) } }
+    package var nodeChangeViews: [ChangeView] {
+        changes.keys.compactMap { progress(of: .change($0)) }
+    }
 
     /// The moves, in group order.
     package var movesByGroup: [(group: GroupID, move: Move)] {
