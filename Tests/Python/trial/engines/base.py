@@ -56,8 +56,8 @@ class Engine(abc.ABC):
         self.reconciles = False
         self.chooses("zones")
 
-    def chooses(self, option: str) -> bool:
-        if self.chance.random() < 0.5:
+    def chooses(self, option: str, is_offered: bool = True) -> bool:
+        if self.chance.random() < 0.5 and is_offered:
             self.options.append(option)
         return option in self.options
 

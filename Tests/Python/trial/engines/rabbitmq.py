@@ -53,6 +53,12 @@ io:format("@@~ts@@", [rabbit_json:encode(#{queues => maps:from_list(Queues ++ St
 """
 
 
+def release() -> tuple[int, ...]:
+    """The major and minor version of the broker, which does not start with a setting that it does not know."""
+    printed = subprocess.run([program("rabbitmqctl"), "version"], capture_output=True, text=True, check=True).stdout
+    return tuple(int(part) for part in re.search(r"(\d+)\.(\d+)\.\d+", printed).groups())
+
+
 class RabbitMQ(Engine):
     program, units, kinds, requests = "beam.smp", "rabbitmq-server", tuple(QUEUES), ("drain", "remove")
     policy = "--replicas 3 --placement act"
@@ -61,7 +67,7 @@ class RabbitMQ(Engine):
         super().__init__(*arguments)
         self.room.shared.append(PROGRAMS.resolve().parent)
         self.handling = "pause_minority" if self.chooses("pause_minority") else "autoheal"
-        self.reconciles = self.chooses("reconciliation")
+        self.reconciles = self.chooses("reconciliation", is_offered=release() >= (3, 13))
 
     def node(self, machine: Machine) -> str:
         return f"rabbit@{machine.name}"
