@@ -76,7 +76,7 @@ struct RequestDispatcher: ComponentWithAllocator {
             try PermitRequest(situation, request, about: node)
         }
         let (holds, moves) = (MaintenanceHolds(situation), PlacementRequests(allocator))
-        let (roles, changeRequests) = (RoleChanges(allocator), ChangeRequests(allocator))
+        let (roles, changeRequests) = (RoleChanges(allocator), RequestsOnExistingChanges(allocator))
         switch request.action {
         // Requests that change a node's membership.
         case .add(let node, let role, let groups, let wipe):

@@ -48,7 +48,7 @@ struct LeaveSteps: PlannerComponent {
     }
 
     /// Removes the member that a failed or cancelled join has added.
-    func verdictRollingBackNewcomer() throws(RefusalError) -> Verdict {
+    func verdictRemovingNewcomer() throws(RefusalError) -> Verdict {
         try throwIfRefused(
             protectedCopies.refusalIfLastCopiesAreMissing(on: node, accepting: departingDisk.risks)
                 ?? (leavesEngineCluster

@@ -3,7 +3,7 @@ internal import MusterSafety
 internal import MusterState
 internal import MusterVerdicts
 
-/// Rule 5.3: has a step had its effect, and what does the journal record then?
+/// Rule 5.5: has a step had its effect, and what does the journal record then?
 ///
 /// An agent's report that a change of members has succeeded is not enough. The effect has to show
 /// in a view that a majority has confirmed.

@@ -101,7 +101,7 @@ struct StepMachine: PlannerComponent {
         case .demote:
             return try StepCommands(context).verdictChangingMembers(.demote, .demoteMember)
         case .remove: return try exit.verdictRemovingMember()
-        case .takeBack: return try exit.verdictRollingBackNewcomer()
+        case .takeBack: return try exit.verdictRemovingNewcomer()
         case .stop: return try exit.verdictStoppingServer()
         case .done: return .settled
         }

@@ -81,8 +81,8 @@ package struct GroupReports: RuleComponent {
             reportedIncarnation ?? groupState.incarnation == groupState.incarnation
                 ?? reportedIncarnation
         else { return [] }
-        // Require the disk that is a member. A node with a new, empty disk would wrongly take its
-        // former groups for deleted.
+        // Accept the report only if the group lists this node with its current disk. A node with a
+        // new, empty disk would wrongly report its former groups as deleted.
         let isMember =
             groupState.configuration == nil
             ? cluster.isMember(identity.node) : cluster.isMember(identity, of: group)

@@ -63,6 +63,7 @@ package struct ScriptedGroup: Sendable {
 
     package var voters: [NodeID] { members.filter { $0.value.role == .voter }.map(\.key) }
 
+    /// Whether more than half of the voters are alive.
     package func hasMajority(isAlive: (NodeID) -> Bool) -> Bool {
         voters.count(where: isAlive) * 2 > voters.count
     }

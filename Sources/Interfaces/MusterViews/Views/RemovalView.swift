@@ -197,6 +197,6 @@ package enum AnnouncedStop {
         return "\(node.text) may be removed from \(Messages.moment(moment + length(policy))) on, "
             + "unless it returns before"
             + Messages.help(
-                state.requestOrRemedies(for: hold, evidence: evidence, at: moment), in: state.id)
+                state.requestsLeading(to: hold, evidence: evidence, at: moment), in: state.id)
     }
 }

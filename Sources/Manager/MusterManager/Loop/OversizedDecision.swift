@@ -33,6 +33,7 @@ struct OversizedDecision: Error, CustomStringConvertible {
         small.cause = .manager(.unreadable(position, appended: appended))
         small.evidence = nil
         small.events = []
+        // An input that cannot be read is no request, so nobody waits for an answer.
         if let input = try? inputs.read(position.partition.topic, causeEvent: event),
             case .request(let request) = input.message.content
         {

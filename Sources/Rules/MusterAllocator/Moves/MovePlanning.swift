@@ -149,9 +149,9 @@ struct MovePlanning: ComponentWithAllocator {
         {
             return Wait(.failedMove(setback), until: .time(setback.again(policy)))
         }
-        // These nodes cannot take the replica now, but may later, for example after a hold or an
-        // outage. Find the time from which to count the timeout.
-        let later = others.compactMap { node, host -> Timestamp? in
+        // The other nodes may take the replica later. For each, find when its hold or flapping ends,
+        // or when its outage began. The wait becomes overdue some time after the latest of these.
+        let waitStartTimes = others.compactMap { node, host -> Timestamp? in
             guard let nodeState = nodes[node] else { return nil }
             if nodeState.liveness == .up && nodeState.stopAnnounced
                 || !host.hasDiskSpace(for: state.bytes)
@@ -164,7 +164,7 @@ struct MovePlanning: ComponentWithAllocator {
             ]
             return ends.compactMap { $0 }.reduce(nodeState.livenessSince, max)
         }
-        if let since = later.max() {
+        if let since = waitStartTimes.max() {
             return Wait(
                 .noTarget(group), until: .evidence(overdueAt: waitBuilder.overdueTime(since)))
         }

@@ -8,7 +8,7 @@ extension NodeChange {
             return ChangeRecovery(self).eventsUndoingChange(refusal)
         }
         guard change.isCancelledRemoval else { return nil }
-        return ChangeRequests(allocator).eventsCancellingRemovalAndRejoining(
+        return RequestsOnExistingChanges(allocator).eventsCancellingRemovalAndRejoining(
             change, .superseded(change.node))
     }
 }

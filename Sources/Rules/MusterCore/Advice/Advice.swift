@@ -43,12 +43,12 @@ extension ClusterState {
 
     /// The request itself if a manager would accept it now, otherwise the requests that help with
     /// its refusal.
-    package func requestOrRemedies(
-        for refusedRequest: Advice, evidence: Evidence, at moment: Timestamp
+    package func requestsLeading(
+        to wantedRequest: Advice, evidence: Evidence, at moment: Timestamp
     ) -> [Advice] {
         let adviser = Adviser(self, evidence, at: moment)
-        guard let refusal = adviser.refusal(of: refusedRequest) else { return [refusedRequest] }
-        return advice(on: refusal, to: refusedRequest, evidence: evidence, at: moment)
+        guard let refusal = adviser.refusal(of: wantedRequest) else { return [wantedRequest] }
+        return advice(on: refusal, to: wantedRequest, evidence: evidence, at: moment)
     }
 
     /// The request that makes a node rejoin as a new member, with its disk cleared if necessary.

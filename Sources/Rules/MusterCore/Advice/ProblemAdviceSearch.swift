@@ -80,7 +80,7 @@ struct ProblemAdviceSearch {
     ) -> [Advice] {
         let node = nodeState.identity.node
         if cluster.groupWithUnknownMemberDisk(of: node) != nil {
-            return requestOrRemedies(Advice(.remove(node: node), to: "remove \(node.text)"))
+            return requestsLeading(to: Advice(.remove(node: node), to: "remove \(node.text)"))
         }
         guard
             isVoterWithoutData(nodeState, at: adviser.now)
@@ -146,10 +146,10 @@ struct ProblemAdviceSearch {
         }
         // Suggest clearing the disk first, because damaged data may be why the server fails.
         let inPlace = cluster.adviceToReplaceDisk(of: node)
-        return requestOrRemedies(inPlace).filter {
+        return requestsLeading(to: inPlace).filter {
             $0.action == inPlace.action && $0.overrides.isEmpty
         }
-            + requestOrRemedies(asked)
+            + requestsLeading(to: asked)
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {
@@ -169,7 +169,7 @@ struct ProblemAdviceSearch {
             : Advice(.remove(node: node), to: "remove \(node.text)")
     }
 
-    private func requestOrRemedies(_ request: Advice) -> [Advice] {
-        cluster.requestOrRemedies(for: request, evidence: evidence, at: moment)
+    private func requestsLeading(to request: Advice) -> [Advice] {
+        cluster.requestsLeading(to: request, evidence: evidence, at: moment)
     }
 }

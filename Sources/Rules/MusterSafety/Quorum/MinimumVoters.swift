@@ -23,8 +23,8 @@ struct MinimumVoters: RuleComponent {
         if change.gain >= 0 { return minimum }
         // In a replacement, the planner has already checked that the successor is ready.
         let successor = seats[node, group.id]?.instead
-        // With replica placement, the minimum depends on the present number of voters. A successor
-        // that already votes must not raise the minimum and so block the old member's removal.
+        // With replica placement, the minimum grows with the number of voters, so the promotion of
+        // the successor may have raised it. Cap it, so that the old member can still leave.
         if !cluster.allocation.derivesTargetSizeFromMembers, successor != node,
             group.isVoter(successor),
             seats[node, group.id]?.owner == .change(node)

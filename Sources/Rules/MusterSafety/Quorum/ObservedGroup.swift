@@ -30,8 +30,8 @@ package final class ObservedGroup: RuleComponent {
     /// The node whose change is being evaluated. A command in progress for this node does not count
     /// as a conflicting change.
     private let requestingNode: NodeID?
-    /// The node that the proved change is about. Unlike other nodes, it can count as healthy while
-    /// it is held for maintenance or flapping.
+    /// The node that the step acts on. It differs from `requestingNode` when a replacement promotes
+    /// the successor. It can count as healthy even while it is held or flapping.
     private let nodeBeingChanged: NodeID?
     /// Whether flapping voters can count as healthy.
     private let countsFlappingVoters: Bool

@@ -158,7 +158,7 @@ package struct GroupEvidenceReader {
     package func view(of node: NodeID) -> GroupEvidence.Observation? {
         reader.recordRead(position) {
             $0.viewMembersRead[node] = true
-            $0.members[node] = true
+            $0.memberProgressRead[node] = true
         }
         var view = withGroupEvidence { $0.view } ?? nil
         view?.view.members.removeAll { $0.member.node != node }
@@ -174,7 +174,7 @@ package struct GroupEvidenceReader {
     /// The member's progress and contact times, as tracked across the leader's reports; nil if
     /// there is no evidence about the member.
     package func member(_ node: NodeID) -> MemberEvidence? {
-        reader.recordRead(position) { $0.members[node] = true }
+        reader.recordRead(position) { $0.memberProgressRead[node] = true }
         var member = withGroupEvidence { $0.members }?[node]
         member?.own = nil
         member?.allegiance = nil
@@ -207,7 +207,8 @@ private struct AccessedGroupEvidence {
     var hasReadWholeView = false
     /// The members whose entries in the leader's view were read individually.
     var viewMembersRead = SortedMap<NodeID, Bool>()
-    var members = SortedMap<NodeID, Bool>()
+    /// The members whose progress and contact times were read.
+    var memberProgressRead = SortedMap<NodeID, Bool>()
     /// The members whose own reports were read.
     var selfReportsRead = SortedMap<NodeID, Bool>()
     /// The members whose reported leader was read.
@@ -222,7 +223,7 @@ private struct AccessedGroupEvidence {
                 part.view?.view.members.removeAll { viewMembersRead[$0.member.node] == nil }
             }
         }
-        for node in members.keys {
+        for node in memberProgressRead.keys {
             guard var member = groupEvidence.members[node] else { continue }
             (member.own, member.trend, member.bytesMost) = (nil, LagTrend(), 0)
             member.allegiance = nil

@@ -22,6 +22,7 @@ extension World: SimulatedEngine {
 
     var machines: Machines { Machines(nodes: nodes, groups: groups, now: now) }
 
+    /// The servers that take part in the group now.
     package func running(_ group: GroupID) -> SimulatedGroup.Disks { machines.running(group) }
 
     /// A leader that is cut off does not learn that it has lost the leadership.

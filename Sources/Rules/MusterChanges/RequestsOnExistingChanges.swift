@@ -7,7 +7,7 @@ package import MusterVerdicts
 
 /// Rule 7.6: the requests about a change or a removal that exists already: `cancel`, `extend` and
 /// `retry`.
-package struct ChangeRequests: ComponentWithAllocator {
+package struct RequestsOnExistingChanges: ComponentWithAllocator {
     package let allocator: Allocator
 
     package init(_ allocator: Allocator) { self.allocator = allocator }
