@@ -38,6 +38,16 @@ struct LastCopyTests {
         }
     }
 
+    @Test mutating func `the blanket override lets no agent give up copies on an earlier disk`() {
+        scene.reboot(one)
+        #expect(scene.ask(.replace(node: one, with: one), .protected) == nil)
+        scene.work()
+        scene.observeRemoval(of: one)
+        scene.work()
+        #expect(scene.commands.map(\.action.name) == ["removeMember", "startMember"])
+        #expect(scene.commands.filter { !$0.risks.isEmpty }.isEmpty)
+    }
+
     @Test mutating func `a last copy that only the engine's veto names is missing too`() throws {
         scene.reboot(one)
         scene.work()

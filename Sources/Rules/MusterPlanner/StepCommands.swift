@@ -15,6 +15,16 @@ struct StepCommands: PlannerComponent {
         options.diskOfOwningChange.node == node ? options.diskOfOwningChange.risks : AcceptedRisks()
     }
 
+    /// Rule 4.12: the risks without the blanket override, which does not apply to a former disk.
+    /// If the override has already cleared that disk, the groups that it has destroyed are named instead.
+    private func lossesAcceptedByName(_ risks: AcceptedRisks) -> AcceptedRisks {
+        guard risks.overridesProtection else { return risks }
+        let destroyed = (nodes[node]?.lastCopies?.givenUp ?? [])
+            .filter { $0.store == options.diskOfOwningChange.store }
+            .flatMap(\.groups).flatMap(\.names)
+        return AcceptedRisks(groups: risks.groups).joined(with: AcceptedRisks(groups: destroyed))
+    }
+
     /// The proof of a change of the seat's group.
     ///
     /// - Throws: the refusal if the change is not allowed now.
@@ -100,7 +110,7 @@ struct StepCommands: PlannerComponent {
         } else if case .startMember = action {
             // Pass the accepted losses along, because starting on a new disk may make the engine
             // drop the copies on the former disk.
-            command.risks = risksAcceptedForNode.joined(with: givenUp ?? AcceptedRisks())
+            command.risks = lossesAcceptedByName(risksAcceptedForNode.joined(with: givenUp ?? AcceptedRisks()))
         }
         command.incarnation = group.flatMap { groups[$0]?.incarnation }
         return command

@@ -10,4 +10,3 @@ extension NodeUp {
             zone: "", groupsVersion: 1, groups: groups)
     }
 }
-

@@ -10,4 +10,3 @@ extension Request {
             validFor: .seconds(60), onlyAt: nil, overrides: overrides, action: action)
     }
 }
-

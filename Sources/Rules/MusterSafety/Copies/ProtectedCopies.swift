@@ -137,12 +137,16 @@ package struct ProtectedCopies: RuleComponent {
     private func wouldLackCopies(_ groups: ProtectedGroups, without node: NodeID, since: Timestamp?)
         -> Bool
     {
-        groups.copies.count { $0 != node && canRelyOnCopies(on: $0, whileRemoving: node, leavingSince: since) }
+        groups.copies.count {
+            $0 != node && canRelyOnCopies(on: $0, whileRemoving: node, leavingSince: since)
+        }
             < groups.needed
     }
 
     /// Whether the copies on `other` will remain available when `node` leaves.
-    private func canRelyOnCopies(on other: NodeID, whileRemoving node: NodeID, leavingSince since: Timestamp?)
+    private func canRelyOnCopies(
+        on other: NodeID, whileRemoving node: NodeID, leavingSince since: Timestamp?
+    )
         -> Bool
     {
         guard let nodeState = nodes[other] else { return true }
