@@ -110,7 +110,8 @@ struct StepCommands: PlannerComponent {
         } else if case .startMember = action {
             // Pass the accepted losses along, because starting on a new disk may make the engine
             // drop the copies on the former disk.
-            command.risks = lossesAcceptedByName(risksAcceptedForNode.joined(with: givenUp ?? AcceptedRisks()))
+            command.risks = lossesAcceptedByName(
+                risksAcceptedForNode.joined(with: givenUp ?? AcceptedRisks()))
         }
         command.incarnation = group.flatMap { groups[$0]?.incarnation }
         return command
