@@ -106,6 +106,7 @@ def of_every_run() -> list[Step]:
         quick("setup", PYTHON + "installing/test_setup.py", after=()),
         quick("rabbitmq-unit", PYTHON + "rabbitmq/test_rabbit_unit.py", after=()),
         quick("nats-hook", PYTHON + "agent/test_nats_hook.py", after=()),
+        quick("zookeeper-hidden-server", PYTHON + "agent/test_zookeeper_hidden_server.py", after=()),
         quick("runner", PYTHON + "runner/test_runner.py", after=()),
         # Tests with real servers.
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),

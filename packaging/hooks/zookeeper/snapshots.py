@@ -58,14 +58,25 @@ def note_of_this_run(listener: int | None) -> server.Json:
     note = server.recall(NOTE)
     if service.process():
         start, is_forced = service.LOCK.stat().st_mtime, are_forced_in(founder.settings_in(config.FILE))
-    elif found := founder.find():
-        start, is_forced = found.start or 0, are_forced_in(founder.settings_in(found.file)) and not found.is_edited()
+    elif (found := founder.find()) and found.start is not None:
+        start, is_forced = found.start, are_forced_in(founder.settings_in(found.file)) and not found.is_edited()
     else:
-        start, is_forced = -1, False
-    can_tell_runs_apart = listener is not None or start > 0
-    if note.get("start") == [listener, start] and (can_tell_runs_apart or note["isForced"] == is_forced):
-        return note
-    return {**note, "start": [listener, start], "isForced": is_forced, "at": 0}
+        return note_of_hidden_run(note, listener, has_line=found is not None and are_forced_in(founder.settings_in(found.file)))
+    return note if note.get("start") == [listener, start] else {**note, "start": [listener, start], "isForced": is_forced, "at": 0}
+
+
+def note_of_hidden_run(note: server.Json, listener: int | None, has_line: bool) -> server.Json:
+    """Without the process, its start time is unknown. A run has the setting only if the line was already there during the run before."""
+    is_same_run = note.get("start") == [listener]
+    is_forced = has_line and bool(note.get("isForced" if is_same_run else "hasLine"))
+    new = {**note, "start": [listener], "isForced": is_forced, "hasLine": has_line}
+    return note if new == note else {**new, "at": 0}
+
+
+def note_stop() -> None:
+    """The server does not listen, so the next one that answers is another run."""
+    if (note := server.recall(NOTE)).get("start") == [None]:
+        server.note(NOTE, {**note, "start": None})
 
 
 def review(number: str, listener: int | None) -> str | None:
@@ -100,6 +111,8 @@ def missing_edit() -> str | None:
         return None
     if found := founder.find():
         return None if are_forced_in(founder.settings_in(found.file)) else f"add the line {LINE} to {found.file}"
+    if named := server.SETTINGS.get("founder-config"):
+        return f"correct the hooks' setting `founder-config`, because {named} cannot be read"
     return f"add the line {LINE} to the server's zoo.cfg, and name that file in the hooks' setting `founder-config`"
 
 
