@@ -35,6 +35,32 @@ import Testing
         #expect(loss().contains("n2 has another disk now") && !loss().contains("start n2"))
     }
 
+    @Test func `warnings that name different files get a line each`() throws {
+        var runner = ScriptRunner()
+        _ = try runner.run("cluster n1 n2 n3 groups g1\nwait 10s")
+        for node in ["n2", "n3"] {
+            runner.world.state.nodes.update(NodeID(unchecked: node)) {
+                $0.problems = [NodeProblem(.other, "edit \(node)/zoo.cfg")]
+            }
+        }
+        let world = runner.world
+        let found = Problem.all(of: world.state, world.evidence, now: world.now, withReports: true)
+        #expect(found.contains { $0.sentence == "n3: edit n3/zoo.cfg" })
+    }
+
+    @Test(arguments: [(1, false), (2, true)])
+    func `a lagging voter has lost its data only if it has restarted on its disk`(start: UInt64, isLost: Bool) throws {
+        var runner = ScriptRunner()
+        _ = try runner.run("cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\nserver n3 off\nwait 30s")
+        runner.world.state.nodes.update(NodeID(unchecked: "n3")) {
+            ($0.blank, $0.groups, $0.returned) = (true, [], $0.started)
+            $0.identity.start = Incarnation(start)
+        }
+        let world = runner.world
+        let found = Problem.all(of: world.state, world.evidence, now: world.now)
+        #expect(found.contains { $0.sentence.contains("without its data") } == isLost)
+    }
+
     @Test func `a node that waits for its first replica needs no running server`() throws {
         var scene = try PlacedScene(nodes: 3, groups: 1)
         try scene.run("up n4", "wait 10s", "trouble n4", "trouble n3")

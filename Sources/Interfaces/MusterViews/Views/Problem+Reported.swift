@@ -17,7 +17,7 @@ extension Problem {
             for (node, known) in state.nodes {
                 for problem in known.problems
                 where problem.code == code && matters(problem, node, state) {
-                    if let place = found.firstIndex(where: { $0.problem.isSame(as: problem) }) {
+                    if let place = found.firstIndex(where: { mayShareLine($0.problem, problem) }) {
                         found[place].nodes.append(node)
                         let since = [found[place].problem.since, problem.since].compactMap { $0 }
                         found[place].problem.since = since.min()
@@ -38,6 +38,12 @@ extension Problem {
             result.isPlanned = isPlanned
             return result
         }
+    }
+
+    /// Measured values may differ between nodes. But the digits in a free warning may be part of a path
+    /// or a name, which would be wrong for the other node.
+    private static func mayShareLine(_ first: NodeProblem, _ second: NodeProblem) -> Bool {
+        first.isSame(as: second) && (first.code != .other || first.sentence == second.sentence)
     }
 
     /// A node that was removed may be in any condition. But its agent may have something to say that
@@ -83,7 +89,7 @@ extension Problem {
         return text
             + (state.isPlaced
                 ? "; its replicas stay there while its agent is heard"
-                : "; Muster removes no node whose agent is heard; only if the server cannot return")
+                : "; Muster removes no node whose agent is heard, and the following is only for a server that cannot return")
             + Messages.help(advice(node), in: cluster)
     }
 }

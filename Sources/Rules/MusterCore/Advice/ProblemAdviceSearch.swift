@@ -99,8 +99,10 @@ struct ProblemAdviceSearch {
         -> Bool
     {
         let node = nodeState.identity.node
+        // A node that has just joined with a new disk still has the announcement of that empty disk.
+        let hasRestartedOnThisDisk = nodeState.returned != nil && nodeState.identity.start.value > 1
         guard nodeState.liveness == .up, cluster.nodeWithChange(blocking: node) == nil,
-            nodeState.returned != nil,
+            hasRestartedOnThisDisk,
             moment - nodeState.started > cluster.lease,
             usesReplicaMoves
                 ? nodeState.problems.isEmpty && nodeState.drained == nil : nodeState.blank
