@@ -49,9 +49,12 @@ import Testing
     }
 
     @Test(arguments: [(1, false), (2, true)])
-    func `a lagging voter has lost its data only if it has restarted on its disk`(start: UInt64, isLost: Bool) throws {
+    func `a lagging voter has lost its data only if it has restarted on its disk`(
+        start: UInt64, isLost: Bool
+    ) throws {
         var runner = ScriptRunner()
-        _ = try runner.run("cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\nserver n3 off\nwait 30s")
+        _ = try runner.run(
+            "cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\nserver n3 off\nwait 30s")
         runner.world.state.nodes.update(NodeID(unchecked: "n3")) {
             ($0.blank, $0.groups, $0.returned) = (true, [], $0.started)
             $0.identity.start = Incarnation(start)

@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import signal
+import re
 import subprocess
 import sys
 import time
@@ -193,6 +194,22 @@ class VolumeTests(Copies, unittest.TestCase):
         self.agent(holder)
         self.settle("the volume is back")
         self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
+        self.assert_nothing_is_lost()
+
+    def test_the_advice_removes_the_member_of_a_disk_that_a_returning_volume_hides(self):
+        holder, volume = self.boot_without_volume()
+        self.muster("replace", holder.name, "--with", holder.name, "--risk-group", "APP/single", "--reason", "it seems lost", "--timeout", "3m")
+        self.settle("the node is back on the folder below the volume")
+        holder.kill()
+        holder.data.rename(holder.home / "below-the-volume")
+        volume.rename(holder.data)
+        self.start_founder(holder)
+        other = next(iter(self.nodes.values()))
+        wait_for("the earlier disk has added itself", lambda: self.engine.size(other) == 4, every=1)
+        self.agent(holder)
+        advice = wait_for("status names a request", lambda: re.search(r"`muster (remove unknown-\w+)`", self.muster("status", code=None)), every=1)
+        self.muster(*advice[1].split(), "--timeout", "3m")
+        self.assertNotIn("unknown-", " ".join(self.group()["voters"]))
         self.assert_nothing_is_lost()
 
     def test_a_volume_with_only_the_folder_of_jetstream_is_missed_too(self):

@@ -166,7 +166,8 @@ class Person:
 
     def follow_advice(self) -> None:
         status = self.installation.query("status")
-        for problem in status.get("problems", [])[:3]:
+        # While faults last, the later advice would be outdated before its turn.
+        for problem in status.get("problems", [])[:None if self.is_over.is_set() else 3]:
             self.follow(problem["sentence"])
         for notice in status.get("notices", []):
             # Data is given up only in the end, when no disk returns any more.
@@ -186,6 +187,10 @@ class Person:
         """Runs the first request of an advice as it is written, or else the restart that it names."""
         if self.use_engine(sentence):
             return
+        if found := re.search(r"the broker (\S+) .* queues of its own, such as ([^;]+);", sentence):
+            self.tell(f"reads, and does: {sentence}")
+            self.empty_and_delete(self.installation.machine(found[1]), found[2].split())
+            return
         for line in re.findall(r"`muster ([^`]+)`", sentence):
             line = line.replace("NODE", next(iter(self.nodes(are_members=False)), "NODE"))
             if line.split()[0] in ("node", "nodes", "why", "changes", "groups", "removals", "doctor", "log", "placement", "managers", "manager"):
@@ -195,7 +200,7 @@ class Person:
                 for store in self.clients.stores:
                     is_named = re.search(rf"\b{store.name}\b", sentence)
                     store.is_given_up |= bool(is_named)
-                line = line.replace("NAME", next(iter(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence)), "NAME"))
+                line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
             self.muster(f"{line} --timeout 10s")
             if line.startswith("drain ") and not self.is_over.is_set():
                 self.end_drain(line.split()[1])
@@ -203,6 +208,14 @@ class Person:
         # Faults that still last would undo work on a machine.
         if self.is_over.is_set() and re.search(r"\b(re)?start (it|its|the)\b", sentence):
             self.work_on_machine(sentence)
+
+    def empty_and_delete(self, machine: Machine, names: list[str]) -> None:
+        """A store that lacks acknowledged writes stays for the judge."""
+        for name in names:
+            with contextlib.suppress(*NO_ANSWER):
+                for store in [each for each in self.clients.stores if each.name == name]:
+                    store.is_given_up |= {*store.keys} <= self.engine.read(machine, name)
+                self.engine.delete(machine, name)
 
     def work_on_machine(self, sentence: str) -> None:
         named = (self.installation.machine(word) for word in re.findall(r"[\w@-]+", sentence))

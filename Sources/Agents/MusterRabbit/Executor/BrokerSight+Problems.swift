@@ -32,13 +32,7 @@ extension BrokerSight {
         if nodes == [own], let other = roster.others(than: own).first,
             other.hasQueue || queues.isEmpty
         {
-            found.append(
-                NodeProblem(
-                    .wrongServer, "the broker \(own) is in no cluster with \(other.node)",
-                    advice:
-                        "if its disk is not mounted, stop the broker and mount it; otherwise the "
-                        + "agent joins it when Muster places a queue there, unless it has queues of "
-                        + "its own; this resets the broker, so its users and settings are deleted"))
+            found.append(problemOfLoneBroker(own, apartFrom: other.node))
         }
         guard isInMaintenance else { return found + problemsOfQueues(after: memory) }
         // RabbitMQ has stopped its members on purpose.
@@ -49,6 +43,24 @@ extension BrokerSight {
                     + "and no replicas",
                 advice: "when the work is done, run `rabbitmq-upgrade revive` on its machine")
         ]
+    }
+
+    /// A new broker accepts clients before it joins. The join would delete the queues that they declare there.
+    private func problemOfLoneBroker(_ own: NodeID, apartFrom other: NodeID) -> NodeProblem {
+        let ownQueues: [QueueName] = classics.map(\.name) + queues.map(\.name) + streams.map(\.name)
+        let names = ownQueues.prefix(5).map(\.group.text).joined(separator: " ")
+        let obstacle = ownQueues.isEmpty ? "" : ", and has queues of its own, such as \(names)"
+        let preparation =
+            ownQueues.isEmpty
+            ? ""
+            : "keep publishers away from it, let consumers empty its queues, and delete each of them "
+                + "there with `rabbitmqctl delete_queue`; then "
+        return NodeProblem(
+            .wrongServer, "the broker \(own) is in no cluster with \(other)\(obstacle)",
+            advice:
+                "if its disk is not mounted, stop the broker and mount it; otherwise \(preparation)"
+                + "the agent joins it when Muster places a queue there; this resets the broker, so its "
+                + "users and settings are deleted")
     }
 
     private static let problemOfCoordinator = NodeProblem(

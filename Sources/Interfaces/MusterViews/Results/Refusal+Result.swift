@@ -41,7 +41,8 @@ extension Proof: ResultObject {
         .init("consequence", "the effect of a failure after the change") {
             // The stop of a removed server needs no majority, so its numbers may be from an election.
             $0.change == .stop && $0.refusal == nil && $0.healthyAfter < $0.neededAfter
-            ? "none, because the server is no member" : Messages.tolerance(healthy: Int($0.healthyAfter), needed: Int($0.neededAfter))
+                ? "none, because the server is no member"
+                : Messages.tolerance(healthy: Int($0.healthyAfter), needed: Int($0.neededAfter))
         },
         .init("refusal", "the reason why the change is not allowed", .hidden) { $0.refusal },
         .init("overridden", "the policies that the request overrides", .hidden) {

@@ -279,7 +279,8 @@ struct ProblemSearch {
                 "has \(health.healthy.count) of \(group.voters.count) voters healthy "
                     + "(unhealthy: " + sick.map(\.text).joined(separator: " ")
                     + "); one more failure "
-                    + Messages.oneMoreFailure(health) + "; \(Messages.checking(sick))",
+                    + Messages.oneMoreFailure(health) + "; \(Messages.checking(sick))"
+                    + helpForVoterWithoutAgent(among: sick),
                 isLoss: health.toleratedFailures < 0)
             ask(for: sick.map(Handwork.checkServer))
             excuse(ifHeld: sick)
@@ -288,6 +289,19 @@ struct ProblemSearch {
                 id, "is healthy, but one more failure \(Messages.oneMoreFailure(health))",
                 .notice)
         }
+    }
+
+    /// Automation never removes a voter that has no agent, such as the earlier disk of a node whose engine
+    /// names members by their disks. Only a person knows whether its server can return.
+    private func helpForVoterWithoutAgent(among voters: [NodeID]) -> String {
+        guard let voter = voters.first(where: { state.nodes[$0] == nil && !isHeard($0) }),
+            state.changes[voter] == nil
+        else { return "" }
+        let removal = Advice(
+            .remove(node: voter), to: "remove \(voter.text) if its server is gone for good")
+        let requests = state.requestsLeading(
+            to: removal, evidence: evidence, at: snapshot.healthTime)
+        return Messages.help(requests.filter { $0 == removal }, in: cluster)
     }
 
     // MARK: People and managers
