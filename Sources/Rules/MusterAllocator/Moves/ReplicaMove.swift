@@ -225,14 +225,20 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             && allocator.copySlots.preemptedGroups.contains(group)
     }
 
-    /// Why an automatic move is no longer needed; nil if it still is, or if a request waits for it.
-    private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
-        if !change.requests.isEmpty { return nil }
-        if ownedSeats.contains(where: { $0.step.blocked?.code == .learnerSlot }),
-            let learner = groups[group]?.externallyAddedLearners(placement).first
-        {
-            return .superseded(in: group, learner.node)
+    /// An unwanted learner whose slot this move needs; nil if there is none. Its removal is a move
+    /// too, and a group has one move at a time. A requested move gives way only when the learner's
+    /// node is being removed, which `muster status` advises.
+    private func learnerToRemoveFirst(_ ownedSeats: [Seat]) -> NodeID? {
+        guard ownedSeats.contains(where: { $0.step.blocked?.code == .learnerSlot }) else { return nil }
+        return groups[group]?.externallyAddedLearners(placement).map(\.node).first {
+            change.requests.isEmpty || changes[$0]?.kind.isRemoval == true
         }
+    }
+
+    /// Why the move should give way, or why automation no longer needs it; nil if it goes on.
+    private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
+        if let learner = learnerToRemoveFirst(ownedSeats) { return .superseded(in: group, learner) }
+        if !change.requests.isEmpty { return nil }
         // Once the old replica is removed, the move has to finish, or the group would lack a
         // replica.
         if ownedSeats.contains(where: \.hasLeft) { return nil }
