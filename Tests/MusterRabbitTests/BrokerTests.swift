@@ -230,6 +230,18 @@ struct BrokerTests {
         return members
     }
 
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"), arguments: [true, false])
+    func `a lone broker names the queues that keep it from joining`(hasQueue: Bool) async throws {
+        try await FakeBroker.with(queues: hasQueue ? Self.classic : "[]") { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            let answer = try await runtime.call(
+                "look", of: BrokerModule.text, .list([]), on: FakeBroker.node, cookie: "secret", limit: .seconds(60))
+            let problem = try BrokerSight(answer).problemOfLoneBroker(NodeID(unchecked: FakeBroker.node), apartFrom: NodeID(unchecked: "r2@a"))
+            #expect(problem.text.contains("jobs") == hasQueue)
+            #expect(problem.advice.contains("delete_queue") == hasQueue)
+        }
+    }
+
     @Test func `a new broker joins the cluster, and not another new one`() async throws {
         let own = NodeID(unchecked: "r2@a")
         let all = members("r1@a", "r2@a", "r3@a", "r4@a", withQueues: ["r4@a"])

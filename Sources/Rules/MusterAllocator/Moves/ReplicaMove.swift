@@ -229,7 +229,9 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
     /// too, and a group has one move at a time. A requested move gives way only when the learner's
     /// node is being removed, which `muster status` advises.
     private func learnerToRemoveFirst(_ ownedSeats: [Seat]) -> NodeID? {
-        guard ownedSeats.contains(where: { $0.step.blocked?.code == .learnerSlot }) else { return nil }
+        guard ownedSeats.contains(where: { $0.step.blocked?.code == .learnerSlot }) else {
+            return nil
+        }
         return groups[group]?.externallyAddedLearners(placement).map(\.node).first {
             change.requests.isEmpty || changes[$0]?.kind.isRemoval == true
         }
