@@ -59,6 +59,16 @@ struct BrokerTests {
         }
     }
 
+    @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
+    func `a call whose answer cannot be read fails, and does not wait for ever`() async throws {
+        try await FakeBroker.with { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            _ = await #expect(throws: ErlangProblem.self) {
+                _ = try await runtime.call("look", of: BrokerModule.text, .list([]), on: FakeBroker.node, cookie: "secret", limit: .seconds(60))
+            }
+        }
+    }
+
     // MARK: Commands for the own broker
 
     /// Carries out a command beside a broker with data. The hooks write their names to the file `ran`.
@@ -235,8 +245,10 @@ struct BrokerTests {
         try await FakeBroker.with(queues: hasQueue ? Self.classic : "[]") { broker in
             let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
             let answer = try await runtime.call(
-                "look", of: BrokerModule.text, .list([]), on: FakeBroker.node, cookie: "secret", limit: .seconds(60))
-            let problem = try BrokerSight(answer).problemOfLoneBroker(NodeID(unchecked: FakeBroker.node), apartFrom: NodeID(unchecked: "r2@a"))
+                "observe", of: BrokerModule.text, .integer(60_000), on: FakeBroker.node, cookie: "secret",
+                limit: .seconds(60))
+            let problem = try BrokerSight(answer).problemOfLoneBroker(
+                NodeID(unchecked: FakeBroker.node), apartFrom: NodeID(unchecked: "r2@a"))
             #expect(problem.text.contains("jobs") == hasQueue)
             #expect(problem.advice.contains("delete_queue") == hasQueue)
         }

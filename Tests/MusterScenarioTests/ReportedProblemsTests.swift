@@ -48,20 +48,16 @@ import Testing
         #expect(found.contains { $0.sentence == "n3: edit n3/zoo.cfg" })
     }
 
-    @Test(arguments: [(1, false), (2, true)])
-    func `a lagging voter has lost its data only if it has restarted on its disk`(
-        start: UInt64, isLost: Bool
-    ) throws {
+    @Test(arguments: [false, true])
+    func `a lagging voter has lost its data only if it has restarted on its disk`(hasRestarted: Bool) throws {
         var runner = ScriptRunner()
-        _ = try runner.run(
-            "cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\nserver n3 off\nwait 30s")
+        _ = try runner.run("cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\n" + (hasRestarted ? "restart n3\n" : "") + "wait 20s\nserver n3 off\nwait 30s")
         runner.world.state.nodes.update(NodeID(unchecked: "n3")) {
             ($0.blank, $0.groups, $0.returned) = (true, [], $0.started)
-            $0.identity.start = Incarnation(start)
         }
         let world = runner.world
         let found = Problem.all(of: world.state, world.evidence, now: world.now)
-        #expect(found.contains { $0.sentence.contains("without its data") } == isLost)
+        #expect(found.contains { $0.sentence.contains("without its data") } == hasRestarted, "\(found.map(\.sentence))")
     }
 
     @Test func `a node that waits for its first replica needs no running server`() throws {

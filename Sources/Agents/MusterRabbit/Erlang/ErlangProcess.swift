@@ -199,12 +199,13 @@ package final class ErlangProcess: Sendable {
             start += 4 + length
             do throws(ErlangTerm.Mismatch) {
                 let fields = try ErlangTerm(message).fields(2)
-                let number = try fields[0].integer()
+                // Read all of it first: if that fails, `finish` must still find the request and answer it.
+                let (number, answer) = (try fields[0].integer(), try Self.answer(fields[1]))
                 let waiting = state.withLock { state in
                     state.printed = []
                     return state.waiting.removeValue(forKey: number)
                 }
-                waiting?.continuation.resume(returning: try Self.answer(fields[1]))
+                waiting?.continuation.resume(returning: answer)
             } catch {
                 return false
             }
