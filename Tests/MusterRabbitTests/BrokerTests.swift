@@ -64,7 +64,9 @@ struct BrokerTests {
         try await FakeBroker.with { broker in
             let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
             _ = await #expect(throws: ErlangProblem.self) {
-                _ = try await runtime.call("look", of: BrokerModule.text, .list([]), on: FakeBroker.node, cookie: "secret", limit: .seconds(60))
+                _ = try await runtime.call(
+                    "look", of: BrokerModule.text, .list([]), on: FakeBroker.node, cookie: "secret",
+                    limit: .seconds(60))
             }
         }
     }
@@ -245,7 +247,8 @@ struct BrokerTests {
         try await FakeBroker.with(queues: hasQueue ? Self.classic : "[]") { broker in
             let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
             let answer = try await runtime.call(
-                "observe", of: BrokerModule.text, .integer(60_000), on: FakeBroker.node, cookie: "secret",
+                "observe", of: BrokerModule.text, .integer(60_000), on: FakeBroker.node,
+                cookie: "secret",
                 limit: .seconds(60))
             let problem = try BrokerSight(answer).problemOfLoneBroker(
                 NodeID(unchecked: FakeBroker.node), apartFrom: NodeID(unchecked: "r2@a"))

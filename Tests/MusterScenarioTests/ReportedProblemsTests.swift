@@ -49,15 +49,21 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func `a lagging voter has lost its data only if it has restarted on its disk`(hasRestarted: Bool) throws {
+    func `a lagging voter has lost its data only if it has restarted on its disk`(
+        hasRestarted: Bool
+    ) throws {
         var runner = ScriptRunner()
-        _ = try runner.run("cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\n" + (hasRestarted ? "restart n3\n" : "") + "wait 20s\nserver n3 off\nwait 30s")
+        _ = try runner.run(
+            "cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 10s\n"
+                + (hasRestarted ? "restart n3\n" : "") + "wait 20s\nserver n3 off\nwait 30s")
         runner.world.state.nodes.update(NodeID(unchecked: "n3")) {
             ($0.blank, $0.groups, $0.returned) = (true, [], $0.started)
         }
         let world = runner.world
         let found = Problem.all(of: world.state, world.evidence, now: world.now)
-        #expect(found.contains { $0.sentence.contains("without its data") } == hasRestarted, "\(found.map(\.sentence))")
+        #expect(
+            found.contains { $0.sentence.contains("without its data") } == hasRestarted,
+            "\(found.map(\.sentence))")
     }
 
     @Test func `a node that waits for its first replica needs no running server`() throws {

@@ -176,7 +176,14 @@ package final class ObservedGroup: RuleComponent {
         guard let match = view.match ?? reports.selfReport(view.member.node)?.applied,
             let commit = latestLeaderReport?.commitBefore
         else { return nil }
-        return match >= commit
+        return match >= commit && !isUnknownToLeader(view)
+    }
+
+    /// Whether the leader reports the progress of other followers, but has no sign of this member.
+    /// The word of the member's agent is not enough then, because the agent may watch another server.
+    private func isUnknownToLeader(_ view: MemberView) -> Bool {
+        guard view.match == nil, missingEvidence[.contactAge] else { return false }
+        return members.contains { $0.match != nil && $0.member.node != latestLeaderReport?.leader.node }
     }
 
     /// Rule 4.4: refuses unless the member has been continuously caught up for
