@@ -6,8 +6,8 @@
 import json
 import os
 import pathlib
-import signal
 import re
+import signal
 import subprocess
 import sys
 import time

@@ -114,7 +114,7 @@ struct DecisionWindow: Sendable {
             found.append("ahead is at \(head.sequence), with what flies it would be \(sequence)")
         }
         if let last = inFlight.last, last.hash != head.hash {
-            found.append("ahead does not end with what was appended last")
+            found.append("the working state lacks the last decision that was sent")
         }
         if let front = inFlight.first, front.previous != state.head.hash {
             found.append("what is in flight does not extend what was read back")

@@ -183,7 +183,9 @@ package final class ObservedGroup: RuleComponent {
     /// The word of the member's agent is not enough then, because the agent may watch another server.
     private func isUnknownToLeader(_ view: MemberView) -> Bool {
         guard view.match == nil, missingEvidence[.contactAge] else { return false }
-        return members.contains { $0.match != nil && $0.member.node != latestLeaderReport?.leader.node }
+        return members.contains {
+            $0.match != nil && $0.member.node != latestLeaderReport?.leader.node
+        }
     }
 
     /// Rule 4.4: refuses unless the member has been continuously caught up for

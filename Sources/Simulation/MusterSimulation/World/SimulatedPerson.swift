@@ -266,9 +266,10 @@ struct SimulatedPerson {
                 return model.members.keys.contains { $0 != node && changed.transfer(to: $0, disks) }
             }
             guard hasChanged == true else {
- // The engine's tool refuses a member whose server does not run.
- if startServers(of: node) { return true }
- continue }
+                // The engine's tool refuses a member whose server does not run.
+                if startServers(of: node) { return true }
+                continue
+            }
             world.drifted.insert(group)
             world.personMemory.timeOfManualChanges += .seconds(5)
             return note("uses the tools of an engine that shows no progress")
