@@ -25,7 +25,8 @@ final class DemoProcesses: Sendable {
         folder: String, log: String, _ environment: [String: String], _ call: Invocation
     ) throws(CommandError) {
         guard let muster = call.text(DemoCommand.program.name) else {
-            throw .usage("muster-demo is started by muster", advice: "run `muster demo`")
+            throw .usage(
+                "muster-demo is started by muster", advice: "for example, run `muster demo etcd`")
         }
         self.folder = try RealPath.of(folder)
         self.log = log
