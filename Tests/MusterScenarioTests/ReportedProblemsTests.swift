@@ -66,6 +66,20 @@ import Testing
             "\(found.map(\.sentence))")
     }
 
+    @Test func `a server that is not started is a problem if a stream waits for it`() throws {
+        var scene = try PlacedScene(nodes: 3, groups: 1)
+        try scene.run("up n4", "wait 10s", "trouble n4")
+        let names = ["n1", "n2", "n4"].map { NodeID(unchecked: $0) }
+        var (state, inventory) = (scene.world.state, Inventory())
+        inventory.protected = [
+            ProtectedGroups("events", copies: [names[0], names[1]], behind: [names[2]])
+        ]
+        state.nodes.update(names[0]) { $0.inventory = inventory }
+        let found = Problem.all(of: state, scene.world.evidence, now: scene.world.now)
+        let problem = try #require(found.first { $0.weight == .trouble })
+        #expect(problem.sentence.contains("events") && problem.sentence.contains("`muster move g1"))
+    }
+
     @Test func `a node that waits for its first replica needs no running server`() throws {
         var scene = try PlacedScene(nodes: 3, groups: 1)
         try scene.run("up n4", "wait 10s", "trouble n4", "trouble n3")

@@ -60,7 +60,7 @@ extension Problem {
     }
 
     /// A server on a new disk is started when its first replica comes. Nobody should start it before.
-    private static func waitsForFirstReplica(_ node: NodeID, _ state: ClusterState) -> Bool {
+    static func waitsForFirstReplica(_ node: NodeID, _ state: ClusterState) -> Bool {
         let hasFailedToStart = state.seats.all.contains {
             $0.node == node && $0.step.name == .start && $0.step.attempt > 1
         }
