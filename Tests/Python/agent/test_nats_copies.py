@@ -196,7 +196,7 @@ class VolumeTests(Copies, unittest.TestCase):
         self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
         self.assert_nothing_is_lost()
 
-    def test_the_advice_removes_the_member_of_a_disk_that_a_returning_volume_hides(self):
+    def test_status_names_the_member_of_a_disk_that_a_returning_volume_hides(self):
         holder, volume = self.boot_without_volume()
         self.muster("replace", holder.name, "--with", holder.name, "--risk-group", "APP/single", "--reason", "it seems lost", "--timeout", "3m")
         self.settle("the node is back on the folder below the volume")
@@ -207,8 +207,10 @@ class VolumeTests(Copies, unittest.TestCase):
         other = next(iter(self.nodes.values()))
         wait_for("the earlier disk has added itself", lambda: self.engine.size(other) == 4, every=1)
         self.agent(holder)
-        advice = wait_for("status names a request", lambda: re.search(r"`muster (remove unknown-\w+)`", self.muster("status", code=None)), every=1)
-        self.muster(*advice[1].split(), "--timeout", "3m")
+        advice = wait_for("status names a request", lambda: re.search(r"`muster (remove unknown-\w+) --dry-run`", self.muster("status", code=None)), every=1)
+        # The server on the earlier disk leaves too, so the group falls below its minimum.
+        self.wait_until_allowed(*advice[1].split(), "--below-floor", "--reason", "it is hidden")
+        self.muster(*advice[1].split(), "--below-floor", "--reason", "it is hidden", "--timeout", "3m")
         self.assertNotIn("unknown-", " ".join(self.group()["voters"]))
         self.assert_nothing_is_lost()
 

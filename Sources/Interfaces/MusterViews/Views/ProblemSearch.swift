@@ -301,7 +301,12 @@ struct ProblemSearch {
             .remove(node: voter), to: "remove \(voter.text) if its server is gone for good")
         let requests = state.requestsLeading(
             to: removal, evidence: evidence, at: snapshot.healthTime)
-        return Messages.help(requests.filter { $0 == removal }, in: cluster)
+        if requests == [removal] { return Messages.help(requests, in: cluster) }
+        if state.policy == nil { return "" }
+        // An override has a price, which the dry run explains.
+        let dryRun = CommandText("remove", voter.text, options: ["--dry-run"], of: cluster)
+        return
+            "; only a request removes \(voter.text), so if its server is gone for good, see `\(dryRun)`"
     }
 
     // MARK: People and managers
