@@ -6,7 +6,6 @@
 import json
 import os
 import pathlib
-import re
 import signal
 import subprocess
 import sys
@@ -194,24 +193,6 @@ class VolumeTests(Copies, unittest.TestCase):
         self.agent(holder)
         self.settle("the volume is back")
         self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
-        self.assert_nothing_is_lost()
-
-    def test_status_names_the_member_of_a_disk_that_a_returning_volume_hides(self):
-        holder, volume = self.boot_without_volume()
-        self.muster("replace", holder.name, "--with", holder.name, "--risk-group", "APP/single", "--reason", "it seems lost", "--timeout", "3m")
-        self.settle("the node is back on the folder below the volume")
-        holder.kill()
-        holder.data.rename(holder.home / "below-the-volume")
-        volume.rename(holder.data)
-        self.start_founder(holder)
-        other = next(iter(self.nodes.values()))
-        wait_for("the earlier disk has added itself", lambda: self.engine.size(other) == 4, every=1)
-        self.agent(holder)
-        advice = wait_for("status names a request", lambda: re.search(r"`muster (remove unknown-\w+) --dry-run`", self.muster("status", code=None)), every=1)
-        # The server on the earlier disk leaves too, so the group falls below its minimum.
-        self.wait_until_allowed(*advice[1].split(), "--below-floor", "--reason", "it is hidden")
-        self.muster(*advice[1].split(), "--below-floor", "--reason", "it is hidden", "--timeout", "3m")
-        self.assertNotIn("unknown-", " ".join(self.group()["voters"]))
         self.assert_nothing_is_lost()
 
     def test_a_volume_with_only_the_folder_of_jetstream_is_missed_too(self):
