@@ -66,18 +66,29 @@ package final class EtcdExecutor: Executor {
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
         var seen = try await observeServer()
         if !seen.blank { seen.problems = (seen.problems + (await slowProblems())).limited }
-        let isOwn = folder.mark.engine.map { $0 == seen.engine?.cluster } ?? true
-        if seen.member != nil, isOwn { seen.serverStart = await serverStart() }
         return seen
     }
 
+    /// Adds what only the server's metrics show. Without them, a restart is noticed only if the server is
+    /// seen stopped.
+    private func addMetrics(to seen: inout NodeObservation, of view: EtcdView) async {
+        let boot = EtcdStart.Boot.now
+        guard let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
+        else { return }
+        if boot == .now { seen.serverStart = await serverStart(metrics, boot) }
+        guard let connections = EtcdConnections(metrics: metrics) else { return }
+        seen.unreached = view.members.filter {
+            $0.id != view.own.member && !connections.includes($0)
+        }
+        .map(view.node(of:))
+    }
+
     /// The number of the server's present start; nil if it is not known now.
-    private func serverStart() async -> UInt64? {
-        let (boot, earlier) = (EtcdStart.Boot.now, state.withLock { $0.start })
-        // Without it, a restart is noticed only if the server is seen stopped.
-        guard let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics"),
-            boot == .now, let start = EtcdStart(metrics: metrics, boot: boot, after: earlier)
-        else { return nil }
+    private func serverStart(_ metrics: String, _ boot: EtcdStart.Boot) async -> UInt64? {
+        let earlier = state.withLock { $0.start }
+        guard let start = EtcdStart(metrics: metrics, boot: boot, after: earlier) else {
+            return nil
+        }
         if start != earlier {
             state.withLock { $0.start = start }
             // Without the file, only this process of the agent remembers it.
@@ -115,6 +126,7 @@ package final class EtcdExecutor: Executor {
                 of: own, node: node, in: options.group, cluster: folder.mark.cluster)
             if let problem { seen.problems.append(problem) }
         }
+        if !isForeign(view.own) { await addMetrics(to: &seen, of: view) }
         return seen
     }
 

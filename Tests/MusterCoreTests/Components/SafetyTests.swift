@@ -26,6 +26,28 @@ import Testing
         #expect((refusal == nil) == mayStop)
     }
 
+    /// The second voter reports that it cannot reach the third one.
+    @Test(arguments: [(3, 0, false), (3, 1, true), (3, 2, true), (4, 0, true), (5, 0, true)])
+    func `a voter goes only if one of the others reaches a majority`(
+        count: Int, voter: Int, mayGo: Bool
+    ) {
+        var problem = NodeProblem(.other, "its server cannot reach another one")
+        problem.unreached = [VotingGroup.name(2)]
+        let situation = VotingGroup(count: count, healthy: (1 << count) - 1, desired: 3).situation {
+            state in
+            state.nodes.update(VotingGroup.name(1)) { $0.problems = [problem] }
+        }
+        let node = VotingGroup.name(voter)
+        let stop = StopConditions(ObservedGroup(situation, VotingGroup.group))
+            .refusalToStop(node, allowIfAlreadyDown: false)
+        let removal = QuorumProver(situation).prove(
+            .removeVoter, of: node, in: VotingGroup.group, askedBy: node, overrides: [.belowFloor])
+        let apart = Refusal.votersApart(
+            in: VotingGroup.group, node, VotingGroup.name(1), VotingGroup.name(2))
+        #expect(stop == (mayGo ? nil : apart))
+        #expect(removal.refusal == (mayGo ? nil : apart))
+    }
+
     @Test func `an old view proves nothing, and does not show a lost group either`() {
         let situation = VotingGroup(count: 3, healthy: 0b111, desired: 3).situation(after: 600)
         let group = ObservedGroup(situation, VotingGroup.group)

@@ -7,6 +7,7 @@ struct StatedObservation {
     private var plain: NodeObservation
     private var groups: [StatedReport]
     private var protected: [StatedProtection]?
+    private var unreached: [StatedMember]
 
     /// The id of the node's own member; nil if it states none.
     var id: String? { plain.id }
@@ -21,9 +22,12 @@ struct StatedObservation {
         // A hook whose views have names may print anything else as its id.
         plain.id = try? object.member("id").map(NodeID.init(reading:))?.text
         protected = try object.member("protected").map([StatedProtection].init(reading:))
+        unreached = try object.member("unreached").map([StatedMember].init(reading:)) ?? []
         plain.serverStart = try object.member("serverStart")?.integer()
         let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
-        plain.problems = warnings.map { NodeProblem(.other, $0) }
+        let alarms = try object.member("alarms").map([String].init(reading:)) ?? []
+        plain.problems =
+            alarms.map { NodeProblem(.alarm, $0) } + warnings.map { NodeProblem(.other, $0) }
         plain.space = try object.member("space").map(DiskSpace.init(reading:))
         plain.sizes = try object.member("sizes").map([ReplicaSize].init(reading:)) ?? []
         plain.copies = try object.member("copies").map([CopyProgress].init(reading:)) ?? []
@@ -85,6 +89,13 @@ struct StatedObservation {
             found.belongsToEngine = group.belongsToEngine
             (found.wanted, found.isProved) = (group.wanted, group.isProved)
             return found
+        }
+        seen.unreached = unreached.compactMap { member in
+            guard let id = member.id else { return member.seen.member.node }
+            // Nobody can reach the member of a disk that its node no longer has.
+            return owners[id.text].flatMap {
+                surroundings.serving[$0.node] == $0.store ? $0.node : nil
+            }
         }
         return seen
     }

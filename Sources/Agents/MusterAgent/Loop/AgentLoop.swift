@@ -16,6 +16,7 @@ internal import MusterWire
 /// | `NodeAnnouncer` | How does the manager learn of this start and its groups? |
 /// | `GroupReporter`, `LeadershipCheck` | Which groups must be reported as facts? |
 /// | `ProblemReporter`, `InventoryReporter`, `SpaceReporter` | What else must be reported? |
+/// | `LinkWatch` | Which running members can the server not reach? |
 /// | `MembersView` | What has the manager published about the nodes? |
 /// | `IdentityCheck` | Does the manager still take this process for the node? |
 /// | `StopAnswers` | What is the answer to a question about a planned stop? |
@@ -75,6 +76,7 @@ package struct AgentLoop: Sendable {
     private var groupReporter = GroupReporter()
     private var leadershipCheck = LeadershipCheck()
     private var problemReporter = ProblemReporter()
+    private var linkWatch = LinkWatch()
     private var inventoryReporter = InventoryReporter()
     private var spaceReporter: SpaceReporter
     private var stopAnswers = StopAnswers()
@@ -406,7 +408,9 @@ package struct AgentLoop: Sendable {
         // The space follows the announcement at once, because moves to a new node may begin then.
         spaceReporter.reportIfDue(observation, by: identity, now: now, &outbox)
         guard isAnnounced else { return }
-        reportProblems(observation.problems)
+        let brokenLinks = linkWatch.problem(
+            of: identity.node, unreached: observation.unreached, among: members, now: now)
+        reportProblems([brokenLinks].compactMap(\.self) + observation.problems)
         if let record = ownRecord {
             reportInventory(observation, ownRecord: record)
             repeatWhatManagerLacks(observation, ownRecord: record)

@@ -22,6 +22,8 @@ package struct NodeObservation: Hashable, Sendable {
     package var serverStart: UInt64?
     /// What is wrong with the node now.
     package var problems: [NodeProblem]
+    /// The other members that the node's server cannot reach now, whatever the reason is.
+    package var unreached: [NodeID] = []
     /// The space of the node's disk; nil if placement should not rely on it.
     package var space: DiskSpace?
     /// The known sizes of the node's replicas, sorted.

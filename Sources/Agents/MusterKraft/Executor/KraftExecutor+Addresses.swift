@@ -1,9 +1,8 @@
 internal import MusterAgent
 internal import MusterModel
 
-// The addresses at which controllers call each other. Each agent checks that of its own controller.
-// The leader's agent checks those of all voters: some have no agent, and some addresses work only on
-// their own machine.
+// The addresses at which controllers call each other. Each agent checks that of its own controller
+// and those of all voters: some have no agent, and some addresses work only from some machines.
 
 extension KraftExecutor {
     /// The controllers that cannot be called, by their numbers.
@@ -13,9 +12,7 @@ extension KraftExecutor {
 
     /// - Parameter anew: whether earlier checks do not count.
     func faults(_ disk: KraftDisk, _ sight: KraftSight, anew: Bool = false) async -> Faults {
-        let others = sight.quorum.map { quorum in
-            quorum.voters.filter { quorum.leader == disk.id && $0.seat.id != disk.id }
-        }
+        let others = sight.quorum?.voters.filter { $0.seat.id != disk.id }
         let all = ([disk.id] + (others ?? []).map(\.seat.id)).compactMap(sight.route(to:))
         // A voter that does not fetch is not in contact anyway, and its machine may never answer.
         let due = all.filter { $0.id == disk.id || sight.isFetching($0.id) }
@@ -26,12 +23,15 @@ extension KraftExecutor {
     }
 
     /// Names the lasting faults. The leader leaves out those that a voter's own agent reports.
+    /// A follower names only its own; it reports the others as members that it does not reach.
     func problems(
         _ faults: Faults, _ disk: KraftDisk, _ sight: KraftSight, _ roster: KraftRoster
     ) -> [NodeProblem] {
         faults.sorted { $0.key < $1.key }.compactMap { id, fault in
             let node = KraftSeat.node(of: id)
-            guard fault.isLasting else { return nil }
+            guard fault.isLasting, id == disk.id || sight.quorum?.leader == disk.id else {
+                return nil
+            }
             if id != disk.id, !sight.isFetching(id) || roster.reports(.addressWrong, of: node) {
                 return nil
             }

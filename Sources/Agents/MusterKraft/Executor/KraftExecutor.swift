@@ -97,6 +97,9 @@ package final class KraftExecutor: Executor {
             return observation(disk, quorum, &memory, roster, unreachable: Set(faults.keys))
         }
         seen.problems = problems
+        if quorum.leader != disk.id {
+            seen.unreached = faults.keys.filter { $0 != disk.id }.sorted().map(KraftSeat.node(of:))
+        }
         return seen
     }
 

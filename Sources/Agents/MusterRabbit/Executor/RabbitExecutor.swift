@@ -84,6 +84,7 @@ package final class RabbitExecutor: Executor {
             list: list.sorted { $0.group < $1.group },
             groups: reports.sorted { $0.group < $1.group },
             member: isBlank ? nil : sight.disk, problems: problems)
+        seen.unreached = sight.nodes.filter { $0 != options.node && !sight.connected.contains($0) }
         addSpace(to: &seen)
         // The next observation reports a broker that has just stopped.
         seen.serverStart = try? await client.start()

@@ -16,6 +16,8 @@ package struct NodeProblem: Hashable, Sendable {
     package var followsRemoval = false
     /// How the address has become wrong, if the command `updateAddress` would correct it; nil otherwise.
     package var addressChange: AddressChange?
+    /// The running members that the node's server cannot reach, in order (rule 4.14).
+    package var unreached: [NodeID] = []
 
     /// What has changed since the engine's list last led to the node's server (rule 6.16).
     package enum AddressChange: String, CaseIterable, Hashable, Sendable {
@@ -109,6 +111,7 @@ package struct NodeProblem: Hashable, Sendable {
     package func isSame(as other: NodeProblem) -> Bool {
         code == other.code && group == other.group && preventsStart == other.preventsStart
             && followsRemoval == other.followsRemoval && addressChange == other.addressChange
+            && unreached == other.unreached
             && (followsRemoval ? text == other.text : Self.words(text) == Self.words(other.text))
     }
 

@@ -44,6 +44,14 @@ extension Refusal {
             + "\(among(rest)), but \(needed) are needed"
     }
 
+    package static let votersApart = RefusalReason(
+        .quorumAfter, text: "apart",
+        .init("4.14", "the voters that remain must be able to elect a leader among themselves")
+    ) { (place, node: NodeID, one: NodeID, other: NodeID) in
+        "without \(node), \(place) could elect no leader, because \(one) cannot reach \(other); "
+            + "repair the network between them first"
+    }
+
     package static let criticalNewcomer = RefusalReason(
         .criticalNewcomer,
         .init(

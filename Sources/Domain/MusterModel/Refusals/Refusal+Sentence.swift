@@ -20,6 +20,7 @@ extension Refusal {
     private var reason: any AnyRefusalReason {
         switch code {
         case .quorumAfter where text == "held": Self.quorumBesidesHeld
+        case .quorumAfter where text == "apart": Self.votersApart
         case .floor where text == "nodes": Self.tooFewNodes
         case .stillInContact where nodes.count < 2: Self.inContactAgain
         case .storeChanged where text == "data": Self.storeWithData

@@ -20,6 +20,9 @@ extension NodeProblem: WireObject {
         try field(
             "addressChange", &addressChange, since: 9,
             "With addressWrong: what has changed, if the command updateAddress would correct it.")
+        try field(
+            "unreached", &unreached, since: 13, default: [],
+            "The running members that the node's server cannot reach.")
     }
 }
 

@@ -169,7 +169,10 @@ package struct ChangeConditions: RuleComponent {
         guard group.isVoter(node) else { return .notMember(in: groupID, node) }
         if proof.voters.count < 2 { return .lastVoter(in: groupID, node) }
         let remaining = proof.healthy.filter { $0 != node }
-        if remaining.count >= Int(proof.neededAfter) { return nil }
+        if remaining.count >= Int(proof.neededAfter) {
+            return VoterLinks(group)
+                .refusalIfNoLeaderCanBeElected(without: node, needed: Int(proof.neededAfter))
+        }
         return .quorumAfter(
             in: groupID, node, remaining + proof.unhealthy.filter { $0 != node }, proof.votersAfter,
             remaining.count, proof.neededAfter)

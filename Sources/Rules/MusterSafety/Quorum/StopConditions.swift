@@ -41,13 +41,14 @@ package struct StopConditions: RuleComponent {
             ? refusal : .neededWhenBack(in: group.id, node)
     }
 
-    /// The refusal if the healthy voters other than `node` are not a majority.
+    /// The refusal if the healthy voters other than `node` are not a majority, or are cut off from
+    /// each other.
     package func refusalIfNoMajority(without node: NodeID) -> Refusal? {
         let remaining = group.healthyVoters.filter { $0 != node }
         let (voters, needed) = (group.voters.count, Proof.quorum(of: group.voters.count))
         return remaining.count < needed
             ? .quorumBesidesHeld(in: group.id, node, remaining, voters, remaining.count, needed)
-            : nil
+            : VoterLinks(group).refusalIfNoLeaderCanBeElected(without: node, needed: needed)
     }
 
     /// Whether the group is configured in the engine with only one or two replicas, so that it can

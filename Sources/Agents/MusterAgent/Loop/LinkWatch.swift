@@ -1,0 +1,45 @@
+internal import MusterModel
+internal import MusterWire
+
+/// Which running members can the node's server not reach? (Membership rule 4.14.)
+///
+/// A server that is stopped or dead cannot be reached either, and that is no fault of the network. So a
+/// link counts as broken only if the other node still works some time after the link has failed.
+struct LinkWatch: Sendable {
+    private var failedSince = SortedMap<NodeID, Duration>()
+
+    /// Longer than the default lease, after which the manager suspects a dead node.
+    static let failureAgeMin: Duration = .seconds(12)
+    /// So many names fit into a report. A server that misses more members is cut off from its leaders too.
+    private static let membersMax = 64
+
+    /// Notes an observation, and returns the problem if links are broken.
+    mutating func problem(
+        of node: NodeID, unreached: [NodeID], among members: MembersView, now: Duration
+    ) -> NodeProblem? {
+        let earlier = failedSince
+        failedSince = SortedMap()
+        guard let own = members[node], own.membership == .member else { return nil }
+        for other in unreached
+        where other != node && members[other].map(Self.hasWorkingServer) == true {
+            failedSince[other] = earlier[other] ?? now
+        }
+        // A link that was reported before a restart of the agent stays broken.
+        let reported = own.problems.flatMap(\.unreached)
+        let broken =
+            failedSince
+            .filter { now - $0.value >= Self.failureAgeMin || reported.contains($0.key) }
+            .map(\.key).prefix(Self.membersMax)
+        if broken.isEmpty { return nil }
+        var problem = NodeProblem(
+            .other, "its server cannot reach " + broken.map(\.text).joined(separator: " "),
+            advice: "check the network, the firewalls and the host names between them")
+        problem.unreached = Array(broken)
+        return problem
+    }
+
+    private static func hasWorkingServer(_ record: MemberRecord) -> Bool {
+        record.isActive && !record.isStopping
+            && !record.problems.contains(where: \.code.meansServerFailure)
+    }
+}

@@ -1,0 +1,39 @@
+import MusterModel
+import MusterWire
+import Testing
+
+@testable import MusterAgent
+
+@Suite struct LinkWatchTests {
+    private let (own, other) = (NodeID(unchecked: "n2"), NodeID(unchecked: "n3"))
+
+    /// What the watch reports after observations at 0 and 20 seconds, in which the other node is not reached.
+    private func reports(editing edit: (inout MemberRecord) -> Void = { _ in }) -> [[NodeID]] {
+        var (watch, members) = (LinkWatch(), MembersView())
+        for node in [own, other] {
+            var record = MemberRecord.zero
+            (record.node, record.membership, record.liveness) = (node, .member, .up)
+            edit(&record)
+            _ = members.update(with: record)
+        }
+        return [0, 20].map {
+            watch.problem(of: own, unreached: [other], among: members, now: .seconds($0))?.unreached
+                ?? []
+        }
+    }
+
+    @Test func `a link counts as broken when its failure has lasted`() {
+        #expect(reports() == [[], [other]])
+    }
+
+    @Test func `a silent node or a stopped server is no broken link`() {
+        #expect(reports { $0.liveness = .suspect } == [[], []])
+        #expect(reports { $0.problems = [NodeProblem(.serverDown, "stopped")] } == [[], []])
+    }
+
+    @Test func `a restarted agent does not withdraw its report`() {
+        var problem = NodeProblem(.other, "its server cannot reach n3")
+        problem.unreached = [other]
+        #expect(reports { $0.problems = [problem] } == [[other], [other]])
+    }
+}
