@@ -99,8 +99,9 @@ struct ChangeCompletion: ComponentWithAllocator {
         }
         // Somebody has added the node again manually. End the change without stopping the node, and
         // keep any successor.
-        let ended = NonEmptyEvents(.change(.ended(node, .superseded(node))))
-        return .act(ended.appending(joined + change.eventsAnsweringRequests(.superseded(node))))
+        let cause = Refusal.ended(node, .addedByOthers)
+        let ended = NonEmptyEvents(.change(.ended(node, cause)))
+        return .act(ended.appending(joined + change.eventsAnsweringRequests(cause)))
     }
 
     /// Rules 1.4 and 1.5: after a node with unusable data has left all groups, this stops its

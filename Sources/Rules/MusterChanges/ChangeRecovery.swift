@@ -42,7 +42,7 @@ struct ChangeRecovery: ComponentWithAllocator {
         }
         if change.rejoinsAfterClearingDisk && nodeChange.mayHaveLeftAnyGroup && nodeState.blank {
             // Do not let the node rejoin if it has announced that it leaves the cluster.
-            if nodeState.leaving { return .act(nodeChange.eventsToEnd(.superseded(node))) }
+            if nodeState.leaving { return .act(nodeChange.eventsToEnd(.ended(node, .nodeLeaves))) }
             return eventsContinuingReplacement(with: node).map(Verdict.act)
                 ?? waitBuilder.waitForAgent(of: node)
         }
@@ -185,7 +185,7 @@ struct ChangeRecovery: ComponentWithAllocator {
         let hasLeft = change.isInPlace && nodes[node]?.leaving == true && !cluster.isMember(node)
         if hasLeft || groupsHaveEnoughVoters(ownedSeats) {
             return nodeChange.isOldMemberInAnyGroup
-                ? nodeChange.eventsToEnd(.superseded(node))
+                ? nodeChange.eventsToEnd(.ended(node, hasLeft ? .nodeLeaves : .enoughVoters))
                 : NonEmptyEvents(nodeChange.eventsRecordingRemoval) ?? nodeChange.eventsToEnd(nil)
         }
         // Wait for the retry time if the leader has rejected the command, because it would reject

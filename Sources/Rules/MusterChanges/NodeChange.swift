@@ -175,7 +175,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         case .join:
             // Somebody has made the node a member manually, so its disk must not be cleared.
             if ownedSeats.first?.step.name == .clear, cluster.isMember(node) {
-                return .superseded(node)
+                return .ended(node, .addedByOthers)
             }
             // End the join if the member has lost log entries, so that it can rejoin with a cleared
             // disk.
@@ -208,13 +208,13 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             // A node that is down cannot rejoin. End this change, so that the node can be removed
             // like any silent node.
             if change.isAutomatic && nodeState?.liveness == .down { return .nodeDown(node) }
-            return cluster.isMember(node) ? nil : .superseded(node)
+            return cluster.isMember(node) ? nil : .ended(node, .noLongerMember)
         // Do not demote a member whose disk is lost, because it has to be replaced instead.
         case .demote where nodeState?.identity.store == change.store:
             return nodeState.flatMap { cluster.refusalIfMemberOnOtherDisk($0.identity) }
         // Cancel a leadership transfer to a node that wants to leave, because the transfer would
         // delay the leave.
-        case .transfer: return nodeState?.leaving == true ? .superseded(node) : nil
+        case .transfer: return nodeState?.leaving == true ? .ended(node, .nodeLeaves) : nil
         case .promote, .demote: return nil
         }
     }
@@ -227,7 +227,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         if mayHaveLeftAnyGroup { return nil }
         let nodeState = nodes[node]
         if nodeState?.liveness == .down { return .nodeDown(node) }
-        let isLeaving = change.isInPlace && nodeState?.leaving == true
-        return isLeaving || !cluster.isMember(node) ? .superseded(node) : nil
+        if change.isInPlace && nodeState?.leaving == true { return .ended(node, .nodeLeaves) }
+        return cluster.isMember(node) ? nil : .ended(node, .noLongerMember)
     }
 }

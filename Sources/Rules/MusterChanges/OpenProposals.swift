@@ -35,11 +35,12 @@ package struct OpenProposals: ComponentWithAllocator {
         case .join: return refusalIfJoinNoLongerApplies(nodeState)
         case .placement:
             let proposes = situation.hasPolicy && policy.placement == .propose
-            return proposes && MoveScheduler(allocator).hasMoveToPropose ? nil : .superseded(node)
+            return proposes && MoveScheduler(allocator).hasMoveToPropose
+                ? nil : .ended(node, .noMoveToPropose)
         case .promotion:
             guard let change = changes[node], change.requests.isEmpty, case .active = change.phase,
                 seats.of(.change(node)).contains(where: { $0.step.name == .promote })
-            else { return .superseded(node) }
+            else { return .ended(node, .noPromotionToPropose) }
             return nil
         case .replacement where isAboutLostDisk(proposal, nodeState):
             // A node that has lost its disk normally rejoins itself. If it is leaving the cluster,
@@ -49,7 +50,7 @@ package struct OpenProposals: ComponentWithAllocator {
                 nodeState.liveness == .up && !nodeState.stopAnnounced
                 && nodeState.leaving != isInPlace
                 && cluster.mustRejoinAsNewMember(nodeState)
-            return applies && !isBusy ? nil : Refusal.superseded(node)
+            return applies && !isBusy ? nil : .ended(node, .noReplacementToPropose)
         case .removal, .replacement:
             guard let removal = nodeState.removal, nodeState.liveness == .down else {
                 return .inContactAgain(node)

@@ -144,7 +144,7 @@ package struct Removals: ComponentWithAllocator {
     func eventsSupersedingChange(of node: NodeID, by kind: Change.Kind) -> [Event] {
         guard let old = changes[node], old.kind.givesWayToRemoval else { return [] }
         return [.change(.superseded(node, by: kind))]
-            + old.eventsAnsweringRequests(.superseded(node))
+            + old.eventsAnsweringRequests(.ended(node, .removalComesFirst))
     }
 
     /// Rule 6.15: the refusal to end the change of a node while its server may make itself a voter.

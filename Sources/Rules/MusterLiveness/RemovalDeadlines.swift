@@ -51,7 +51,9 @@ package struct RemovalDeadlines: RuleComponent {
         if switchedOn.isEmpty && old.removalDelay == new.removalDelay { return [] }
         let endedProposals = cluster.proposals
             .filter { switchedOn.contains($0.rule) && nodes[$0.node]?.removal != nil }
-            .map { Event.proposal(.ended($0.rule, $0.node, Refusal.superseded($0.node))) }
+            .map {
+                Event.proposal(.ended($0.rule, $0.node, Refusal.ended($0.node, .automationActs)))
+            }
         return endedProposals
             + nodes.compactMap { node, nodeState in
                 guard let removal = nodeState.removal else { return nil }

@@ -6,8 +6,7 @@ extension MembershipRule {
         \Policy.learnersMax)
     fileprivate static let copies = Self(
         "4.7", "the policy limits the number of copies at a time", \Policy.concurrentSyncsMax)
-    fileprivate static let priority = Self(
-        "6.1", "a removal has priority over other changes of the node")
+
     fileprivate static let transfer = Self(
         "6.11",
         "a transfer of leadership is not repeated after another node became leader, or after "
@@ -119,14 +118,20 @@ extension Refusal {
         "\(node) made no progress in \(place) for \(length(limit))"
     }
 
-    package static let superseded = RefusalReason(.superseded, .priority) { (_, _: NodeID) in
-        "a later request or change has replaced it"
+    /// An ending without a cause. Earlier releases wrote it, and the fold keeps it for past proposals.
+    package static let superseded = RefusalReason(.superseded) { (place, node: NodeID) in
+        EndingCause.unrecorded.sentence(node, in: place)
     }
 
-    /// It was replaced by a request with that id, or for that reason.
-    package static let supersededBy = RefusalReason(.superseded, .priority) {
+    package static let ended = RefusalReason(.superseded) {
+        (place, node: NodeID, cause: EndingCause) in
+        cause.sentence(node, in: place)
+    }
+
+    /// The text is the id of a later request, or `approved` for a proposal.
+    package static let supersededBy = RefusalReason(.superseded) {
         (_, _: NodeID?, what: String) in
-        "a later request or change has replaced it (\(what))"
+        what == "approved" ? "it was already approved" : "the request \(what) has ended it"
     }
 
     package static let nodeReplaced = RefusalReason(.nodeReplaced) { (_, node: NodeID) in

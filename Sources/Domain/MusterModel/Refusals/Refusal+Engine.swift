@@ -29,8 +29,7 @@ extension Refusal {
         .protectedCopy, .protection, override: .protected
     ) {
         (_, node: NodeID, names: String) in
-        "these protected groups cannot do without their copy on \(node): \(names); move or replicate them "
-            + "with the tools of the engine"
+        "these protected groups cannot do without their copy on \(node): \(names)"
     }
 
     /// The number is that of the harms which take a majority. It tells this reason from the next two.

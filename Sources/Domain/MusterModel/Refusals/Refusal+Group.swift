@@ -100,13 +100,12 @@ extension Refusal {
             "2.2", "Muster needs a recent view of a leader to prove that a change is safe",
             \Policy.observationAgeMax)
     ) { (place, age: Duration, limit: Duration) in
-        "the newest view of \(place) is \(length(age)) old (limit \(length(limit)))"
+        "no leader of \(place) has reported for \(length(age)) (limit \(length(limit)))"
     }
 
     package static let unconfirmed = RefusalReason(.unconfirmed, .leader) {
         (place, leader: NodeID) in
-        "the newest view of \(place) comes from \(leader), and no majority has confirmed that "
-            + "\(leader) leads"
+        "too few voters of \(place) answer its leader \(leader)"
     }
 
     package static let noLeader = RefusalReason(.noLeader, .leader) { (place, term: Term?) in

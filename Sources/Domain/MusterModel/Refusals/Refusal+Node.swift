@@ -88,7 +88,7 @@ extension Refusal {
     ) {
         (place, node: NodeID, match: LogIndex, commit: LogIndex, stable: Duration, needed: Duration)
         in
-        "\(node) has entry \(match) of \(place), and entry \(commit) is committed; it has kept up for "
+        "\(node) is still catching up with \(place): it has entry \(match) of \(commit), and has kept up for "
             + "\(length(stable)) of \(length(needed))"
     }
 

@@ -24,6 +24,8 @@ extension Refusal {
         case .floor where text == "nodes": Self.tooFewNodes
         case .stillInContact where nodes.count < 2: Self.inContactAgain
         case .storeChanged where text == "data": Self.storeWithData
+        case .storeChanged where text == "leader": Self.storeChangedByLeader
+        case .storeRegressed where text == "leader": Self.storeRegressedByLeader
         case .storeChanged where !text.isEmpty: Self.otherStore
         case .identityConflict where group != nil: Self.twoLeaders
         case .foreign where text.isEmpty: Self.earlierData
@@ -35,6 +37,8 @@ extension Refusal {
         case .notSeeded where !text.isEmpty: Self.cannotStart
         case .alreadyMember where text == "address": Self.addressTaken
         case .superseded where !text.isEmpty: Self.supersededBy
+        case .superseded where !numbers.isEmpty: Self.ended
+        case .disputed where text == "removal": Self.removalContradicted
         case .blind where text == Blindness.Kind.lag.rawValue: Self.behindTheLog
         case .outOfRange where !text.isEmpty: Self.tooLarge
         case .notGone where text == "member": Self.stillMember

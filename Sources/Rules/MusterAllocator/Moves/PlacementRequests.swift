@@ -105,7 +105,7 @@ package struct PlacementRequests: ComponentWithAllocator {
             }
             return waitBuilder.waitForUnreportedGroups(of: node, since: since)
         }
-        let failure: Refusal? = isEmpty ? nil : .superseded(node)
+        let failure: Refusal? = isEmpty ? nil : .ended(node, .drainEnded)
         let drains = cluster.drains.filter { $0.node == node }
         return .actOrSettle(with: drains.map { .request(.completed($0.request, failure)) })
     }

@@ -175,7 +175,7 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             return refusal
         }
         if change.kind == .transfer, placementHost(change.node)?.canReceiveReplicas != true {
-            return .superseded(in: group, change.node)
+            return .ended(in: group, change.node, .unfitToLead)
         }
         // Another voter has left since the move began, so the group now needs both the source and
         // the target. The target has to catch up first, or the end of the move would remove it again.
@@ -184,9 +184,9 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             cluster.isVoter(new, in: group), cluster.isVoter(old, in: group),
             groups[group]?.voters.count ?? 0 <= cluster.replicas(of: group)
         {
-            return .superseded(in: group, old)
+            return .ended(in: group, old, .replicaStillNeeded)
         }
-        return memberToRepairFirst(ownedSeats).map { .superseded(in: group, $0) }
+        return memberToRepairFirst(ownedSeats).map { .ended(in: group, $0, .repairComesFirst) }
     }
 
     /// Why the move's target should no longer get the replica; nil if it still should.
@@ -196,21 +196,21 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             return .nodeReplaced(in: group, new)
         }
         let isHeld = nodeState.isHeld(at: now)
-        let isAdded = ownedSeats.contains(where: \.step.added)
-        let hasFailedSince =
-            change.requests.isEmpty
-            && nodeState.failedCopies.map { $0.last >= change.began } == true
-        let isUnable = nodeState.reportsServerFailure || isHeld || hasFailedSince
-        if placementHost(new)?.mayKeepReplicas != true || !isAdded && isUnable || isPreempted {
-            return .superseded(in: group, new)
+        if placementHost(new)?.mayKeepReplicas != true {
+            return .ended(in: group, new, .targetKeepsNoReplicas)
         }
+        if !ownedSeats.contains(where: \.step.added), let cause = causeNotToBeginCopy(to: nodeState)
+        {
+            return .ended(in: group, new, cause)
+        }
+        if isPreempted { return .ended(in: group, new, .slotPreempted) }
         if move.isTargetVoter(in: group, cluster) { return nil }
         // Check the target's disk again: its free space may have been unknown when the move began,
         // or may have shrunk since.
         if nodeState.space != nil, let disk = placement.hosts[new]?.disk,
             disk.isNearlyFull || disk.bytesAvailable == 0 && seats.isCopyWaiting(in: group)
         {
-            return .superseded(in: group, new)
+            return .ended(in: group, new, .targetDiskFull)
         }
         // Give up on a target that is down, because the move would occupy a copy slot without
         // making progress.
@@ -218,6 +218,13 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             nodeState.liveness == .down && !isHeld && !nodeState.stopAnnounced
             && cluster.refusalIfRemovalsAreSuspended == nil
         return isGone ? .nodeDown(in: group, new) : nil
+    }
+
+    private func causeNotToBeginCopy(to target: NodeState) -> EndingCause? {
+        if target.reportsServerFailure { return .targetReportsFailure }
+        if target.isHeld(at: now) { return .targetHeld }
+        let hasFailedMeanwhile = target.failedCopies.map { $0.last >= change.began } == true
+        return change.requests.isEmpty && hasFailedMeanwhile ? .targetFailedOtherCopy : nil
     }
 
     private var isPreempted: Bool {
@@ -239,30 +246,38 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
 
     /// Why the move should give way, or why automation no longer needs it; nil if it goes on.
     private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
-        if let learner = learnerToRemoveFirst(ownedSeats) { return .superseded(in: group, learner) }
+        if let learner = learnerToRemoveFirst(ownedSeats) {
+            return .ended(in: group, learner, .learnerLeavesFirst)
+        }
         if !change.requests.isEmpty { return nil }
         // Once the old replica is removed, the move has to finish, or the group would lack a
         // replica.
         if ownedSeats.contains(where: \.hasLeft) { return nil }
-        let (voters, replicas) = (groups[group]?.voters ?? [], cluster.replicas(of: group))
-        let isUnnecessary =
-            switch move.why {
-            case .lost:
-                move.oldNode.flatMap { groups[group]?.member($0) }.map {
-                    placementHost($0.node)?.keepsReplica($0) ?? true
-                } == true
-                    || wouldLeaveTooFewReplicas
-            case .missing: voters.count { $0 != move.newNode } >= replicas
-            case .surplus: wouldLeaveTooFewReplicas
-            // A node with failed copies gets only one copy at a time. Cancel this rebalancing move,
-            // because a repair may need that node.
-            case .zones, .load:
-                move.newNode.flatMap { nodes[$0]?.failedCopies } != nil
-                    && Rebalancing(allocator).waitBeforeRebalancing != nil
-                    && !move.isTooLateToCancel(in: group, cluster)
-            case .leaders, .request, .space: false
-            }
-        return isUnnecessary ? .superseded(in: group, change.node) : nil
+        switch move.why {
+        case .lost where mayOldNodeKeepReplica:
+            return .ended(in: group, change.node, .sourceReturned)
+        case .lost, .surplus:
+            return wouldLeaveTooFewReplicas
+                ? .ended(in: group, change.node, .replicaStillNeeded) : nil
+        case .missing:
+            let otherVoters = groups[group]?.voters.count { $0 != move.newNode } ?? 0
+            return otherVoters >= cluster.replicas(of: group)
+                ? .ended(in: group, change.node, .enoughReplicas) : nil
+        // A node with failed copies gets only one copy at a time. Cancel this rebalancing move,
+        // because a repair may need that node.
+        case .zones, .load:
+            guard let new = move.newNode, nodes[new]?.failedCopies != nil,
+                Rebalancing(allocator).waitBeforeRebalancing != nil,
+                !move.isTooLateToCancel(in: group, cluster)
+            else { return nil }
+            return .ended(in: group, change.node, .balancingSuspended)
+        case .leaders, .request, .space: return nil
+        }
+    }
+
+    private var mayOldNodeKeepReplica: Bool {
+        guard let member = move.oldNode.flatMap({ groups[group]?.member($0) }) else { return false }
+        return placementHost(member.node)?.keepsReplica(member) ?? true
     }
 
     /// Whether the move removes a voter without adding one, although too few other voters will

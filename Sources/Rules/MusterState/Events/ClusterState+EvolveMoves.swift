@@ -26,14 +26,14 @@ extension ClusterState {
                 if refusal == nil { state.repetition = nil }
                 // The move ended because its target became ineligible, for example by a hold. That
                 // does not count as a failed attempt.
-                if refusal?.isSupersededByAutomation == true, let new = state.move?.newNode,
+                if refusal?.endingCause != nil, let new = state.move?.newNode,
                     refusal?.nodes == [new],
                     let count = state.repetition?.count, count > 0
                 {
                     state.repetition?.count = count - 1
                 }
                 // A move that is no longer needed has not failed.
-                if let refusal, !refusal.isSupersededByAutomation,
+                if let refusal, refusal.endingCause == nil,
                     let node = state.move?.change.joiningNode.node
                 {
                     state.setback = FailedMove(node: node, refusal: refusal, until: until)
@@ -69,10 +69,4 @@ extension ClusterState {
     private func isOnRemovedDisk(_ node: NodeID) -> Bool {
         nodes.look(node) { $0.identity.store }.map { tombstones[$0] != nil } ?? false
     }
-}
-
-extension Refusal {
-    /// Whether a move has ended because automation preferred other work. A cancellation by an
-    /// operator has the same code, but has the id of its request in `text`.
-    fileprivate var isSupersededByAutomation: Bool { code == .superseded && text.isEmpty }
 }

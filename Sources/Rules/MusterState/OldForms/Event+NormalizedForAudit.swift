@@ -1,6 +1,7 @@
 package import MusterModel
 
-// Lets an audit compare the decisions of old releases, which had no seats, with what the present
+// Lets an audit compare the decisions of old releases, which had no seats or no causes of endings,
+// with what the present
 // rules decide.
 
 extension Decision {
@@ -9,13 +10,31 @@ extension Decision {
     ///
     /// - Parameter state: the state before the decision.
     package func isLegacyEquivalent(of decided: [Event], in state: ClusterState) -> Bool {
-        !events.contains(where: \.setsSeats)
+        let decided = decided.map(\.withoutEndingCause)
+        if decided == events { return true }
+        return !events.contains(where: \.setsSeats)
             && (state.hasLegacySteps || events.contains(where: \.hasLegacySteps))
             && decided.flatMap(\.normalizedForAudit) == events.flatMap(\.normalizedForAudit)
     }
 }
 
 extension Event {
+    fileprivate var withoutEndingCause: Event {
+        func stripped(_ refusal: Refusal?) -> Refusal? {
+            var refusal = refusal
+            if refusal?.endingCause != nil { refusal?.numbers = [] }
+            return refusal
+        }
+        return switch self {
+        case .change(.ended(let node, let why)): .change(.ended(node, stripped(why)))
+        case .move(.ended(let group, let why)): .move(.ended(group, stripped(why)))
+        case .proposal(.ended(let rule, let node, let why)):
+            .proposal(.ended(rule, node, stripped(why)))
+        case .request(.completed(let id, let why)): .request(.completed(id, stripped(why)))
+        default: self
+        }
+    }
+
     /// Whether the event has a format that only old releases wrote.
     fileprivate var hasLegacySteps: Bool {
         switch self {
