@@ -9,7 +9,7 @@ let messages = ["MusterRuntime", "MusterModel", "MusterWire", "MusterLog"]
 let rules =
     messages + ["MusterState", "MusterVerdicts", "MusterAllocator", "MusterCore", "MusterJournal"]
 /// The same with the results that people and programs see.
-let results = rules + ["MusterCommandLine", "MusterViews"]
+let results = rules + ["MusterFindings", "MusterCommandLine", "MusterViews"]
 /// What a process needs to run a manager or an agent on a log.
 let services = ["MusterLogChoice", "MusterManager", "MusterAgent"]
 
@@ -46,6 +46,7 @@ let components = [
         "Rules/MusterCore", situation,
         ["MusterSafety", "MusterReports", "MusterLiveness", "MusterAdmission", "MusterPlanner"],
         ["MusterIntents", "MusterAllocator", "MusterChanges", "MusterPermits"]),
+    module("Rules/MusterFindings", situation, ["MusterAllocator", "MusterCore"]),
 ]
 
 let logs = [
@@ -75,7 +76,7 @@ let agents = [
 let interfaces = [
     module("Interfaces/MusterClient", rules, ["MusterLogChoice", "MusterAgent"]),
     module("Interfaces/MusterCommandLine", ["MusterRuntime", "CYAML"]),
-    module("Interfaces/MusterViews", rules, ["MusterCommandLine"]),
+    module("Interfaces/MusterViews", rules, ["MusterFindings", "MusterCommandLine"]),
     module("Interfaces/MusterReading", results, services),
     module("Interfaces/MusterRequests", results, ["MusterLogChoice", "MusterReading"]),
     module("Interfaces/MusterHTTP", ["MusterRuntime", "CLibmicrohttpd"]),
@@ -105,7 +106,7 @@ let simulation = [
         "muster-demo", in: "Sources/Simulation/muster-demo", results, services,
         ["MusterEtcd", "MusterReading", "MusterHTTP", "MusterFleet", "MusterDemoCommand"]),
     module(
-        "Simulation/MusterSimulation", rules,
+        "Simulation/MusterSimulation", rules, ["MusterFindings"],
         ["MusterManager", "MusterAgent", "MusterViews", "MusterTesting", "MusterFleet"]),
     module("Simulation/MusterSimulateCommand", ["MusterCommandLine"]),
     program(

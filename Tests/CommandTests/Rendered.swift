@@ -76,6 +76,13 @@ struct Rendered {
                     missing += self.missing(
                         row, columns.filter { isWide || !$0.isWideOnly }, element, lines)
                 }
+            case .blocks(let rows, _, let kinds):
+                let headlines = (lookUp(json, rows) as? [Any] ?? []).compactMap {
+                    lookUp($0, kinds[0].path) as? String
+                }
+                missing += headlines.filter { text in
+                    !lines.contains { $0.hasSuffix(squeezed(escaped(text))) }
+                }
             case .lines(let path):
                 if path == "seen" { continue }  // contains an age
                 let value = lookUp(json, path)

@@ -1,8 +1,7 @@
+import MusterAgent
 import MusterModel
 import MusterWire
 import Testing
-
-@testable import MusterAgent
 
 @Suite struct LinkWatchTests {
     private let (own, other) = (NodeID(unchecked: "n2"), NodeID(unchecked: "n3"))

@@ -10,7 +10,8 @@ import Testing
             "cluster n1 n2 n3 n4 groups g1\npolicy join=listed\nwait 10s\nrequest remove n4\n"
                 + "wait 10s\ntrouble n4 \(code)")
         let world = runner.world
-        let found = Problem.all(of: world.state, world.evidence, now: world.now, withReports: true)
+        let found = ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: false)
+            .problems
         #expect(found.contains { $0.sentence.hasPrefix("n4: ") } == isShown)
     }
 
@@ -44,7 +45,8 @@ import Testing
             }
         }
         let world = runner.world
-        let found = Problem.all(of: world.state, world.evidence, now: world.now, withReports: true)
+        let found = ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: false)
+            .problems
         #expect(found.contains { $0.sentence == "n3: edit n3/zoo.cfg" })
     }
 
@@ -60,7 +62,8 @@ import Testing
             ($0.blank, $0.groups, $0.returned) = (true, [], $0.started)
         }
         let world = runner.world
-        let found = Problem.all(of: world.state, world.evidence, now: world.now)
+        let found = ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: false)
+            .problems
         #expect(
             found.contains { $0.sentence.contains("without its data") } == hasRestarted,
             "\(found.map(\.sentence))")
@@ -75,7 +78,9 @@ import Testing
             ProtectedGroups("events", copies: [names[0], names[1]], behind: [names[2]])
         ]
         state.nodes.update(names[0]) { $0.inventory = inventory }
-        let found = Problem.all(of: state, scene.world.evidence, now: scene.world.now)
+        let found = ClusterProblems(
+            of: state, scene.world.evidence, now: scene.world.now, isAlone: false
+        ).problems
         let problem = try #require(found.first { $0.weight == .trouble })
         #expect(problem.sentence.contains("events") && problem.sentence.contains("`muster move g1"))
     }
@@ -84,7 +89,8 @@ import Testing
         var scene = try PlacedScene(nodes: 3, groups: 1)
         try scene.run("up n4", "wait 10s", "trouble n4", "trouble n3")
         let world = scene.world
-        let found = Problem.all(of: world.state, world.evidence, now: world.now, withReports: true)
+        let found = ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: false)
+            .problems
         #expect(scene.count(on: "n4") == 0)
         #expect(found.contains { $0.sentence.hasPrefix("n3: it does not run") })
         #expect(!found.contains { $0.sentence.contains("n4") })

@@ -21,7 +21,9 @@ extension ScriptRunner {
         case "together": world.mischief.apart[nodes[0]] = nil
         case "force": force(nodes[0])
         case "problems":
-            let found = Problem.all(of: world.state, world.evidence, now: world.now, isAlone: true)
+            let found = ClusterProblems(
+                of: world.state, world.evidence, now: world.now, isAlone: true
+            ).problems
             world.output += found.filter { $0.weight == .trouble }.map(\.sentence)
         default: return false
         }

@@ -21,8 +21,9 @@ enum RivalPlace {
                 }
             found.append(
                 Problem(
-                    cluster: state.id,
-                    sentence: "node \(id.text): the other process has the address \(other)\(own)"))
+                    .duplicateNode,
+                    "node \(id.text): the other process has the address \(other)\(own)",
+                    cluster: state.id, nodes: [id]))
         }
         return found
     }

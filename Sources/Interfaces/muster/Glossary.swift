@@ -1,9 +1,19 @@
 import CGlossary
 import MusterCommandLine
+import MusterFindings
+import MusterViews
 
-/// The terms for `muster help WORD`. They are the rows of the tables in `docs/GLOSSARY.md`.
+/// The terms for `muster help WORD`. They are the rows of the tables in `docs/GLOSSARY.md`, and the
+/// codes of findings.
 enum Glossary {
     static func terms() -> [Program.Term] {
+        rows()
+            + FindingCode.allCases.map {
+                Program.Term(words: [$0.rawValue], meaning: $0.guide.text, list: "findings")
+            }
+    }
+
+    private static func rows() -> [Program.Term] {
         String(cString: glossary_page()).split(separator: "\n").compactMap { line in
             guard line.hasPrefix("| "), !line.hasPrefix("| term |") else { return nil }
             let cells = line.dropFirst(2).dropLast(2).split(separator: " | ", maxSplits: 1)

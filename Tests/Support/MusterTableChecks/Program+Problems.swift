@@ -111,6 +111,8 @@ extension ResultLayout {
                     continue
                 }
                 problems += columns.flatMap { missing($0.path, in: row) }
+            case .blocks(let rows, let label, let lines):
+                problems += ([label] + lines.map(\.path)).flatMap { missing($0, in: element(rows)) }
             case .lines(let path): problems += missing(path, in: shape)
             }
         }

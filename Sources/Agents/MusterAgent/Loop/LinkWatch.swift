@@ -1,11 +1,11 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// Which running members can the node's server not reach? (Membership rule 4.14.)
 ///
 /// A server that is stopped or dead cannot be reached either, and that is no fault of the network. So a
 /// link counts as broken only if the other node still works some time after the link has failed.
-struct LinkWatch: Sendable {
+package struct LinkWatch: Sendable {
     private var failedSince = SortedMap<NodeID, Duration>()
 
     /// Longer than the default lease, after which the manager suspects a dead node.
@@ -13,8 +13,10 @@ struct LinkWatch: Sendable {
     /// So many names fit into a report. A server that misses more members is cut off from its leaders too.
     private static let membersMax = 64
 
+    package init() {}
+
     /// Notes an observation, and returns the problem if links are broken.
-    mutating func problem(
+    package mutating func problem(
         of node: NodeID, unreached: [NodeID], among members: MembersView, now: Duration
     ) -> NodeProblem? {
         let earlier = failedSince

@@ -11,10 +11,16 @@ struct GlossaryPage {
     /// The meanings of a term, which may have several words; nil if the glossary does not have it.
     func page(of words: [String]) -> String? {
         let wanted = words.joined(separator: " ").lowercased()
-        let terms = program.glossary.filter { wanted == Self.all || $0.words.contains(wanted) }
+        let terms = program.glossary.filter { term in
+            term.list == wanted || term.words.contains { $0.lowercased() == wanted }
+        }
         if terms.isEmpty { return nil }
         return Prose.list(
-            terms.map { ($0.words.joined(separator: ", "), $0.meaning) }, width: width)
+            terms.flatMap { term in
+                term.meaning.split(separator: "\n").enumerated().map { index, paragraph in
+                    (index == 0 ? term.words.joined(separator: ", ") : "", String(paragraph))
+                }
+            }, width: width)
     }
 
     /// The error that names the nearest term; nil if a command is nearer, or nothing is near.

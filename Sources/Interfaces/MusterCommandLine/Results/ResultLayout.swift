@@ -31,12 +31,29 @@ package struct ResultLayout: Hashable, Sendable {
         }
     }
 
+    /// A kind of line in a paragraph.
+    package struct BlockLine: Hashable, Sendable {
+        package let title: String
+        package let path: ResultPath
+        /// What is shown of the value, or of each of its elements.
+        package let inner: ResultPath
+
+        package init(_ title: String, _ path: ResultPath, inner: ResultPath) {
+            self.title = title
+            self.path = path
+            self.inner = inner
+        }
+    }
+
     /// A part of the page.
     package enum Section: Hashable, Sendable {
         /// One line for each value: title, then value. Missing values have no line.
         case facts([Column], heading: String? = nil)
         /// A table with a row for each element of the array at the path.
         case table(title: String?, rows: ResultPath, columns: [Column], empty: String)
+        /// A paragraph for each element of the array at the path, with one line for each value. The first
+        /// line has the word at `label` as its title. An array has a line for each of its elements.
+        case blocks(rows: ResultPath, label: ResultPath, lines: [BlockLine])
         /// The text at the path, or each text of an array, on its own line.
         case lines(ResultPath)
     }

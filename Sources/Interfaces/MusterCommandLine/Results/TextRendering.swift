@@ -43,11 +43,34 @@ package struct TextRendering: Sendable {
             let elements = value[rows]?.elements ?? []
             if !elements.isEmpty { return line(title) + table(elements, columns) }
             return empty.isEmpty ? "" : line(title) + empty + "\n"
+        case .blocks(let rows, let label, let lines):
+            return (value[rows]?.elements ?? []).map { block($0, label: cell($0[label]), lines) }
+                .joined(separator: "\n")
         case .lines(let path):
             guard let found = value[path] else { return "" }
             if case .array(let lines) = found { return lines.map { line($0) + "\n" }.joined() }
             return line(found) + "\n"
         }
+    }
+
+    private func block(_ row: ResultValue, label: String, _ lines: [ResultLayout.BlockLine])
+        -> String
+    {
+        let width = (lines.map(\.title.count).max() ?? 0) + 4
+        return lines.enumerated().flatMap { index, line -> [String] in
+            var values = [row[line.path]].compactMap(\.self)
+            if case .array(let elements)? = values.first { values = elements }
+            let title = TerminalCells.pad(index == 0 ? label : "  " + line.title, to: width)
+            let tone: Tone = index == 0 ? .strong : .plain
+            var texts = values.map { cell($0[line.inner]) }
+            if !isWide, texts.count > Self.elementsMax {
+                texts =
+                    texts.prefix(Self.elementsMax - 1) + [
+                        "and \(texts.count - Self.elementsMax + 1) more, which -o wide shows"
+                    ]
+            }
+            return texts.map { paint(title, tone) + wrapped($0, tone, after: width) + "\n" }
+        }.joined()
     }
 
     private func line(_ heading: String?) -> String {

@@ -14,9 +14,13 @@ package struct Program: Sendable {
     /// Words that have a special meaning in the program, with their explanation.
     package struct Term: Sendable {
         package let words: [String]
+        /// Paragraphs, separated by empty lines.
         package let meaning: String
+        /// The word by which `help` lists it together with others.
+        package let list: String
 
-        package init(words: [String], meaning: String) {
+        package init(words: [String], meaning: String, list: String = "glossary") {
+            self.list = list
             self.words = words
             self.meaning = meaning
         }

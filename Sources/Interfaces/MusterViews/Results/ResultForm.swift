@@ -7,6 +7,7 @@ package struct ResultForm<Source>: Sendable {
         fileprivate let field: ResultShape.Field
         fileprivate let display: ResultDisplay
         fileprivate let column: ResultLayout.Column
+        fileprivate let line: ResultLayout.BlockLine
         /// How the objects inside the value are displayed.
         fileprivate let inner: ResultDescription
         fileprivate let value: @Sendable (Source) -> ResultValue?
@@ -20,7 +21,8 @@ package struct ResultForm<Source>: Sendable {
         description = ResultDescription(
             shape: .named(ResultDescription.name(of: Source.self), .object(members.map(\.field))),
             columns: Self.columns(members),
-            sections: Self.sections(members))
+            sections: Self.sections(members),
+            lines: members.filter { $0.display == .shown }.map(\.line))
     }
 
     /// The members that the source has, in their order.
@@ -44,7 +46,8 @@ package struct ResultForm<Source>: Sendable {
             return .init(
                 field: member.field,
                 display: isWide && member.display == .wide ? .shown : member.display,
-                column: column, inner: member.inner, value: { member.value(source($0)) })
+                column: column, line: member.line, inner: member.inner,
+                value: { member.value(source($0)) })
         }
     }
 
@@ -65,6 +68,8 @@ package struct ResultForm<Source>: Sendable {
             case .shown, .wide:
                 facts.append(member.column)
                 continue
+            case .blocks(let label):
+                own = [.blocks(rows: path, label: label, lines: member.inner.lines)]
             case .lines: own = [.lines(path)]
             case .facts(let title): own = member.inner.sections(at: path, title)
             case .table(let title, let empty, let hidden):
@@ -97,6 +102,7 @@ extension ResultForm.Member {
             column: .init(
                 title ?? words, ResultPath([name]) + path, wide: display == .wide, tones: tones,
                 labels: labels, width: width, minor: minor),
+            line: .init(title ?? words, ResultPath([name]), inner: path),
             inner: inner, value: { value($0).resultValue })
     }
 }
@@ -114,6 +120,8 @@ package enum ResultDisplay: Hashable, Sendable {
     case facts(String)
     /// The objects of an array.
     case table(String?, empty: String = "", without: [ResultPath] = [])
+    /// The objects of an array as paragraphs. Each begins with the word in this member.
+    case blocks(labelledBy: ResultPath)
 }
 
 /// The schema and the layout of a type of results.
@@ -125,15 +133,18 @@ package struct ResultDescription: Sendable {
     package var columns: [ResultLayout.Column] = []
     /// As a page.
     package var sections: [ResultLayout.Section] = []
+    /// As a paragraph.
+    package var lines: [ResultLayout.BlockLine] = []
 
     package init(
         shape: ResultShape, isOptional: Bool = false, columns: [ResultLayout.Column] = [],
-        sections: [ResultLayout.Section] = []
+        sections: [ResultLayout.Section] = [], lines: [ResultLayout.BlockLine] = []
     ) {
         self.shape = shape
         self.isOptional = isOptional
         self.columns = columns
         self.sections = sections
+        self.lines = lines
     }
 
     /// The name of a type in the reference: `NodeView` is a Node, `Refusal.Code` a RefusalCode.
@@ -166,6 +177,8 @@ package struct ResultDescription: Sendable {
                     }, heading: heading)
             case .table(let title, let rows, let columns, let empty):
                 .table(title: title, rows: path + rows, columns: columns, empty: empty)
+            case .blocks(let rows, let label, let lines):
+                .blocks(rows: path + rows, label: label, lines: lines)
             case .lines(let lines): .lines(path + lines)
             }
         }

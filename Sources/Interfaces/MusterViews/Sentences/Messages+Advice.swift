@@ -1,5 +1,6 @@
 internal import MusterCommandLine
 package import MusterCore
+internal import MusterFindings
 package import MusterModel
 internal import MusterState
 
@@ -27,25 +28,16 @@ extension Messages {
         guard refusal.code == .storeChanged, let node = refusal.nodes.first,
             let known = state.nodes[node], !known.blank
         else { return nil }
-        let disk = DiskAdvice(node: node, state: state, evidence: evidence)
+        let disk = DiskClearance(of: node, in: state, evidence)
+        guard disk.allowsEmptying else { return disk.sentence(of: node) }
         if !known.strays.isEmpty {
-            return disk.sentence(then: "; Muster then replaces the old disk by the empty one")
+            return (evidence == nil ? "if `muster status` says so too, " : "")
+                + disk.sentence(
+                    of: node, then: "; Muster then replaces the old disk by the empty one")
         }
         let request = CommandText(.replace(node: node, with: node), of: state.id)
-        return disk.reasonToKeep
-            ?? "start it with the disk of its member if that still exists"
+        return "start it with the disk of its member if that still exists"
             + (evidence == nil ? ", or let `\(request)` clear this disk" : "")
-    }
-
-    /// What to look at if members do not keep up.
-    static func checking(_ nodes: [NodeID]) -> String {
-        "check the server\(nodes.count == 1 ? "" : "s") of "
-            + nodes.map(\.text).joined(separator: " ")
-    }
-
-    /// What a contradiction about the members means for a group, and what ends it.
-    static func dispute(_ reason: String) -> String {
-        "cannot be changed: \(reason); restart the server of its leader"
     }
 
     /// What happens to the data that a removed node still has, if the request adds it again.
@@ -72,39 +64,15 @@ extension Messages {
         }
         guard let leaving, let known = state.nodes[leaving] else { return nil }
         var said = known.problems.filter { $0.followsRemoval || $0.code == .other }.map(\.sentence)
-        said += [copiesLeaving(with: leaving, state)].compactMap(\.self)
+        if case let copies = state.copiesLeaving(with: leaving), !copies.isEmpty {
+            said.append(Self.leaving(copies))
+        }
         return said.isEmpty ? nil : "\(leaving.text): " + said.joined(separator: "; ")
     }
 
-    /// The protected groups that lose a copy with the node; nil if there are none.
-    static func copiesLeaving(with node: NodeID, _ state: ClusterState) -> String? {
-        let own = state.protectedGroups(on: node).filter {
-            !$0.outlivesRemoval && !$0.belongsToEngine
-        }
-        return own.isEmpty
-            ? nil
-            : "these protected groups lose a copy when it is removed: \(own.named); Muster does not move them"
-    }
-
-    /// Returns a refusal that lasts, with everything that helps. The simplest comes first.
-    ///
-    /// - Parameters:
-    ///   - advice: the requests that help now.
-    ///   - cluster: the cluster that commands have to name; nil: none.
-    package static func advised(
-        _ refusal: Refusal, _ state: ClusterState, _ advice: [Advice], in cluster: ClusterID?
-    ) -> String {
-        var text = explained(refusal, state)
-        if refusal.code == .floor, let node = refusal.nodes.first {
-            // A node that asks to be removed may still run.
-            if state.nodes[node]?.liveness != .up {
-                text += "; start \(node.text) again if its disk is intact"
-            }
-            if !advice.contains(where: \.isReplacement) {
-                text += "; or start a new node, which can replace \(node.text)"
-            }
-        }
-        return text + help(advice, in: cluster)
+    /// What the removal of a node means for the protected groups with a copy there.
+    static func leaving(_ copies: [ProtectedGroups]) -> String {
+        "these protected groups lose a copy when it is removed: \(copies.named); Muster does not move them"
     }
 
     /// Explains why a group must keep more voters than the policy requires: it must keep a majority
@@ -153,14 +121,6 @@ extension Messages {
     }
 }
 
-extension ClusterState {
-    /// Whether nodes are known, but no group with a server.
-    package var hasNoServer: Bool {
-        !nodes.isEmpty && groups.values.allSatisfy { $0.configuration == nil && $0.leader == nil }
-            && nodes.values.allSatisfy(\.blank)
-    }
-}
-
 extension Advice {
-    fileprivate var isReplacement: Bool { if case .replace = action { true } else { false } }
+    var isReplacement: Bool { if case .replace = action { true } else { false } }
 }

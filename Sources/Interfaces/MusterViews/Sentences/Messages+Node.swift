@@ -25,7 +25,8 @@ extension Messages {
         if !groups.isEmpty { text += ", in " + groups.joined(separator: " ") }
         if let blocked = view.removal?.blocked {
             let help = advice.filter { $0.subject == .removal(name) }.map(\.advice)
-            text += "; its removal is blocked: \(advised(blocked, state, help, in: cluster))"
+            text +=
+                "; its removal is blocked: \(Wording(blocked, state, help, in: cluster).sentence)"
         } else if view.removal?.phase == .observed {
             text += "; it stays a member, because the policy does not let automation remove it"
         } else if let due = record.removalDue {

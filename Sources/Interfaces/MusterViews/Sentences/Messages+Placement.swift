@@ -40,14 +40,10 @@ extension Messages {
         return "\(node.text) \(why)"
     }
 
-    /// The nodes whose disks stay nearly full after the moves in progress.
-    static func fullDisks(_ placement: Placement) -> [String] {
-        placement.hosts.compactMap { node, host in
-            guard let disk = host.disk, disk.isNearlyFull, host.replicas > 0 else { return nil }
-            return
-                "the disk of \(node.text) is nearly full: \(byteCount(disk.space.free)) of \(byteCount(disk.space.total)) are free; "
-                + "its replicas move if their sizes are known and other nodes have room"
-        }
+    /// A disk that stays nearly full after the moves in progress.
+    static func fullDisk(of node: NodeID, _ space: DiskSpace) -> String {
+        "the disk of \(node.text) is nearly full: \(byteCount(space.free)) of \(byteCount(space.total)) are free; "
+            + "its replicas move if their sizes are known and other nodes have room"
     }
 
     /// What a node has failed to do, and why.

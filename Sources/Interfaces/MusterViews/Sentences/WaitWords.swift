@@ -52,7 +52,8 @@ package struct WaitWords {
         case .targetHasFailures(let node, let distrust):
             Messages.failures(of: node, distrust) + Self.nextAttempt(wait)
         case .replicas(let node): "the replicas of \(node.text) move to other nodes first"
-        case .noTarget(let group): "no other node can take a replica: " + shortage(in: group)
+        case .noTarget(let group):
+            "no other node can take a replica: " + reasonsForMissingTarget(in: group)
         case .failedMove(let setback): Self.failure(setback) + Self.nextAttempt(wait)
         case .mode(let rule): mode(rule)
         case .unreported(let groups):
@@ -85,7 +86,7 @@ package struct WaitWords {
         if case .time(let moment) = wait.until { before + Messages.moment(moment) } else { "" }
     }
 
-    private func shortage(in group: GroupID) -> String {
+    private func reasonsForMissingTarget(in group: GroupID) -> String {
         let members = state.groups[group]?.voters ?? []
         let full = hosts.compactMap { node, host in
             host.canReceiveReplicas

@@ -1,5 +1,6 @@
 internal import MusterCommandLine
 package import MusterCore
+internal import MusterFindings
 internal import MusterJournal
 package import MusterModel
 package import MusterState
@@ -7,7 +8,7 @@ internal import MusterVerdicts
 
 /// A cluster at one point in time, with the evidence for its health.
 package struct ClusterSnapshot {
-    package var state: ClusterState { didSet { known = SortedMap() } }
+    package var state: ClusterState
     /// Recent heartbeats and observations; nil for a past state, whose evidence is not stored.
     package let evidence: Evidence?
     package let now: Timestamp
@@ -16,8 +17,6 @@ package struct ClusterSnapshot {
     /// A reader is always slightly late. With short leases it would otherwise see all nodes as
     /// unhealthy. If no heartbeat arrived for three leases, the time is `now`.
     package let healthTime: Timestamp
-    /// The health of the groups, if it was computed in advance.
-    private var known = SortedMap<GroupID, GroupHealth>()
 
     package init(_ state: ClusterState, _ evidence: Evidence? = nil, now: Timestamp? = nil) {
         let now = now ?? state.at
@@ -37,15 +36,7 @@ package struct ClusterSnapshot {
     /// The health of a group that works, as a person sees it: a voter counts also if its agent is
     /// silent. Nil for any other group; `ClusterProblems` describes it.
     package func health(of group: GroupID) -> GroupHealth? {
-        guard var health = provable(of: group), health.condition == .works,
-            health.refusalIfReportIsUnusable?.code != .foreign
-        else { return nil }
-        health.healthy = health.participatingVoters
-        // The view is only a little too old for a proof.
-        if let code = health.refusalIfReportIsUnusable?.code, code == .stale || code == .noLeader {
-            health.refusalIfReportIsUnusable = nil
-        }
-        return health
+        provable(of: group)?.forOperators
     }
 
     /// What the rules say about each matter. It is computed with every call.
@@ -55,20 +46,10 @@ package struct ClusterSnapshot {
 
     /// The health of a group as proofs count it. Nil for a past state.
     package func provable(of group: GroupID) -> GroupHealth? {
-        known[group]
-            ?? evidence.map {
-                state.inspection(evidence: $0, at: healthTime)
-                    .health(of: group)
-            }
-    }
-
-    /// Computes the health of all groups, for a caller that asks more than once.
-    mutating func computeHealth() {
-        var all = SortedMap<GroupID, GroupHealth>()
-        for group in state.groups.keys {
-            if let health = provable(of: group) { _ = all.append(group, health) }
+        evidence.map {
+            state.inspection(evidence: $0, at: healthTime)
+                .health(of: group)
         }
-        known = all
     }
 
     /// Whether the group's leader has a usable view, and every voter is healthy.

@@ -1,5 +1,6 @@
 package import MusterCommandLine
 internal import MusterCore
+internal import MusterFindings
 package import MusterModel
 internal import MusterState
 
@@ -70,16 +71,6 @@ package struct ClusterView: ResultObject {
 extension ClusterState {
     package var mode: ClusterView.Mode { policy == nil ? .standalone : .cluster }
 
-    /// Whether the node's agent is heard, and reports that its server does not answer. A removed
-    /// node needs no server.
-    package func isServerDown(on node: NodeID) -> Bool {
-        guard let known = nodes[node], known.liveness == .up else { return false }
-        return known.problems.present.contains {
-            $0.code == .serverDown || $0.code == .serverSilent
-        }
-            && membership(of: node) != .removed
-    }
-
     /// The known nodes, and members that were never heard, by name.
     package var allNodes: [NodeID] {
         Set(nodes.keys + nodesInGroups).sorted()
@@ -142,6 +133,17 @@ package struct ClusterHealth: ResultObject {
         }
         members.insert(
             .init("health", "the health of the cluster", tones: Word.tones) { $0.word }, at: 2)
+        members.insert(
+            .init(
+                "automation", "the mode of automation: observe, propose or act",
+                labels: ["none: no policy": "observe (no policy)"], minor: 4
+            ) {
+                automation($0.state.policy)
+            }, at: 3)
+        members[1] = .init(
+            "mode", "standalone: the cluster has no policy, so Muster issues no commands", .wide,
+            labels: ClusterView.Mode.labels
+        ) { $0.state.mode }
         return ResultForm(
             members + [
                 .init("frozen", "the reason why no node is removed at the moment", .wide) {
@@ -150,9 +152,6 @@ package struct ClusterHealth: ResultObject {
                 .init("degraded", "the groups with too few voters", .wide) { $0.degraded },
                 .init("stalled", "the nodes with a stalled change", .wide) {
                     $0.state.changes.filter { $0.value.isStalled }.map(\.key)
-                },
-                .init("automation", "the mode of automation: observe, propose or act", .wide) {
-                    automation($0.state.policy)
                 },
             ])
     }()
@@ -176,14 +175,5 @@ package struct ClusterHealth: ResultObject {
         let modes = Rule.allCases.map { policy.mode($0).rawValue }
         if Set(modes).count == 1 { return modes[0] }
         return zip(Rule.allCases, modes).map { "\($0.rawValue) \($1)" }.joined(separator: ", ")
-    }
-}
-
-extension ClusterState {
-    /// The number of voters that a group should have: its target size, but at least the policy's
-    /// minimum.
-    package func votersWanted(in group: GroupID) -> Int {
-        if isPlaced { return replicas(of: group) }
-        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
     }
 }

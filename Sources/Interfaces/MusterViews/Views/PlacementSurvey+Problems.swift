@@ -1,6 +1,7 @@
 internal import MusterAllocator
 internal import MusterCommandLine
 internal import MusterCore
+internal import MusterFindings
 internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
@@ -127,7 +128,7 @@ extension PlacementSurvey {
                 "nothing moves in groups that nodes list, but no leader's agent has reported: "
                     + Messages.brief(unknown.sorted().map(\.text)))
         }
-        notes += avoided.map(\.sentence) + Messages.fullDisks(placement)
+        notes += avoided.map(\.sentence) + placement.nearlyFullDisks.map(Messages.fullDisk)
         if isSuspended, let balanceObstacle {
             notes.append(balanceObstacle)
         } else if isUneven, let balanceObstacle {

@@ -1,6 +1,7 @@
 package import MusterAllocator
 internal import MusterCommandLine
 internal import MusterCore
+package import MusterFindings
 package import MusterModel
 internal import MusterState
 internal import MusterVerdicts

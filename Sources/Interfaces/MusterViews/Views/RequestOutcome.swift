@@ -1,5 +1,6 @@
 internal import MusterCommandLine
 internal import MusterCore
+internal import MusterFindings
 internal import MusterJournal
 internal import MusterLog
 package import MusterModel

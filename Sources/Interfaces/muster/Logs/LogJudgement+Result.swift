@@ -22,8 +22,9 @@ extension Problem {
     init(_ finding: LogJudgement.Finding, seenFrom partition: Int32?) {
         let isSetting = finding.aspect == .settings && finding.weight == .problem
         self.init(
-            sentence: finding.sentence
-                + (isSetting ? "; `muster topics check` lists what to change" : ""),
+            finding.code, finding.cause,
+            steps: finding.steps
+                + (isSetting ? ["`muster topics check` lists what to change"] : []),
             weight: finding.weight == .warning || !finding.concerns(partition) ? .notice : .trouble)
     }
 }
@@ -39,6 +40,18 @@ extension LogJudgement {
 }
 
 extension LogJudgement.Finding {
+    var code: FindingCode {
+        switch aspect {
+        case .journal: .journalDamaged
+        case .inputs: .inputsLost
+        case .ownership: .noManager
+        case .managers: weight == .warning ? .managerWarning : .noManager
+        case .kubernetes: .managerWarning
+        case .space: .logFull
+        case .settings, .rights: .logSettings
+        }
+    }
+
     /// Nil for the settings, which have a row for each topic.
     fileprivate var row: LogReport.Finding? {
         func row(_ topic: Topic, _ severity: LogReport.Severity, _ found: String, _ wanted: String)

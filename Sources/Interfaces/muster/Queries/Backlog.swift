@@ -78,8 +78,8 @@ struct Backlog {
         let what = counted(count, "input") + (count == 1 ? " waits" : " wait")
         return [
             Problem(
-                sentence: what + ", the oldest since \(Messages.moment(oldest)); check that a "
-                    + "manager runs and can write to the log")
+                .decisionsLate, what + ", the oldest since \(Messages.moment(oldest))",
+                steps: ["check that a manager runs and can write to the log"], since: oldest)
         ]
     }
 }

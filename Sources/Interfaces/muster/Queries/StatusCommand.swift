@@ -14,7 +14,8 @@ enum StatusCommand {
     static let command = Command(
         "status", "show the health of the clusters and their problems",
         discussion: """
-            Lists the clusters, their problems and notices. The command always reads the current \
+            Lists the clusters, and one finding for each cause: its effects, what is at risk, and what to \
+            do. `muster help CODE` explains the code of a finding. The command always reads the current \
             log. It ends with exit code 3 if there is a problem, so scripts can use it as a check.
 
             The health of a cluster is lost (a group has no majority), unknown (nobody is heard who \
@@ -50,7 +51,9 @@ enum StatusCommand {
                 contentsOf: ofLog.map { Problem($0, seenFrom: partition) },
                 at: found.problems.count(where: \.isLoss))
             let status = Status(
-                query: query, states: states, backlog: backlog, problems: found.problems,
+                query: query, states: states, backlog: backlog,
+                problems: found.problems.filter { !$0.symptom.isInferred },
+                findings: FindingView.all(among: found.problems),
                 unknown: found.unknown, judgement: judgement,
                 quarantined: try await quarantined(query.log),
                 now: Timestamp(milliseconds: call.context.now()))
@@ -76,7 +79,7 @@ enum StatusCommand {
         var unknown: Set<ClusterID> = []
         problems += backlog.problems(now: now)
         problems += JournalTrouble.all(in: query.projection).map {
-            Problem(cluster: $0.cluster, sentence: $0.sentence.text)
+            Problem(.journalDamaged, $0.sentence.text, cluster: $0.cluster)
         }
         problems += agents.map { $0.problem(in: query) }
         var clocks = ClockTrouble(query: query)
@@ -93,7 +96,7 @@ enum StatusCommand {
                     of: state, heard, now: logTime, isAlone: !query.hasSeveralClusters, query.log)
                 if let found { await survey?.keep(found, of: state) }
             }
-            problems += found?.problems ?? []
+            problems += found.map { $0.problems + $0.inferred } ?? []
             if found?.isUnknown == true { unknown.insert(state.id) }
             if let behind = try await clocks.problem(state) { problems.append(behind) }
         }
@@ -108,6 +111,7 @@ private struct Status: ResultObject {
     let states: [ClusterState]
     let backlog: Backlog
     let problems: [Problem]
+    let findings: [FindingView]
     /// The clusters of which nobody is heard who could tell whether they work.
     let unknown: Set<ClusterID>
     let judgement: LogJudgement
@@ -174,19 +178,18 @@ private struct Status: ResultObject {
         .init("clusters", "the clusters, by name", .table(nil, empty: "no clusters")) {
             $0.healths
         },
-        .init("problems", "the problems, the most serious first", .table("problems")) {
+        .init(
+            "findings", "one for each cause, the most serious first",
+            .blocks(labelledBy: "severity")
+        ) { $0.findings },
+        .init(
+            "problems", "all causes and effects that are problems, the most serious first", .hidden
+        ) {
             $0.problems.filter { $0.weight == .trouble }
         },
-        .init("notices", "facts that are important, but no problems", .table("notices")) {
+        .init("notices", "facts that are important, but no problems", .hidden) {
             $0.problems.filter { $0.weight == .notice }
         },
-    ])
-}
-
-extension Problem: ResultObject {
-    static let form = ResultForm<Problem>([
-        .init("cluster", "the affected cluster; absent: the whole log") { $0.cluster },
-        .init("sentence", "the description of the problem", title: "description") { $0.sentence },
     ])
 }
 
@@ -208,10 +211,10 @@ struct ClockTrouble {
         }
         guard let newest = newest[partition] ?? nil, newest < state.at - lease else { return nil }
         return Problem(
-            cluster: state.id,
-            sentence: "clockBehind: the clock of the log is \(Messages.length(state.at - newest)) "
-                + "behind decision \(state.head.sequence); no deadline passes until it has caught "
-                + "up")
+            .clockBehind,
+            "the clock of the log is \(Messages.length(state.at - newest)) behind decision "
+                + "\(state.head.sequence); no deadline passes until it has caught up",
+            steps: ["correct the clock of the machine with the log"], cluster: state.id)
     }
 }
 

@@ -96,16 +96,18 @@ struct UnannouncedAgent {
         let name = state == nil ? "\(node.text) in cluster \(cluster.text)" : node.text
         let what = state?.nodes[node] == nil ? "the node" : "its new disk"
         return Problem(
-            cluster: state?.id,
-            sentence: "the agent of \(name) runs, but cannot announce \(what): "
-                + problems.map(\.sentence).joined(separator: "; ")
-                + " (reported at \(Messages.moment(heard)))",
-            weight: isExcused == true ? .notice : .trouble)
+            .serverUnobserved,
+            "the agent of \(name) runs, but cannot announce \(what): "
+                + problems.map(\.text).joined(separator: "; "),
+            steps: problems.map(\.advice).filter { !$0.isEmpty },
+            weight: isExcused == true ? .notice : .trouble, cluster: state?.id, nodes: [node])
     }
 
     /// Whether the problem is the advice to start this agent, which the state alone suggests.
     func refutes(_ problem: Problem) -> Bool {
-        problem.cluster == cluster
-            && problem.sentence.hasPrefix("member \(identity.node.text) has never sent a heartbeat")
+        guard case .node(identity.node, .neverHeard) = problem.symptom.condition else {
+            return false
+        }
+        return problem.cluster == cluster
     }
 }

@@ -106,8 +106,10 @@ struct ClusterUpgrade {
         }
         // An earlier run has stopped here, so the node may be the problem that the program mends.
         guard holds.isEmpty else { return }
-        let found = problems(in: look)
-        if let trouble = found.problems.first(where: { $0.weight == .trouble || $0.isPlanned }) {
+        let findings = problems(in: look).findings
+        if let trouble = findings.first(where: {
+            $0.symptoms.contains { $0.severity != .notice && !$0.isInferred }
+        }) {
             throw Obstacle("is not started, because the cluster has a problem: \(trouble.sentence)")
         }
     }

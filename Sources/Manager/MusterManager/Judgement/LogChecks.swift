@@ -41,7 +41,7 @@ struct LogChecks {
             return try await check()
         } catch LogError.permission(_, let reason) {
             let sentence = "it is not known \(question): \(reason)"
-            return [Finding(aspect: .rights, weight: .warning, sentence: sentence)]
+            return [Finding(aspect: .rights, weight: .warning, cause: sentence)]
         } catch LogError.topicMissing
             where report.findings.contains(where: { $0.severity == .missing })
         {
@@ -54,7 +54,7 @@ struct LogChecks {
         LogReport.Severity.allCases.flatMap { severity in
             let isProblem = severity == .blocking || severity == .missing
             return LogReport.sentences(report.findings.filter { $0.severity == severity }).map {
-                Finding(aspect: .settings, weight: isProblem ? .problem : .warning, sentence: $0)
+                Finding(aspect: .settings, weight: isProblem ? .problem : .warning, cause: $0)
             }
         }
     }
@@ -74,7 +74,7 @@ struct LogChecks {
             _ = try await JournalHeaders(of: log)
             return []
         } catch let failure as JournalReader.Failure {
-            return [Finding(aspect: .journal, weight: .suspends, sentence: failure.description)]
+            return [Finding(aspect: .journal, weight: .suspends, cause: failure.description)]
         }
     }
 
@@ -82,7 +82,7 @@ struct LogChecks {
         guard let projection, case let lost = try await LostInputs.all(in: projection, of: log),
             !lost.isEmpty
         else { return [] }
-        return [Finding(aspect: .inputs, weight: .problem, sentence: LostInputs.advice(lost))]
+        return [Finding(aspect: .inputs, weight: .problem, cause: LostInputs.advice(lost))]
     }
 
     // MARK: Hidden records
@@ -98,7 +98,7 @@ struct LogChecks {
                 found.append(
                     Finding(
                         aspect: .inputs, weight: .suspends,
-                        sentence: sentenceAboutHiddenInputs(place, held),
+                        cause: sentenceAboutHiddenInputs(place, held),
                         topic: topic, partitions: [number % count]))
             }
         }
@@ -121,36 +121,42 @@ struct LogChecks {
         let live = try await LiveManagers.find(in: log, now: now)
         if live.isMissing, let last = live.lastReport {
             return [
-                Finding(
-                    aspect: .managers, weight: .problem,
-                    sentence: sentenceAboutMissingManager(last, isFull))
+                missingManager(since: last, isFull)
             ]
         }
         var found = Set(live.managers.map(\.record.warning)).subtracting([""]).sorted().map {
-            Finding(aspect: .managers, weight: .warning, sentence: $0)
+            Finding(aspect: .managers, weight: .warning, cause: $0)
         }
         found += Set(live.managers.map(\.record.problem)).subtracting([""]).sorted().map {
-            Finding(aspect: .kubernetes, weight: .problem, sentence: $0)
+            Finding(aspect: .kubernetes, weight: .problem, cause: $0)
         }
         let unownedPartitions = live.unownedPartitions(of: count, since: now - Self.handOverMax)
         if !unownedPartitions.isEmpty, let group = live.managers.first?.record.group {
             let sentence = sentenceAboutUnownedPartitions(unownedPartitions, group: group)
             found.append(
                 Finding(
-                    aspect: .ownership, weight: .suspends, sentence: sentence,
+                    aspect: .ownership, weight: .suspends, cause: sentence,
                     partitions: unownedPartitions))
         }
         return found
     }
 
-    /// The log does not show whether a manager is stopped or cannot write, so the sentence names
-    /// both.
-    private func sentenceAboutMissingManager(_ last: Timestamp, _ isFull: Bool) -> String {
+    /// The log does not show whether a manager is stopped or cannot write, so the finding names both.
+    private func missingManager(since last: Timestamp, _ isFull: Bool) -> Finding {
         let known = "no manager has reported since \(RFC3339.text(milliseconds: last.milliseconds))"
-        if isFull { return known + "; while the disk is full, one may run nevertheless" }
-        return known + ", so no decisions are made: either none runs, or it cannot write to the "
-            + "log; start one with `muster manager`, or read the output of the one that runs; "
-            + "`muster doctor --write` tries to write"
+        if isFull {
+            return Finding(
+                aspect: .managers, weight: .problem,
+                cause: known + "; while the disk is full, one may run nevertheless")
+        }
+        return Finding(
+            aspect: .managers, weight: .problem,
+            cause: known
+                + ", so no decisions are made: either none runs, or it cannot write to the log",
+            steps: [
+                "start one with `muster manager`, or read the output of the one that runs",
+                "`muster doctor --write` tries to write",
+            ])
     }
 
     private func sentenceAboutUnownedPartitions(_ partitions: [Int32], group: String) -> String {

@@ -18,12 +18,16 @@ package struct LogJudgement: Sendable {
     package struct Finding: Hashable, Sendable {
         package let aspect: Aspect
         package let weight: Weight
-        /// What is wrong, its consequence, and what helps.
-        package let sentence: String
+        /// What is wrong, and its consequence.
+        package let cause: String
+        /// What helps, unless `cause` says it.
+        package var steps: [String] = []
         /// The affected topic; nil if there are several.
         package var topic: Topic?
         /// The affected partitions of the journal; nil if all are affected.
         package var partitions: [Int32]?
+
+        package var sentence: String { ([cause] + steps).joined(separator: "; ") }
 
         /// Whether the finding affects the clusters in a journal partition. Always true for nil.
         package func concerns(_ partition: Int32?) -> Bool {
@@ -103,7 +107,7 @@ extension LogJudgement.Finding {
         guard try await log.isFull() else { return nil }
         return Self(
             aspect: .space, weight: .problem,
-            sentence: "the disk of the log \(log.url) is full, so managers and agents cannot write "
+            cause: "the disk of the log \(log.url) is full, so managers and agents cannot write "
                 + "to it; free some space, and those that run continue by themselves")
     }
 }

@@ -40,6 +40,28 @@ package struct ClusterInspection {
         }
     }
 
+    /// A leader that is in contact with the node's server; nil if no leader reports that.
+    package func leader(reaching node: NodeID) -> NodeID? {
+        ServerLiveness(situation).refusalIfLeaderReaches(node)?.nodes.last
+    }
+
+    /// Whether another member's server has recently reported that it follows this node.
+    package func isFollowed(_ node: NodeID) -> Bool {
+        situation.cluster.groups(of: node).contains { id in
+            situation.cluster.groups[id]?.leader == node
+                && FollowerReports(situation, id).isNamedAsLeader(node)
+        }
+    }
+
+    /// Whether the member's server runs, but has no contact with the leader of the group.
+    package func isCutOff(_ node: NodeID, in id: GroupID) -> Bool {
+        let group = ObservedGroup(situation, id)
+        guard let view = group.view(of: node), let state = group.selfReportedState(node),
+            state != .stopped
+        else { return false }
+        return view.contactAge.map { $0 > situation.cluster.lease } ?? (state == .candidate)
+    }
+
     /// Checks whether a change of a group would be allowed. `QuorumProver` explains the parameters.
     package func prove(
         _ change: Proof.Change, of node: NodeID, in group: GroupID, askedBy requestingNode: NodeID,

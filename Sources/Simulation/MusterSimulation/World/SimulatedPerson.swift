@@ -52,7 +52,7 @@ struct SimulatedPerson {
         {
             return
         }
-        for work in world.problems.flatMap(\.handwork) {
+        for work in world.problems.flatMap(\.symptom.handwork) {
             if try carryOut(work) { return }
         }
         _ = followAdvice(again: true)

@@ -1,0 +1,94 @@
+internal import MusterCommandLine
+internal import MusterCore
+internal import MusterFindings
+internal import MusterModel
+internal import MusterState
+
+/// The sentences for the symptoms of a whole cluster, and for the causes that nobody reports.
+struct ClusterWords {
+    let context: SymptomWords
+
+    private var nodes: [NodeID] { context.symptom.nodes }
+
+    func wording(_ condition: ClusterCondition) -> Wording {
+        switch condition {
+        case .frozen(let refusal):
+            Wording(
+                "removals are frozen: \(refusal.sentence)",
+                [.guess("check that the agents reach Muster's log")])
+        case .blind(let refusal):
+            Wording(
+                "removals are blocked: \(refusal.sentence)",
+                [.guess("check the manager's connection to the log")])
+        case .noNodeIsUp: Wording("no node is up", [.guess("start their agents")])
+        case .noServer: Wording(Messages.firstServer(of: context.state))
+        case .paused(let pause):
+            Wording("automation is paused \(SymptomWords.until(pause))", context.requests)
+        case .proposals(let first, let others):
+            Wording(
+                "proposed: \(Messages.asked(first.action))"
+                    + (others > 0 ? ", and \(others) more" : ""),
+                [
+                    "`\(CommandText("proposals", of: context.named))` lists the changes that wait for an approval\(Messages.preview(first, in: context.named))"
+                ])
+        case .decisionOverdue(let event, let delay):
+            Wording(
+                "no manager makes decisions for \(context.state.id): one is overdue for more than "
+                    + "\(Messages.length(delay)) (\(Self.words(overdue: event)))",
+                [
+                    .guess(
+                        "if none runs, start a manager with `muster manager`; otherwise `muster doctor` names the cause"
+                    )
+                ])
+        case .sharedAddress(let address):
+            Wording(
+                "nodes \(nodes.spaced) announce the same address, \(address)",
+                ["correct the wrong ones"])
+        case .avoided(let node): Wording(node.sentence)
+        case .diskNearlyFull(let node, let space): Wording(Messages.fullDisk(of: node, space))
+        }
+    }
+
+    func wording(_ cause: InferredCause) -> Wording {
+        switch cause {
+        case .manySilent(let members):
+            Wording(
+                "the agents of \(nodes.count == members ? "all" : "\(nodes.count) of") \(members) members are silent: "
+                    + Messages.brief(nodes.map(\.text)),
+                [
+                    "check these machines, and start the agents and servers that do not run",
+                    "if the agents run, check that they reach Muster's log",
+                ])
+        case .partition(let links):
+            Wording(
+                "the network is partitioned: \(Self.words(links)), although the servers run",
+                ["check the routes, the firewalls and the host names between these machines"])
+        case .lostData(let isBeingRepaired):
+            Wording(
+                "\(nodes.spaced) has started without the data that it had",
+                [
+                    isBeingRepaired
+                        ? "wait, and do not start its server by hand: Muster is giving it the data of the others"
+                        : "if its disk is only not mounted, stop its server and its agent, mount the disk, and start both"
+                ])
+        }
+    }
+
+    private static func words(overdue event: Event) -> String {
+        switch event {
+        case .node(.suspected(let node, _, _)): "\(node) is suspected"
+        case .node(.down(let node, _, _)): "\(node) is down"
+        default: "removals are frozen"
+        }
+    }
+
+    private static func words(_ links: [InferredCause.Link]) -> String {
+        let common = links[0].ends.first { node in links.allSatisfy { $0.ends.contains(node) } }
+        guard let common, links.count > 1 else {
+            return "there is no contact between "
+                + Messages.brief(links.map { $0.ends.map(\.text).joined(separator: " and ") })
+        }
+        return "\(common) is cut off from "
+            + Messages.brief(links.flatMap(\.ends).filter { $0 != common }.map(\.text))
+    }
+}

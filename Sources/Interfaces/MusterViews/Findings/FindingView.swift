@@ -1,0 +1,104 @@
+internal import MusterCommandLine
+package import MusterFindings
+internal import MusterModel
+
+/// A finding as people and programs see it.
+package struct FindingView: ResultObject {
+    /// How serious a finding is.
+    package enum Severity: String, CaseIterable, ResultConvertible {
+        case outage, problem, notice
+    }
+
+    private let finding: Finding<Problem>
+
+    /// The worst comes first.
+    package static func all(among problems: [Problem]) -> [FindingView] {
+        Finding.all(among: problems, by: \.symptom).map(FindingView.init)
+    }
+
+    /// The symptom from which the others follow.
+    package var cause: Symptom { finding.cause.symptom }
+    /// The cause and its effects.
+    package var symptoms: [Symptom] { problems.map(\.symptom) }
+
+    package var severity: Severity {
+        switch finding.severity {
+        case .loss: .outage
+        case .trouble: .problem
+        case .planned, .notice: .notice
+        }
+    }
+
+    /// What is the matter, without its effects.
+    package var headline: String { finding.cause.wording.cause }
+    /// What is the matter and what to do, on one line.
+    package var sentence: String { Wording(headline, remedies).sentence }
+
+    private var problems: [Problem] { [finding.cause] + finding.effects }
+
+    /// The steps against the cause, and then the other ways out of its effects.
+    private var remedies: [Remedy] {
+        let ofEffects = finding.effects.filter { $0.weight == .trouble }.flatMap(\.wording.steps)
+            .filter { !$0.isGuess }
+        var seen = Set<String>()
+        return (finding.cause.wording.steps + ofEffects).filter {
+            seen.insert($0.command ?? $0.sentence).inserted
+        }
+    }
+
+    private var risk: String? {
+        switch severity {
+        case .outage: FindingCode.majorityLost.guide.risk
+        case .problem: cause.code.guide.risk
+        case .notice: nil
+        }
+    }
+
+    /// The last line of a finding in a terminal.
+    private var label: String {
+        let rules = Set(symptoms.compactMap(\.refusal?.code.rawValue)).sorted().joined(
+            separator: ", ")
+        return cause.code.rawValue + (cause.cluster.map { " in cluster \($0.text)" } ?? "")
+            + (rules.isEmpty ? "" : " (\(rules))")
+    }
+
+    package static let form = ResultForm<FindingView>([
+        .init("code", "its kind; `muster help CODE` explains it", .hidden) { $0.cause.code },
+        .init(
+            "severity", "outage: a group accepts no writes; notice: nothing has to be done", .hidden
+        ) { $0.severity },
+        .init("cluster", "the affected cluster; absent: the whole log", .hidden) {
+            $0.cause.cluster
+        },
+        .init("nodes", "the nodes on which the cause lies", .hidden) { $0.cause.nodes },
+        .init("groups", "the affected groups", .hidden) {
+            Set($0.symptoms.flatMap(\.groups)).sorted()
+        },
+        .init("cause", "what is the matter") { $0.headline },
+        .init("since", "when it began; absent: that is not recorded") { $0.cause.since },
+        .init("effects", "what follows from it, the worst first", title: "effect", path: "sentence")
+        {
+            $0.finding.effects.map(Effect.init)
+        },
+        .init("risk", "what is at risk; absent for a notice") { $0.risk },
+        .init("actions", "what to do, the best first", title: "to do", path: "sentence") {
+            $0.remedies
+        },
+        .init(
+            "label", "the code, the cluster and the rules that block work, for people",
+            title: "code"
+        ) { $0.label },
+    ])
+
+    private struct Effect: ResultObject {
+        let problem: Problem
+
+        static let form = ResultForm<Effect>([
+            .init("code", "its kind") { $0.problem.symptom.code },
+            .init("sentence", "its description") { $0.problem.wording.cause },
+            .init("refusal", "the rule that blocks work; absent: none") {
+                $0.problem.symptom.refusal?.code
+            },
+        ])
+    }
+}

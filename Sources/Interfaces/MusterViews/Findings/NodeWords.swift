@@ -1,0 +1,174 @@
+internal import MusterCommandLine
+internal import MusterCore
+internal import MusterFindings
+internal import MusterModel
+internal import MusterState
+
+/// The sentences for the symptoms of a node.
+struct NodeWords {
+    let context: SymptomWords
+    let node: NodeID
+
+    private var symptom: Symptom { context.symptom }
+    private var requests: [Remedy] { context.requests }
+    private var firstGroup: String { symptom.groups.first?.text ?? "" }
+
+    func wording(_ condition: NodeCondition) -> Wording {
+        switch condition {
+        case .down(let liveness, let outlook):
+            Wording(
+                "member \(node) is \(liveness.rawValue): its agent is silent, and no leader reports contact "
+                    + "with its server" + Self.words(outlook),
+                unlessPlanned(
+                    .guess(
+                        "check the machine and the network of \(node), and start or restart its agent and its server"
+                    )))
+        case .agentSilent(let leader):
+            Wording(
+                "the agent of \(node) is silent, but its server works: "
+                    + (leader.map { "the leader \($0) reaches it" } ?? "other members follow it"),
+                unlessPlanned(
+                    .guess(
+                        "start or restart its agent, and check that the agent reaches Muster's log")
+                ))
+        case .neverHeard:
+            Wording("member \(node) has never sent a heartbeat", [.guess("start its agent")])
+        case .forgottenMember:
+            Wording(
+                "member \(node) was forgotten, so no change counts on it", ["restart its agent"])
+        case .unannounced:
+            Wording(
+                "\(node) sends heartbeats, but has never announced itself, so they have no effect",
+                ["its service must publish nodeUp when it starts"])
+        case .reported(let problem): wording(problem)
+        case .identityConflict(let refusal):
+            Wording(
+                "node \(node): \(refusal.sentence)",
+                ["stop the wrong process, and restart the right one"])
+        case .agentOnOtherDisk(let store):
+            Wording(
+                "an agent runs as \(node) on disk \(store), but the cluster knows \(node) on a disk that is down",
+                ["restart that agent if it is the right one, or stop it"])
+        case .leadsSeparateGroup(let stray, let acceptance, let disk):
+            wording(stray, acceptance, disk)
+        case .foreignData(let refusal, let isMember, let disk):
+            foreignData(refusal, isMember: isMember, disk)
+        case .otherDisk(let refusal):
+            Wording(
+                "member \(node) does not count: \(refusal.sentence)",
+                (Messages.background(refusal, context.state, context.snapshot.evidence).map {
+                    ["\($0)"]
+                } ?? []) + requests)
+        case .emptyDiskAwaitsRequest:
+            Wording(
+                "member \(node) has started with an empty disk, and the policy replaces no node",
+                requests)
+        case .ownDiskWithoutData:
+            Wording("voter \(node) has started on its own disk, but without its data", requests)
+        case .emptyDiskOfUnknownMember(let group, let role): emptyDisk(in: group, role)
+        case .overruled:
+            Wording(
+                "\(node) reports a term or a leader of \(firstGroup) that a majority contradicts, so these reports do not count",
+                [
+                    .guess(
+                        "check that its server reaches the others, and that its agent watches that server"
+                    ),
+                    .guess("if somebody else uses its credential, revoke it"),
+                ])
+        case .leadsUnrecordedGroups: unrecordedGroups
+        case .needsRequestToRejoin(let refusal):
+            Wording("\(node) is up, but is no member: \(refusal.sentence)", requests)
+        case .removedByOthers:
+            Wording("\(node) was removed outside of Muster, and Muster accepts that")
+        case .held(let hold): Wording("node \(node) is held \(SymptomWords.until(hold))")
+        case .permitted(let permit):
+            Wording("node \(node) is held: " + PermitWords(of: node).standing(permit))
+        }
+    }
+
+    private func unlessPlanned(_ step: Remedy) -> [Remedy] {
+        symptom.severity == .planned ? [] : [step]
+    }
+
+    private static func words(_ outlook: NodeCondition.Outlook) -> String {
+        switch outlook {
+        case .removal(let due):
+            "; unless it returns, Muster tries to remove it at \(Messages.moment(due))"
+        case .removalCancelled: "; it remains a member, because its removal was cancelled"
+        case .onlyByRequest: "; Muster does not remove it without a request"
+        case .open: ""
+        }
+    }
+
+    private func wording(_ problem: NodeProblem) -> Wording {
+        var steps: [Remedy] = []
+        if !problem.advice.isEmpty {
+            steps.append(problem.unreached.isEmpty ? "\(problem.advice)" : .guess(problem.advice))
+        }
+        if !requests.isEmpty, problem.addressChange == nil {
+            steps.append(
+                context.state.allocation.movesReplicasIndividually
+                    ? "its replicas stay there while its agent is heard"
+                    : "Muster removes no node whose agent is heard, and the following is only for a server that cannot return"
+            )
+        }
+        return Wording("\(symptom.nodes.spaced): \(problem.text)", steps + requests)
+    }
+
+    private func wording(
+        _ stray: Stray, _ acceptance: NodeCondition.StrayAcceptance, _ disk: DiskClearance
+    ) -> Wording {
+        let outlook =
+            switch acceptance {
+            case .request: ""
+            case .namedByMember:
+                "; \(node) is no member of the group, so Muster accepts its view only when a member names it as the leader"
+            case .earlierVotersWithoutLeader:
+                "; after a forced recovery, Muster accepts it as soon as the earlier voters have no leader"
+            }
+        let repair = disk.sentence(
+            of: node, then: ", and found no new cluster there: Muster then treats it as a new node")
+        return Wording(
+            stray.refusal(of: node).sentence + outlook,
+            requests + ["if that group is a mistake, \(repair)"])
+    }
+
+    private func foreignData(_ refusal: Refusal, isMember: Bool, _ disk: DiskClearance) -> Wording {
+        let cause = "\(isMember ? "member" : "node") \(node) does not count: \(refusal.sentence)"
+        if !isMember {
+            return Wording(
+                cause, ["no node with the known data is up, so start one if you can"] + requests)
+        }
+        if !requests.isEmpty { return Wording(cause, requests) }
+        return Wording(
+            cause,
+            [
+                "its server belongs to the wrong cluster: keep that data, and start the server with another, empty data directory",
+                "if no cluster needs that data, for example after a restore by mistake, \(disk.sentence(of: node))",
+            ])
+    }
+
+    private func emptyDisk(in group: GroupID, _ role: Role) -> Wording {
+        let addition = CommandText(
+            .add(node: node, role: role, groups: .all, wipe: nil), of: context.named)
+        return Wording(
+            "\(node) has an empty disk, and \(group) does not report on which disk its member was; "
+                + "\(node) may have lost its votes, so it must be removed and added again",
+            requests.isEmpty ? [] : requests + [Remedy("and then", addition)])
+    }
+
+    private var unrecordedGroups: Wording {
+        let listed = ((context.state.policy?.listed ?? []) + [node]).flatMap {
+            ["--listed", $0.text]
+        }
+        let sideEffect = context.state.policy == nil ? ", which also switches automation on" : ""
+        return Wording(
+            "\(node) says that it leads the group \(firstGroup), but it is no member and no member follows it, "
+                + "so the group is not recorded",
+            [
+                Remedy(
+                    "if \(node) belongs to this cluster, list it\(sideEffect):",
+                    CommandText("configure", options: listed, of: context.named))
+            ])
+    }
+}

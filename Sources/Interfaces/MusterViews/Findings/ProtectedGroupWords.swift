@@ -1,0 +1,58 @@
+internal import MusterFindings
+internal import MusterModel
+
+/// The sentences for the symptoms of the groups that the engine places itself.
+struct ProtectedGroupWords {
+    let context: SymptomWords
+
+    func wording(_ condition: CopyCondition) -> Wording {
+        switch condition {
+        case .engineGroupAtRisk(let group):
+            Wording(
+                "the \(group.name) has \(group.spare < 0 ? "lost its majority" : "no spare member"): it needs "
+                    + "\(group.needed) of its \(group.working.count + group.missing.count) members, and has "
+                    + "\(group.working.count) (missing: \(group.missing.spaced))",
+                context.symptom.severity == .planned
+                    ? ["stop no other node until the work on held nodes is done"]
+                    : context.serverChecks)
+        case .engineGroupTooSmall(let group):
+            Wording(
+                "the \(group.name) needs each of its \(counted(group.needed, "member")), so it pauses while one of "
+                    + "them is away; with three nodes it can spare one")
+        case .unplaced(let groups):
+            Wording(
+                "the engine has not placed all wanted copies of \(subject(groups)) (\(counts(groups)))",
+                ["add a server on which the engine may place them, or lower the wanted number"])
+        case .tooFewKeepUp(let groups):
+            Wording("too few copies of these protected groups keep up: \(groups.named)")
+        case .behind(let groups):
+            Wording("not all copies of \(subject(groups)) are up to date (\(counts(groups)))")
+        case .unproved(let groups):
+            Wording(
+                "the copies of \(subject(groups)) have a weaker proof: they count unless the agent or its hooks report a lag",
+                ["upgrade these, or let `observe` print \"proved\":true"])
+        case .lastCopyOnEarlierDisk(let refusal, let hasRunOnNewDisk):
+            Wording(
+                refusal.sentence
+                    + (hasRunOnNewDisk
+                        ? ". Its server has run on the new disk, so first let clients fetch what it has received there"
+                        : ""),
+                context.requests)
+        case .awaitUnstartedServer(let node, let groups):
+            Wording(
+                "\(node) has a new disk, and Muster starts its server only with its first replica; until then, "
+                    + "these protected groups lack a copy: \(groups.named)", context.requests)
+        case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
+        }
+    }
+
+    private func subject(_ groups: [ProtectedGroups]) -> String {
+        groups.map { $0.harm(.shortage) }.subject
+    }
+
+    /// The numbers of the group with the fewest working copies.
+    private func counts(_ groups: [ProtectedGroups]) -> String {
+        let weakest = groups.min { $0.copies.count < $1.copies.count }
+        return "\(weakest?.copies.count ?? 0) of \(weakest?.wanted ?? 0) copies work"
+    }
+}

@@ -1,0 +1,69 @@
+internal import MusterCommandLine
+internal import MusterCore
+internal import MusterModel
+
+/// A symptom in words: what is the matter, and what to do about it.
+struct Wording: Sendable {
+    var cause: String
+    var steps: [Remedy]
+
+    init(_ cause: String, _ steps: [Remedy] = []) {
+        self.cause = cause
+        self.steps = steps
+    }
+
+    var sentence: String { ([cause] + steps.map(\.sentence)).joined(separator: "; ") }
+}
+
+/// One thing that an operator can do: a command of Muster, or work on a machine.
+struct Remedy: Sendable, ExpressibleByStringInterpolation {
+    let sentence: String
+    /// The command in the sentence; nil for work on a machine.
+    private(set) var command: String?
+    /// Whether it helps only as long as the cause of its symptom is unknown.
+    private(set) var isGuess = false
+
+    init(stringLiteral sentence: String) { self.sentence = sentence }
+
+    /// - Parameter lead: the words before the command.
+    init(_ lead: String, _ command: CommandText) {
+        sentence = "\(lead) `\(command)`"
+        self.command = command.description
+    }
+
+    /// - Parameter cluster: the cluster that the commands have to name; nil: none.
+    static func requests(_ advice: [Advice], in cluster: ClusterID?) -> [Remedy] {
+        advice.map {
+            Remedy(
+                "to \($0.purpose), run",
+                CommandText(
+                    $0.action, overrides: $0.overrides, riskedGroups: $0.riskedGroups, of: cluster))
+        }
+    }
+
+    static func guess(_ sentence: String) -> Remedy {
+        var remedy = Remedy(stringLiteral: sentence)
+        remedy.isGuess = true
+        return remedy
+    }
+
+    /// Empty without nodes.
+    static func checkingServers(of nodes: [NodeID]) -> [Remedy] {
+        nodes.isEmpty
+            ? [] : [guess("check the server\(nodes.count == 1 ? "" : "s") of \(nodes.spaced)")]
+    }
+}
+
+extension Remedy: ResultObject {
+    static let form = ResultForm<Remedy>([
+        .init("sentence", "what to do, and when") { $0.sentence },
+        .init("command", "the command in that sentence; absent: it is work on a machine") {
+            $0.command
+        },
+    ])
+}
+
+extension [NodeID] {
+    /// The names, with spaces between them.
+    var spaced: String { map(\.text).joined(separator: " ") }
+}

@@ -1,0 +1,118 @@
+internal import MusterCommandLine
+internal import MusterCore
+internal import MusterFindings
+internal import MusterModel
+internal import MusterState
+internal import MusterVerdicts
+
+/// The sentences for removals, changes and moves that do not end by themselves.
+struct WorkWords {
+    let context: SymptomWords
+
+    private var state: ClusterState { context.state }
+
+    func wording(_ condition: WorkCondition) -> Wording {
+        switch condition {
+        case .removalBlocked(let node, let refusal):
+            blocked("the removal of \(node) is blocked", by: refusal)
+        case .leaveBlocked(let node, let refusal):
+            blocked("\(node) asks to be removed, but is needed", by: refusal)
+        case .stalled(let change, let refusal, let attempts):
+            Wording(
+                "\(name(change)) is stalled: \(refusal.sentence)"
+                    + (attempts.map {
+                        "; it has begun \($0.count) times since \(Messages.moment($0.since))"
+                    } ?? ""),
+                context.serverChecks + [
+                    "`\(CommandText.why(change.node, in: state, of: context.named))` shows the details"
+                ]
+                    + context.requests)
+        case .oldPhase(let change, let phase): Wording("\(name(change)) \(phase.problemText)")
+        case .outcomeUnknown(let change, let group, let command):
+            Wording(
+                "\(name(change)) in \(group): the outcome of command \(command) is unknown; \(group) is not changed until it is known",
+                [.guess("check that the agent of the leader of \(group) runs")])
+        case .stuck(let work):
+            Wording(
+                "\(name(work)) \(trouble(work, WaitWords(state, at: context.snapshot.now, named: context.named)))",
+                handwork(for: work) + context.requests)
+        }
+    }
+
+    private func blocked(_ subject: String, by refusal: Refusal) -> Wording {
+        let wording = Wording(refusal, state, context.symptom.advice, in: context.named)
+        return Wording("\(subject): \(wording.cause)", wording.steps)
+    }
+
+    private func handwork(for work: StuckWork) -> [Remedy] {
+        switch (work.kind, work.workItem) {
+        case (_, .dispute): ["restart the server of its leader"]
+        case (.fails, .seat): [.guess("remove the cause")] + context.serverChecks
+        default: context.serverChecks
+        }
+    }
+
+    private func name(_ change: Change) -> String {
+        "the \(Messages.noun(change.kind)) of \(change.node)"
+    }
+
+    private func name(_ work: StuckWork) -> String {
+        switch work.workItem {
+        case .liveness, .placement: return "the cluster"
+        case .removal(let node): return "the removal of \(node.text)"
+        case .hold(let node): return "the hold of \(node.text)"
+        case .request(let id): return "the request \(id.text)"
+        case .drain(let node): return "the drain of \(node.text)"
+        case .change(let node), .proposals(let node):
+            var kind = state.changes[node]?.kind
+            if case .repeats(let series) = work.kind { kind = series.aim.kind }
+            return kind.map { "the \(Messages.noun($0)) of \(node.text)" } ?? "node \(node.text)"
+        case .seat(let node, let group):
+            guard let seat = state.seats[node, group] else { return node.text }
+            return "\(Messages.wish(seat))\(group.map { " \($0.text)" } ?? ""), but "
+                + Messages.progress(seat.step.name)
+        case .dispute(let group): return "group \(group.text)"
+        case .move(let group), .replicas(let group):
+            let giver = state.groups[group]?.repetition?.aim.node.map { " from \($0.text)" }
+            return "the move of a replica of \(group.text)\(giver ?? "")"
+        }
+    }
+
+    private func trouble(_ work: StuckWork, _ words: WaitWords) -> String {
+        let group = work.workItem.group
+        let reason = work.wait.map { words.sentence($0, in: group) } ?? ""
+        if case .dispute = work.workItem { return "cannot be changed: \(reason)" }
+        switch work.kind {
+        case .needsPerson: return "cannot go on: \(reason)"
+        case .overdue(let since): return "is overdue since \(Messages.moment(since)): \(reason)"
+        case .stuck: return "waits for something that does not go on either: \(reason)"
+        case .fails where work.workItem == work.workItem.group.map(WorkItem.replicas):
+            return "fails again and again: \(reason)"
+        case .fails(let times): return "has failed \(counted(times, "time"))"
+        case .repeats(let series):
+            if case .repeated? = work.wait?.reason { return "fails again and again: \(reason)" }
+            return "fails again and again: \(words.failures(series, in: group))"
+        }
+    }
+
+}
+
+extension Wording {
+    /// A refusal that lasts, with everything that helps. The simplest step comes first.
+    init(_ refusal: Refusal, _ state: ClusterState, _ advice: [Advice], in cluster: ClusterID?) {
+        var steps: [Remedy] = []
+        if refusal.code == .floor, let node = refusal.nodes.first {
+            // A node that asks to be removed may still run.
+            if state.nodes[node]?.liveness != .up {
+                steps.append(.guess("start \(node) again if its disk is intact"))
+            }
+            if !advice.contains(where: \.isReplacement) {
+                steps.append(
+                    "\(steps.isEmpty ? "" : "or ")start a new node, which can replace \(node)")
+            }
+        }
+        let background = Messages.background(refusal, state).map { "; " + $0 } ?? ""
+        self.init(refusal.sentence + background, steps + Remedy.requests(advice, in: cluster))
+    }
+
+}

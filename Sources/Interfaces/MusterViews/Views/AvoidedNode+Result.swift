@@ -1,0 +1,27 @@
+internal import MusterCommandLine
+package import MusterFindings
+internal import MusterModel
+
+extension AvoidedNode.Kind: ResultConvertible {}
+
+extension AvoidedNode: ResultObject {
+    /// Why its last attempt failed, with the words of its engine.
+    package var reason: String { Messages.sentence(distrust.refusal) }
+
+    var sentence: String {
+        let what = kind == .replicas ? "get a replica" : "keep a leadership"
+        let next =
+            isOnTrial ? "it is on trial" : "it gets none until \(Messages.moment(distrust.until))"
+        return "\(Messages.failures(of: node, distrust, to: what)); \(next)"
+    }
+
+    package static let form = ResultForm<AvoidedNode>([
+        .init("node", "the node's name") { $0.node },
+        .init("kind", "what it does not get", title: "gets no") { $0.kind },
+        .init("failures", "how many attempts have failed in a row") { Int($0.distrust.count) },
+        .init("until", "the end of its pause; absent while its trial runs") {
+            $0.isOnTrial ? nil : $0.distrust.until
+        },
+        .init("reason", "why its last attempt failed") { $0.reason },
+    ])
+}

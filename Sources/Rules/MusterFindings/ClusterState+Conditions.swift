@@ -1,0 +1,67 @@
+package import MusterModel
+package import MusterState
+
+// Conditions that both the searches for symptoms and the tables of nodes and groups need.
+
+extension ClusterState {
+    /// Whether the node's agent is heard, and reports that its server does not answer. A removed
+    /// node needs no server.
+    package func isServerDown(on node: NodeID) -> Bool {
+        guard let known = nodes[node], known.liveness == .up else { return false }
+        return known.problems.present.contains {
+            $0.code == .serverDown || $0.code == .serverSilent
+        }
+            && membership(of: node) != .removed
+    }
+
+    /// The number of voters that a group should have: its target size, but at least the policy's
+    /// minimum.
+    package func votersWanted(in group: GroupID) -> Int {
+        if allocation.movesReplicasIndividually { return replicas(of: group) }
+        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
+    }
+
+    /// Whether nodes are known, but no group with a server.
+    package var hasNoServer: Bool {
+        !nodes.isEmpty && groups.values.allSatisfy { $0.configuration == nil && $0.leader == nil }
+            && nodes.values.allSatisfy(\.blank)
+    }
+
+    /// The protected groups of users that lose a copy when the node is removed.
+    package func copiesLeaving(with node: NodeID) -> [ProtectedGroups] {
+        protectedGroups(on: node).filter { !$0.outlivesRemoval && !$0.belongsToEngine }
+    }
+
+    /// A server on a new disk is started when its first replica comes. Nobody should start it before.
+    func waitsForFirstReplica(_ node: NodeID) -> Bool {
+        let hasFailedToStart = seats.all.contains {
+            $0.node == node && $0.step.name == .start && $0.step.attempt > 1
+        }
+        guard allocation.movesReplicasIndividually, let known = nodes[node], known.blank,
+            !hasFailedToStart
+        else { return false }
+        return !groups(of: node).contains { group in
+            isVoter(node, in: group)
+                && groups[group]?.member(node)?.isOn(known.identity.store) == true
+        }
+    }
+
+    /// Whether the removal of the node is pending or in progress.
+    func isBeingRemoved(_ node: NodeID) -> Bool {
+        nodes[node]?.removal != nil || changes[node]?.kind.isRemoval == true
+    }
+}
+
+extension GroupHealth {
+    /// The health of a working group as its clients notice it: a voter counts even if it is held, or if
+    /// its agent is silent. Nil if the group is not known to work.
+    package var forOperators: GroupHealth? {
+        let code = refusalIfReportIsUnusable?.code
+        guard condition == .works, code != .foreign else { return nil }
+        var health = self
+        health.healthy = participatingVoters
+        // The view is only a little too old for a proof.
+        if code == .stale || code == .noLeader { health.refusalIfReportIsUnusable = nil }
+        return health
+    }
+}

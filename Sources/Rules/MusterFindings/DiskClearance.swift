@@ -1,0 +1,49 @@
+package import MusterModel
+internal import MusterState
+
+/// May a person empty the disk of this node? That cannot be undone, so no source may speak against it.
+package enum DiskClearance: Sendable {
+    case mayBeEmptied
+    /// These groups would lose their majority.
+    case neededBy([GroupID])
+    /// No leader has reported the members of these groups.
+    case unconfirmedIn([GroupID])
+    /// The leaders of these groups name the disk as a member, although the journal does not.
+    case reportedAsMemberOf([GroupID])
+    case hasOnlyCopyOf([ProtectedGroups])
+
+    /// - Parameter evidence: nil for an answer from the journal alone.
+    package init(of node: NodeID, in state: ClusterState, _ evidence: Evidence?) {
+        let dependents = DiskDependents(state)
+        if case let groups = dependents.groupsRelying(on: node), !groups.isEmpty {
+            self = .neededBy(groups)
+        } else if case let groups = dependents.unconfirmedGroups(of: node), !groups.isEmpty {
+            self = .unconfirmedIn(groups)
+        } else if case let groups = Self.groupsReportingDisk(of: node, state, evidence),
+            !groups.isEmpty
+        {
+            self = .reportedAsMemberOf(groups)
+        } else if case let groups = dependents.groupsWithOnlyCopy(on: node), !groups.isEmpty {
+            self = .hasOnlyCopyOf(groups)
+        } else {
+            self = .mayBeEmptied
+        }
+    }
+
+    package var allowsEmptying: Bool { if case .mayBeEmptied = self { true } else { false } }
+
+    private static func groupsReportingDisk(
+        of node: NodeID, _ state: ClusterState, _ evidence: Evidence?
+    ) -> [GroupID] {
+        guard let known = state.nodes[node], known.strays.isEmpty else { return [] }
+        func isPresentDisk(_ member: Member) -> Bool {
+            member.node == node && member.store == known.identity.store
+        }
+        return state.groups(of: node).filter { group in
+            let reported = evidence?.groups[group]?.view?.view.members.map(\.member) ?? []
+            let recorded = state.groups[group]?.configuration?.members ?? []
+            return reported.contains(where: isPresentDisk)
+                && !recorded.contains(where: isPresentDisk)
+        }
+    }
+}

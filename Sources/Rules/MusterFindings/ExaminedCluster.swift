@@ -1,0 +1,52 @@
+internal import MusterCore
+internal import MusterModel
+internal import MusterState
+internal import MusterVerdicts
+
+/// What the searches for symptoms look at. The expensive parts are computed once.
+struct ExaminedCluster {
+    let state: ClusterState
+    let evidence: Evidence
+    let now: Timestamp
+    let healthTime: Timestamp
+    let verdicts: ClusterVerdicts
+    let inspection: ClusterInspection
+    private(set) var health = SortedMap<GroupID, GroupHealth>()
+    private let allAdvice: [ProblemAdvice]
+
+    init(_ state: ClusterState, _ evidence: Evidence, now: Timestamp, healthTime: Timestamp) {
+        (self.state, self.evidence, self.now, self.healthTime) = (state, evidence, now, healthTime)
+        verdicts = ClusterVerdicts(state, evidence, at: healthTime)
+        inspection = state.inspection(evidence: evidence, at: healthTime)
+        allAdvice = state.problemAdvice(evidence: evidence, at: now, verdicts)
+        for group in state.groups.keys { _ = health.append(group, inspection.health(of: group)) }
+    }
+
+    func advice(on subject: ProblemAdvice.Subject) -> [Advice] {
+        allAdvice.filter { $0.subject == subject }.map(\.advice)
+    }
+
+    func wouldBeAccepted(_ request: Advice) -> Bool {
+        state.requestsLeading(to: request, evidence: evidence, at: healthTime) == [request]
+    }
+
+    /// Whether the node has sent a heartbeat within the last lease.
+    func isHeard(_ node: NodeID) -> Bool {
+        evidence.nodes[node].map { healthTime - $0.heard.appended <= state.lease } ?? false
+    }
+
+    /// The members that the node's server cannot reach, although both servers run.
+    func unreachedMembers(of node: NodeID) -> [NodeID] {
+        func isRunningMember(_ node: NodeID) -> Bool {
+            state.nodes[node]?.liveness == .up && state.isMember(node)
+                && !state.isServerDown(on: node)
+        }
+        let reported = state.nodes[node]?.problems.flatMap(\.unreached) ?? []
+        return reported.filter { isRunningMember($0) && isRunningMember(node) }
+    }
+
+    /// The severity of an outage of these nodes. It is planned if all of them are held.
+    func severity(ofOutageOf nodes: [NodeID]) -> Symptom.Severity {
+        nodes.allSatisfy { state.isHeld($0, at: now) } ? .planned : .trouble
+    }
+}

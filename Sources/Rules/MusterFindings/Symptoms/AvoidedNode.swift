@@ -1,0 +1,37 @@
+package import MusterAllocator
+package import MusterModel
+internal import MusterState
+
+/// A node that gets no replicas or no leaderships at present, because it has failed with them.
+package struct AvoidedNode: Sendable {
+    /// What it does not get.
+    package enum Kind: String, CaseIterable, Sendable {
+        case replicas, leaderships
+    }
+
+    package let node: NodeID
+    package let kind: Kind
+    package let distrust: PlacementFailures
+    package let isOnTrial: Bool
+
+    /// Those of a cluster, by name.
+    package static func all(_ state: ClusterState, _ placement: Placement) -> [AvoidedNode] {
+        guard state.allocation.movesReplicasIndividually else { return [] }
+        return placement.hosts.filter(\.value.mayKeepReplicas).flatMap { node, host in
+            [
+                AvoidedNode(node, .replicas, state.nodes[node]?.failedCopies, host.trust),
+                AvoidedNode(node, .leaderships, state.nodes[node]?.failedLeads, host.trustAsLeader),
+            ].compactMap { $0 }
+        }
+    }
+
+    private init?(
+        _ node: NodeID, _ kind: Kind, _ distrust: PlacementFailures?, _ trust: PlacementTrust
+    ) {
+        guard let distrust, !trust.allowsNewMove else { return nil }
+        (self.node, self.kind, self.distrust, isOnTrial) = (
+            node, kind, distrust, trust == .onProbation
+        )
+    }
+
+}

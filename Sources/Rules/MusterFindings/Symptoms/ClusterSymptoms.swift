@@ -1,0 +1,130 @@
+package import MusterAllocator
+internal import MusterCore
+package import MusterModel
+internal import MusterState
+internal import MusterVerdicts
+
+/// What can be the matter with a cluster as a whole.
+package enum ClusterCondition: Sendable {
+    case frozen(Refusal)
+    case blind(Refusal)
+    case noNodeIsUp
+    case noServer
+    case paused(Interval)
+    case proposals(first: Proposal, others: Int)
+    /// A manager would have recorded this event at least so long ago.
+    case decisionOverdue(Event, by: Duration)
+    case sharedAddress(String)
+    case avoided(AvoidedNode)
+    case diskNearlyFull(NodeID, DiskSpace)
+}
+
+/// Finds what concerns automation, placement, and several nodes at once.
+struct ClusterSymptoms {
+    let examined: ExaminedCluster
+
+    private var state: ClusterState { examined.state }
+
+    /// A manager decides within seconds. If a decision is due for longer, no manager works.
+    private static let decisionDelayMax: Duration = .seconds(20)
+
+    var suspensions: [Symptom] {
+        var found: [Symptom] = []
+        if let freeze = state.freeze, let refusal = state.refusalIfTooManyAreSilent {
+            found.append(
+                Symptom(
+                    .removalsSuspended, .cluster(.frozen(refusal)), nodes: refusal.nodes,
+                    since: freeze.since
+                ).blocking([], by: refusal))
+        }
+        if let blind = state.blind, let refusal = state.refusalIfRemovalsAreSuspended {
+            found.append(
+                Symptom(
+                    .removalsSuspended, .cluster(.blind(refusal)), nodes: refusal.nodes,
+                    since: blind.since
+                ).blocking([], by: refusal))
+        }
+        return found
+    }
+
+    var others: [Symptom] {
+        let noServer = state.hasNoServer ? Symptom(.noServer, .cluster(.noServer), .notice) : nil
+        return hosts + [pause, noServer ?? proposals, overdueDecision].compactMap(\.self)
+            + sharedAddresses
+    }
+
+    /// A cluster without any node that is up is not well, even if it has no member that is missing.
+    var totalSilence: Symptom? {
+        let nodes = state.nodes.keys.filter { state.membership(of: $0) != .removed }
+        guard !nodes.isEmpty, nodes.allSatisfy({ state.nodes[$0]?.liveness != .up }) else {
+            return nil
+        }
+        return Symptom(.nodesSilent, .cluster(.noNodeIsUp), nodes: nodes)
+    }
+
+    /// Nodes that placement avoids. If a group needs one of them, that is stuck work too.
+    private var hosts: [Symptom] {
+        guard state.allocation.movesReplicasIndividually else { return [] }
+        let placement = state.placement(at: examined.now)
+        let avoided = AvoidedNode.all(state, placement).map {
+            Symptom(.nodeAvoided, .cluster(.avoided($0)), .notice, nodes: [$0.node])
+        }
+        return avoided
+            + placement.nearlyFullDisks.map { node, space in
+                Symptom(.diskFull, .cluster(.diskNearlyFull(node, space)), .notice, nodes: [node])
+            }
+    }
+
+    private var pause: Symptom? {
+        guard let pause = state.pause, examined.now < pause.until else { return nil }
+        return Symptom(.paused, .cluster(.paused(pause)), .notice).advising([
+            Advice(.resume, to: "end the pause")
+        ])
+    }
+
+    private var proposals: Symptom? {
+        let waiting = state.proposals.filter { $0.withheld == nil }
+        return waiting.first.map {
+            Symptom(
+                .approvalWaits, .cluster(.proposals(first: $0, others: waiting.count - 1)), .notice,
+                since: $0.since)
+        }
+    }
+
+    private var overdueDecision: Symptom? {
+        let moment = examined.now - Self.decisionDelayMax
+        guard moment > state.at else { return nil }
+        let input = Input(
+            cluster: state.id, source: .dryRun, content: .wake(.liveness), correlation: "")
+        let overdue = state.decide(input, evidence: examined.evidence, at: moment).first { event in
+            switch event {
+            case .node(.suspected), .node(.down), .cluster(.frozen): true
+            default: false
+            }
+        }
+        return overdue.map {
+            Symptom(.decisionsLate, .cluster(.decisionOverdue($0, by: Self.decisionDelayMax)))
+        }
+    }
+
+    /// Several nodes announce the same address, so at least one is wrong.
+    private var sharedAddresses: [Symptom] {
+        var nodesByAddress = SortedMap<String, [NodeID]>()
+        for (node, known) in state.nodes where !known.address.isEmpty && known.liveness == .up {
+            nodesByAddress.update(known.address, default: []) { $0.append(node) }
+        }
+        return nodesByAddress.filter { $0.value.count > 1 }.map { address, nodes in
+            Symptom(.addressWrong, .cluster(.sharedAddress(address)), .notice, nodes: nodes)
+        }
+    }
+}
+
+extension Placement {
+    /// The disks that stay nearly full after the moves in progress.
+    package var nearlyFullDisks: [(node: NodeID, space: DiskSpace)] {
+        hosts.compactMap { node, host in
+            guard let disk = host.disk, disk.isNearlyFull, host.replicas > 0 else { return nil }
+            return (node, disk.space)
+        }
+    }
+}

@@ -1,0 +1,125 @@
+internal import MusterCore
+package import MusterModel
+internal import MusterState
+internal import MusterVerdicts
+
+/// What can be the matter with the groups that the engine places itself.
+package enum CopyCondition: Sendable {
+    case engineGroupAtRisk(EngineGroupHealth)
+    case engineGroupTooSmall(EngineGroupHealth)
+    case unplaced([ProtectedGroups])
+    case tooFewKeepUp([ProtectedGroups])
+    case behind([ProtectedGroups])
+    case unproved([ProtectedGroups])
+    case lastCopyOnEarlierDisk(Refusal, hasRunOnNewDisk: Bool)
+    case awaitUnstartedServer(NodeID, [ProtectedGroups])
+    case leaveWithNode(NodeID, [ProtectedGroups])
+}
+
+/// Finds the protected groups that lack copies.
+struct CopySymptoms {
+    private let examined: ExaminedCluster
+    /// The groups with the data of users, as the nodes that are up report them.
+    private let reported: [ProtectedGroups]
+
+    init(examined: ExaminedCluster) {
+        self.examined = examined
+        reported = examined.state.nodes.values
+            .filter { $0.liveness == .up && examined.state.tombstones[$0.identity.store] == nil }
+            .flatMap { $0.inventory?.protected ?? [] }.filter { !$0.belongsToEngine }
+    }
+
+    private var state: ClusterState { examined.state }
+
+    var all: [Symptom] {
+        let ofNodes = state.nodes.values.flatMap {
+            [lastCopies(of: $0), unstartedServer(of: $0), leavingCopies(of: $0)]
+        }
+        return (EngineGroupHealth.all(in: state).map(symptom) + shortages + ofNodes).compactMap(
+            \.self)
+    }
+
+    /// Nil if the group can spare a member.
+    private func symptom(of group: EngineGroupHealth) -> Symptom? {
+        if group.spare > 0 { return nil }
+        if group.missing.isEmpty, group.spare == 0 {
+            return Symptom(.fragileGroup, .copies(.engineGroupTooSmall(group)), .notice)
+        }
+        let severity = group.spare < 0 ? .loss : examined.severity(ofOutageOf: group.missing)
+        return Symptom(
+            severity == .loss ? .majorityLost : .voterUnhealthy, .copies(.engineGroupAtRisk(group)),
+            severity, nodes: group.missing
+        )
+        .asking(for: severity == .planned ? [] : group.missing.map(Handwork.checkServer))
+    }
+
+    private var shortages: [Symptom?] {
+        let lacking = reported.filter(\.lacksCopies)
+        let unplaced = lacking.filter { $0.copies.count + $0.behind.count < $0.wanted ?? 0 }
+        let stopped = reported.filter { $0.copies.count < $0.needed }
+        let behind = lacking.filter { !$0.behind.isEmpty && $0.copies.count >= $0.needed }
+        // A single copy is the group's data by definition.
+        let unproved = reported.filter { !$0.isProved && $0.copies.count + $0.behind.count > 1 }
+        // While a node comes or goes, the engine may be about to place copies.
+        let isChanging = state.changes.hasValue { !$0.isStalled }
+        func lag(_ groups: [ProtectedGroups], _ condition: CopyCondition) -> Symptom? {
+            groups.isEmpty
+                ? nil
+                : Symptom(
+                    .copiesMissing, .copies(condition), .notice,
+                    nodes: groups.flatMap(\.behind).distinct)
+        }
+        return [
+            unplaced.isEmpty
+                ? nil
+                : Symptom(
+                    .copiesMissing, .copies(.unplaced(unplaced)), isChanging ? .notice : .trouble),
+            lag(stopped, .tooFewKeepUp(stopped)), lag(behind, .behind(behind)),
+            unproved.isEmpty ? nil : Symptom(.weakerProof, .copies(.unproved(unproved)), .notice),
+        ]
+    }
+
+    private func lastCopies(of known: NodeState) -> Symptom? {
+        let node = known.identity.node
+        return state.refusalIfLastCopiesAreMissing(on: node).map { refusal in
+            let condition = CopyCondition.lastCopyOnEarlierDisk(
+                refusal, hasRunOnNewDisk: !known.blank)
+            return Symptom(
+                .lastCopyMissing, .copies(condition), nodes: [node], since: known.started
+            )
+            .advising(examined.advice(on: .lastCopies(node))).blocking([.change(node)], by: refusal)
+        }
+    }
+
+    /// Muster starts a server on a new disk with its first replica. As long as placement gives it none,
+    /// the protected groups of its earlier disk lack a copy.
+    private func unstartedServer(of known: NodeState) -> Symptom? {
+        let node = known.identity.node
+        guard state.isServerDown(on: node), state.waitsForFirstReplica(node),
+            !known.missesLastCopies,
+            !state.isHeld(node, at: examined.now), state.changes[node] == nil,
+            state.groups(of: node).isEmpty,
+            !state.seats.all.contains(where: { $0.node == node }),
+            case let waiting = reported.filter({ $0.behind.contains(node) }), !waiting.isEmpty
+        else { return nil }
+        var requests = [Advice(.remove(node: node), to: "go on without \(node.text)")]
+        if let group = state.groups.keys.first, let source = state.groups[group]?.voters.first {
+            requests.insert(
+                Advice(.move(group: group, from: source, to: node), to: "give it a replica"), at: 0)
+        }
+        return Symptom(
+            .diskLost, .copies(.awaitUnstartedServer(node, waiting)), nodes: [node],
+            since: known.started
+        )
+        .advising(requests.filter(examined.wouldBeAccepted))
+    }
+
+    private func leavingCopies(of known: NodeState) -> Symptom? {
+        let node = known.identity.node
+        guard state.tombstones[known.identity.store] == nil, state.isBeingRemoved(node),
+            case let copies = state.copiesLeaving(with: node), !copies.isEmpty
+        else { return nil }
+        return Symptom(
+            .copiesMissing, .copies(.leaveWithNode(node, copies)), .notice, nodes: [node])
+    }
+}

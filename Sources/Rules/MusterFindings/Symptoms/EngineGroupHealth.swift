@@ -1,0 +1,57 @@
+package import MusterModel
+internal import MusterState
+
+/// The health of a group that the engine needs for itself, such as RabbitMQ's metadata store.
+///
+/// Every agent reports the group as its server sees it. As in the proof, the worst report counts. But a
+/// server that is cut off sees all others as missing, so a report without a majority counts only if no
+/// report has one. The last reports of stopped servers count only if no server runs.
+package struct EngineGroupHealth: Sendable {
+    package let name: String
+    package let needed: Int
+    package let working: [NodeID]
+    package let missing: [NodeID]
+
+    /// How many more members may fail; negative without a majority.
+    package var spare: Int { working.count - needed }
+
+    /// The groups that the agents of a cluster report, each once.
+    static func all(in state: ClusterState) -> [EngineGroupHealth] {
+        let present = state.nodes.filter { state.tombstones[$0.value.identity.store] == nil }
+        let stopped = present.filter { $0.value.hasStoppedServer }.map(\.key)
+        let current = present.filter { $0.value.isObserved && !stopped.contains($0.key) }
+        let reports = (current.isEmpty ? present : current).flatMap { _, node in
+            node.inventory?.protected.filter(\.belongsToEngine) ?? []
+        }
+        var viewsByName = SortedMap<String, [EngineGroupHealth]>()
+        for view in reports.map({ EngineGroupHealth($0, without: stopped) }) {
+            viewsByName.update(view.name, default: []) { $0.append(view) }
+        }
+        return viewsByName.values
+            .compactMap { views in
+                let worstFirst = views.sorted { $0.spare < $1.spare }
+                return worstFirst.first { $0.spare >= 0 } ?? worstFirst.last
+            }
+    }
+
+    private init(_ report: ProtectedGroups, without stopped: [NodeID]) {
+        name = report.names.first ?? report.kind
+        needed = Int(report.needed)
+        working = report.copies.filter { !stopped.contains($0) }
+        missing = (report.behind + report.copies.filter(stopped.contains)).sorted()
+    }
+
+}
+
+extension NodeState {
+    /// Whether its agent runs and can ask its server.
+    fileprivate var isObserved: Bool {
+        liveness == .up
+            && !problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
+    }
+
+    /// Whether its agent says that its server does not work.
+    fileprivate var hasStoppedServer: Bool {
+        problems.contains { $0.code.meansServerFailure && $0.group == nil }
+    }
+}

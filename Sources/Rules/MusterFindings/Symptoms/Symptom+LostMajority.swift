@@ -1,0 +1,41 @@
+package import MusterModel
+package import MusterState
+
+extension Symptom {
+    /// What is left of a group without a majority; nil for any other group.
+    package init?(lossOf id: GroupID, _ health: GroupHealth, in state: ClusterState) {
+        guard health.condition == .lost else { return nil }
+        // A leader without a majority runs, but it cannot confirm that it leads.
+        let running = health.voters.filter {
+            health.participatingVoters.contains($0) || health.runningVoters.contains($0)
+        }
+        let away = health.voters.filter { !running.contains($0) }
+        let (condition, suspects): (GroupCondition, [NodeID]) =
+            if !health.recoveredVoters.isEmpty {
+                (.mayHaveLostWrites(recovered: health.recoveredVoters), health.recoveredVoters)
+            } else if running.count >= health.majoritySize {
+                (.noElection(running: running, voters: health.voters.count), health.voters)
+            } else {
+                (
+                    .tooFewRunning(
+                        running: running, away: away.map { Self.absence(of: $0, from: id, state) }),
+                    away
+                )
+            }
+        let stopped = health.voters.filter { !health.runningVoters.contains($0) }
+        self = Symptom(.majorityLost, .group(id, condition), .loss, nodes: suspects, groups: [id])
+            .asking(for: stopped.map(Handwork.checkServer) + [.recover(id)])
+    }
+
+    private static func absence(of voter: NodeID, from group: GroupID, _ state: ClusterState)
+        -> GroupCondition.AbsentVoter
+    {
+        guard let known = state.nodes[voter], known.liveness == .up else { return .stopped(voter) }
+        if state.groups[group]?.member(voter)?.isOn(known.identity.store) == false {
+            return .onOtherDisk(voter)
+        }
+        let problem = known.problems.first { $0.group == group && !$0.advice.isEmpty }
+        return problem.map { .reporting(voter, $0) } ?? .stopped(voter)
+    }
+
+}

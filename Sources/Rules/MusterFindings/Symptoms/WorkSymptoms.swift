@@ -1,0 +1,175 @@
+package import MusterCore
+package import MusterModel
+internal import MusterState
+internal import MusterVerdicts
+
+/// What can keep Muster's own work from finishing.
+package enum WorkCondition: Sendable {
+    case removalBlocked(NodeID, Refusal)
+    /// The node has asked to leave.
+    case leaveBlocked(NodeID, Refusal)
+    /// - Parameter attempts: set if the change has begun unusually often.
+    case stalled(Change, Refusal, attempts: AttemptSeries?)
+    case oldPhase(Change, OldPhase)
+    case outcomeUnknown(Change, GroupID, CommandID)
+    case stuck(StuckWork)
+}
+
+/// Finds the removals, changes and moves that do not end by themselves.
+struct WorkSymptoms {
+    let examined: ExaminedCluster
+
+    private var state: ClusterState { examined.state }
+
+    /// - Parameter described: the work that symptoms of nodes describe already.
+    func all(besides described: [WorkItem]) -> [Symptom] {
+        let specific =
+            state.nodes.values.compactMap(blockedRemoval)
+            + (state.nodeChangeViews + state.unfinishedCleanups).flatMap(symptoms)
+        let known = described + specific.flatMap(\.workItems)
+        return specific
+            + examined.verdicts.stuckWorkByCause.filter { !known.contains($0[0].workItem) }.map(
+                symptom)
+    }
+
+    private func blockedRemoval(of known: NodeState) -> Symptom? {
+        let node = known.identity.node
+        guard let refusal = examined.verdicts.refusalBlockingRemoval(of: node) else { return nil }
+        let symptom =
+            known.removal == nil
+            ? Symptom(.removalBlocked, .work(.leaveBlocked(node, refusal)), nodes: [node])
+            : Symptom(
+                .removalBlocked, .work(.removalBlocked(node, refusal)),
+                examined.severity(ofOutageOf: [node]), nodes: [node])
+        return symptom.advising(examined.advice(on: .removal(node))).blocking(
+            [.removal(node), .change(node)], by: refusal)
+    }
+
+    private func symptoms(of view: ChangeView) -> [Symptom] {
+        let change = view.record
+        let nodes = [change.joiningNode.node, change.node].distinct
+        var found: [Symptom] = []
+        switch change.phase {
+        case .stalled(let refusal, _):
+            let attempts = state.nodes[change.node]?.repetition.flatMap { $0.isLong ? $0 : nil }
+            found.append(
+                Symptom(
+                    .changeStuck, .work(.stalled(change, refusal, attempts: attempts)),
+                    nodes: nodes, since: change.began
+                )
+                .advising(examined.advice(on: .change(change.node)))
+                .asking(
+                    for: refusal.code.isCausedByNewServer
+                        ? [.checkServer(change.joiningNode.node)] : []
+                )
+                .blocking([.change(change.node)], by: refusal))
+        case .old(let phase):
+            found.append(Symptom(.changeStuck, .work(.oldPhase(change, phase)), nodes: nodes))
+        case .active: break
+        }
+        for (group, step) in view.steps {
+            guard case .inDoubt(let issued) = step.phase else { continue }
+            found.append(
+                Symptom(
+                    .changeStuck, .work(.outcomeUnknown(change, group, issued.id)),
+                    nodes: (nodes + [issued.command.executor.node]).distinct, groups: [group],
+                    since: issued.issued))
+        }
+        return found
+    }
+
+    /// - Parameter alike: work that is stuck for the same reason, in different groups.
+    private func symptom(of alike: [StuckWork]) -> Symptom {
+        let work = alike[0]
+        let (groups, servers) = (alike.compactMap(\.workItem.group), doubtfulServers(work))
+        var (code, handwork) = (FindingCode.changeStuck, servers.map(Handwork.checkServer))
+        if case .dispute = work.workItem {
+            (code, handwork) = (.reportContradicted, groups.map(Handwork.restartLeader))
+        }
+        return Symptom(
+            code, .work(.stuck(work)), isForBalance(work) ? .notice : .trouble,
+            nodes: (servers + nodes(of: work) + awaitedNodes(of: work)).distinct, groups: groups,
+            since: beginning(of: work)
+        ).advising(examined.advice(on: .stuckItem(work.workItem))).asking(for: handwork)
+            .blocking(alike.map(\.workItem), by: work.wait?.refusal)
+    }
+
+    private func nodes(of work: StuckWork) -> [NodeID] {
+        switch work.workItem {
+        case .removal(let node), .proposals(let node), .change(let node), .drain(let node),
+            .hold(let node):
+            [node]
+        case .seat(let node, let group):
+            [node, state.seats[node, group]?.instead].compactMap(\.self)
+        case .move(let group):
+            [state.groups[group]?.move?.oldNode, state.groups[group]?.move?.newNode].compactMap(
+                \.self)
+        case .replicas(let group):
+            (state.groups[group]?.voters ?? []).filter(hasToGiveUpReplicas)
+                + [state.groups[group]?.setback?.node].compactMap(\.self)
+        case .liveness, .dispute, .placement, .request: []
+        }
+    }
+
+    private func hasToGiveUpReplicas(_ node: NodeID) -> Bool {
+        guard let known = state.nodes[node] else { return false }
+        return state.isBeingRemoved(node) || known.drained != nil
+            || state.mustRejoinAsNewMember(known)
+    }
+
+    private func awaitedNodes(of work: StuckWork) -> [NodeID] {
+        switch work.wait?.reason {
+        case .command(let issued), .unknownOutcome(let issued): [issued.command.executor.node]
+        case .targetHasFailures(let node, _): [node]
+        case .away(let nodes): nodes
+        default: []
+        }
+    }
+
+    private func beginning(of work: StuckWork) -> Timestamp? {
+        switch (work.kind, work.workItem) {
+        case (.repeats(let series), _): series.since
+        case (_, .seat(let node, let group)): state.seats[node, group]?.step.since
+        case (.overdue(let since), _): since
+        default: nil
+        }
+    }
+
+    /// The nodes whose servers a seat waits for: its own, or learners that keep their slots because they
+    /// do not catch up.
+    private func doubtfulServers(_ work: StuckWork) -> [NodeID] {
+        guard case .seat(let node, let group) = work.workItem,
+            let refusal = work.wait?.refusal
+        else { return [] }
+        if refusal.code.isCausedByNewServer { return [node] }
+        guard refusal.code == .learnerSlot,
+            let seen = group.flatMap({ examined.evidence.groups[$0] })
+        else {
+            return []
+        }
+        return refusal.nodes.filter { learner in
+            guard let member = seen.members[learner], member.caughtUpSince == nil else {
+                return false
+            }
+            return member.progressed.map { examined.now - $0 > state.lease } ?? true
+        }
+    }
+
+    private func isForBalance(_ work: StuckWork) -> Bool {
+        switch work.kind {
+        case .repeats(let series): series.aim == .balance
+        case .fails:
+            work.workItem.group.flatMap { state.groups[$0]?.move }.map(AttemptSeries.Aim.init)
+                == .balance
+        case .needsPerson, .overdue, .stuck: false
+        }
+    }
+
+}
+
+extension Refusal.Code {
+    /// Whether a new member gets no further because of its server.
+    fileprivate var isCausedByNewServer: Bool {
+        self == .catchUpTimeout || self == .notCaughtUp || self == .notHealthy
+    }
+}
