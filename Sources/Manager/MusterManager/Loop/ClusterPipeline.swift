@@ -16,6 +16,14 @@ struct ClusterPipeline: Sendable {
     /// Whether only a new input or the clock can give this cluster something to do.
     var isIdle: Bool { ledger.queue.isEmpty && !window.isResetting && !schedule.isRequested }
 
+    /// The decisions in flight, the queued inputs and the reset, in words; nil if there are none.
+    var unfinishedWork: String? {
+        if window.inFlight.isEmpty && ledger.queue.isEmpty && !window.isResetting { return nil }
+        let offsets = window.inFlight.map { $0.offset.map { "\($0)" } ?? "?" }
+        return "flying to \(offsets), \(ledger.queue.count) queued, reset \(window.reset), "
+            + "yielding \(window.isYielding), not before \(window.notBefore)"
+    }
+
     /// Adds a heartbeat to the evidence, and requests an evaluation if a decision may follow.
     mutating func add(
         _ heartbeat: Heartbeat, _ heard: Evidence.Heard, ahead state: ClusterState, lease: Duration,

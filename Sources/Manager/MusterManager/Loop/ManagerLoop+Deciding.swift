@@ -170,45 +170,40 @@ extension ManagerLoop {
             subjects.insert(subject, at: 0)
         }
         var decisionCount = 0
-        // This number of subjects at the end of the list gave no events on the present state.
-        var unchangedSuffixLength = 0
-        while !subjects.isEmpty {
+        var worklist = SubjectWorklist(subjects)
+        while !worklist.subjects.isEmpty {
             // Only the list of all subjects contains `liveness`, and that list yields every
             // deadline.
-            if subjects.contains(.liveness) { due = nil }
-            var (events, next): ([Event], Int) = ([], 0)
-            while next < subjects.count {
+            if worklist.subjects.contains(.liveness) { due = nil }
+            while !worklist.isAtEndOfPass {
                 if current == nil { current = evaluation(index, time) }
-                let answer = current?.firstDecision(
-                    among: subjects[next...].dropLast(unchangedSuffixLength))
+                let answer = current?.firstDecision(among: worklist.candidates)
                 if let soonest = current?.nextWakeUp { due = min(due ?? soonest, soonest) }
                 guard let answer else { break }
                 if waitsForInputBarrier(before: answer.events, index) { return due }
-                next = answer.place + 1
-                let subject = subjects[answer.place]
+                let subject = worklist.takeDecidingSubject(at: answer.place)
                 let at = max(time, ahead(index).at)
 
                 // Drop the evaluation's reference to the state, so that the decision changes the
                 // state in place.
-                (current, unchangedSuffixLength) = (nil, 0)
+                current = nil
                 let input = Input(
                     cluster: reader.clusters.span[index].state.id, source: .manager,
                     content: .wake(subject))
                 let token = append(
                     answer.events, answer.read, to: input, .timer(subject), at: at, index)
                 if token == nil { continue }
-                events += answer.events
+                worklist.noteAppended(answer.events)
                 decisionCount += 1
                 if decisionCount == Self.decisionsPerTurnMax || !hasRoomForDecision(index) {
                     pipelines[index].schedule.requestFullEvaluation()
                     return due
                 }
             }
-            if events.isEmpty { break }
-            let withoutEvents = subjects[next...]
-            subjects = pipelines[index].schedule.followUpSubjects(after: events, in: ahead(index))
-            unchangedSuffixLength =
-                zip(withoutEvents.reversed(), subjects.reversed()).prefix(while: ==).count
+            if worklist.events.isEmpty { break }
+            let followUps = pipelines[index].schedule.followUpSubjects(
+                after: worklist.events, in: ahead(index))
+            worklist.beginNextPass(over: followUps)
         }
         return due
     }

@@ -7,50 +7,17 @@ package import MusterModel
 extension ManagerLoop {
     /// Contradictions in the internal state, as sentences; empty if there are none.
     package var violations: [String] {
-        var found: [String] = []
-        for index in pipelines.indices {
-            let name = reader.clusters.span[index].state.id.text
-            for text in pipelineViolations(in: index) {
-                found.append("\(name): \(text)")
-            }
-        }
-        let queued = pipelines.reduce(0) { $0 + $1.ledger.queue.count }
-        if queued != counts.queued {
-            found.append("\(queued) are queued, counted \(counts.queued)")
-        }
-        let flying = pipelines.reduce(0) { $0 + $1.window.inFlight.count }
-        if flying != pipelinesByDecisionToken.count {
-            found.append("\(flying) fly, \(pipelinesByDecisionToken.count) are known")
-        }
-        return found
-    }
-
-    private func pipelineViolations(in index: Int) -> [String] {
-        let (pipeline, state) = (pipelines[index], reader.clusters[index].state)
-        var found = pipeline.window.violations(confirmed: state, ahead: ahead(index))
-        if pipeline.window.isResetting && !pipeline.ledger.waiting.isEmpty {
-            found.append("waits in a reset")
-        }
-        return found + pipeline.ledger.violations(coveredByJournal: state.next)
+        LoopInvariants(
+            clusters: reader.clusters, pipelines: pipelines, queuedInputCount: counts.queued,
+            decisionTokenCount: pipelinesByDecisionToken.count
+        ).violations
     }
 
     /// The clusters with decisions in flight, waiting inputs or a reset, as sentences.
     package var busyClusters: [String] {
-        var found: [String] = []
-        for index in pipelines.indices {
-            let pipeline = pipelines[index]
-            if pipeline.window.inFlight.isEmpty && pipeline.ledger.queue.isEmpty
-                && !pipeline.window.isResetting
-            {
-                continue
-            }
-            let offsets = pipeline.window.inFlight.map { $0.offset.map { "\($0)" } ?? "?" }
-            found.append(
-                "\(reader.clusters.span[index].state.id): flying to \(offsets), \(pipeline.ledger.queue.count) "
-                    + "queued, reset \(pipeline.window.reset), yielding \(pipeline.window.isYielding), not before "
-                    + "\(pipeline.window.notBefore)")
+        pipelines.indices.compactMap { index in
+            pipelines[index].unfinishedWork.map { "\(reader.clusters[index].state.id): \($0)" }
         }
-        return found
     }
 
     /// What the loop still has to do, as sentences; empty if nothing is in flight, waiting or being

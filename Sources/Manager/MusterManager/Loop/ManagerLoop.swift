@@ -21,10 +21,12 @@ package import MusterWire
 /// | component | its question |
 /// |---|---|
 /// | `ClusterAgenda` | Which cluster gets the next turn? |
+/// | `SubjectWorklist` | What is left to evaluate in this turn? |
 /// | `OwnedPartition` | How far has the takeover of a partition come? |
 /// | `HeartbeatCursors`, `InputBarrier` | May any heartbeat or input be unread? |
 /// | `BlindnessDetector` | Could the silence of nodes be this manager's own fault? |
 /// | `Checkpointer`, `SnapshotSchedule` | Where may the next manager start to read? |
+/// | `LoopInvariants` | Do the components agree with each other? |
 ///
 /// No component knows the loop. The loop and its extensions pass values between them.
 ///
