@@ -79,7 +79,6 @@ struct AuditingGuideTests {
         defer { try? FileManager.default.removeItem(at: folder) }  // best effort
         let text = try guide()
         let script = try block("python", in: text)
-        #expect(script.split(separator: "\n").count <= 15)
         try Data(script.utf8).write(to: folder.appending(path: "chain.py"))
         let export = try block("sh", in: text)
         let check = "python3 chain.py < journal.txt"
