@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterState
 
 /// Could the silence of nodes be this manager's own fault? (Membership rule 3.7.)
@@ -12,7 +12,7 @@ internal import MusterState
 /// Example: the link to one zone fails, and each of 100 clusters loses one of its three nodes. Each
 /// cluster alone would remove its node. The detector counts 100 silent nodes of 300, so all
 /// removals are suspended.
-struct BlindnessDetector: Sendable {
+package struct BlindnessDetector: Sendable {
     /// The finding of the last check; nil if the manager is not blind.
     private var blindness: Blindness?
     /// This and all other points in time are monotonic.
@@ -27,11 +27,13 @@ struct BlindnessDetector: Sendable {
     private static let timeSinceFullyReadMax: Duration = .seconds(20)
 
     /// Totals over the clusters for which the manager has caught up.
-    struct Census {
+    package struct Census {
         fileprivate var leases: [Duration] = []
         fileprivate var nodeCount = 0
         fileprivate var newlySilentCount = 0
         fileprivate var isBlindnessRecorded = false
+
+        package init() {}
 
         mutating func add(_ state: ClusterState, _ evidence: Evidence, at time: Timestamp) {
             if state.blind != nil { isBlindnessRecorded = true }
@@ -43,7 +45,7 @@ struct BlindnessDetector: Sendable {
         }
     }
 
-    init(now: Duration) { (lastBlindAt, nextCheckAt) = (now, now) }
+    package init(now: Duration) { (lastBlindAt, nextCheckAt) = (now, now) }
 
     /// When a check is needed even without an input, to end a recorded blindness.
     var wakeUp: Duration? { isRecordedInAnyCluster ? nextCheckAt : nil }
@@ -51,11 +53,12 @@ struct BlindnessDetector: Sendable {
     func isCheckDue(now: Duration) -> Bool { now >= nextCheckAt }
 
     /// Notes the lag of a record that was written after the takeover.
-    mutating func noteRead(appendedAt: Timestamp, logTime: Timestamp?) {
+    package mutating func noteRead(appendedAt: Timestamp, logTime: Timestamp?) {
         if let logTime { lag = max(lag, logTime - appendedAt) }
     }
 
-    mutating func check(_ census: Census, timeSinceFullyRead: Duration, now: Duration) {
+    /// Replaces the finding, and begins to measure the lag anew.
+    package mutating func check(_ census: Census, timeSinceFullyRead: Duration, now: Duration) {
         nextCheckAt = now + min(.seconds(1), (census.leases.min() ?? Policy().lease) / 2)
         if timeSinceFullyRead > Self.timeSinceFullyReadMax { lag = max(lag, timeSinceFullyRead) }
         let wasBlind = blindness != nil
@@ -69,7 +72,7 @@ struct BlindnessDetector: Sendable {
 
     /// The subject that records the beginning or the end of the blindness in a cluster; nil if the
     /// cluster is up to date.
-    func subject(for state: ClusterState, now: Duration) -> Subject? {
+    package func subject(for state: ClusterState, now: Duration) -> Subject? {
         guard let lease = state.policy?.lease else { return nil }
         let isRecorded = state.blind != nil
         if let blindness { return isRecorded ? nil : .blindness(blindness) }

@@ -1,6 +1,6 @@
-internal import MusterJournal
+package import MusterJournal
 internal import MusterLog
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// From which offsets may the next manager read facts and requests?
@@ -16,8 +16,9 @@ internal import MusterWire
 /// Example: the inputs are considered up to offset 20. Reading the journal to its end shows a
 /// decision of another manager, so a reset returns the inputs from 17 on to the queue. The
 /// checkpoint then says 17.
-struct Checkpointer: Sendable {
-    typealias InputOffsets = SortedMap<TopicPartition, Offset>
+package struct Checkpointer: Sendable {
+    /// For each input partition, the first offset that the next manager must read.
+    package typealias InputOffsets = SortedMap<TopicPartition, Offset>
 
     /// The newest checkpoint of each journal partition, written by any manager.
     private(set) var newest = SortedMap<Int32, Checkpoint>()
@@ -44,7 +45,7 @@ struct Checkpointer: Sendable {
         }
     }
 
-    init(interval: Duration) { self.interval = interval }
+    package init(interval: Duration) { self.interval = interval }
 
     /// When the next checkpoint begins, in monotonic time; nil while a checkpoint is in progress.
     var nextStart: Duration? { draft == nil ? due : nil }
@@ -63,7 +64,7 @@ struct Checkpointer: Sendable {
     }
 
     /// Notes how far the inputs are considered, and asks for the ends of the journal.
-    mutating func begin(
+    package mutating func begin(
         _ owned: SortedMap<Int32, OwnedPartition>, queuedInputs: [Position],
         _ reader: JournalReader, isFinal: Bool, now: Duration, _ effects: inout LoopEffectBuffer
     ) {
@@ -84,15 +85,16 @@ struct Checkpointer: Sendable {
     }
 
     /// - Returns: the request that is answered; nil if the token is unknown.
-    mutating func noteJournalEnd(_ end: Offset, token: UInt64) -> (partition: Int32, read: Offset)?
-    {
+    package mutating func noteJournalEnd(_ end: Offset, token: UInt64) -> (
+        partition: Int32, read: Offset
+    )? {
         guard let request = endRequests.removeValue(forKey: token) else { return nil }
         draft?.journalEnds[request.partition] = end
         return request
     }
 
     /// Whether a checkpoint is in progress, and the journal is read to all requested ends.
-    func canFinish(_ reader: JournalReader) -> Bool {
+    package func canFinish(_ reader: JournalReader) -> Bool {
         guard let draft, let header = reader.header,
             draft.journalEnds.count == Int(header.partitions)
         else { return false }
@@ -101,9 +103,11 @@ struct Checkpointer: Sendable {
     }
 
     /// - Returns: the offsets to write, by journal partition.
-    mutating func finish(before unfinishedInputs: [Position], _ reader: JournalReader) -> SortedMap<
-        Int32, InputOffsets
-    > {
+    package mutating func finish(before unfinishedInputs: [Position], _ reader: JournalReader)
+        -> SortedMap<
+            Int32, InputOffsets
+        >
+    {
         guard var finished = draft else { return SortedMap() }
         draft = nil
         finished.keepBefore(unfinishedInputs, reader)

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 /// Which decisions of a cluster are in flight, and may the manager append another?
 ///
@@ -16,7 +16,7 @@ internal import MusterModel
 ///
 /// Example: decisions 5 and 6 are in flight, and the journal shows decision 5 of another manager.
 /// Every reader will ignore both own records, because they no longer extend the chain.
-struct DecisionWindow: Sendable {
+package struct DecisionWindow: Sendable {
     /// Oldest first.
     private(set) var inFlight: [InFlight] = []
     private(set) var reset: Reset = .none
@@ -43,14 +43,18 @@ struct DecisionWindow: Sendable {
         case reading(to: Offset)
     }
 
+    package init() {}
+
     var isResetting: Bool {
         if case .none = reset { return false }
         return true
     }
 
-    func hasRoom(limit: Int) -> Bool { !isYielding && inFlight.count < limit }
+    /// Whether another decision may be appended, with at most `limit` in flight.
+    package func hasRoom(limit: Int) -> Bool { !isYielding && inFlight.count < limit }
 
-    mutating func add(token: UInt64, hash: Hash, extending previous: Hash) {
+    /// Notes an appended decision as the newest of the chain.
+    package mutating func add(token: UInt64, hash: Hash, extending previous: Hash) {
         inFlight.append(InFlight(token: token, hash: hash, previous: previous, offset: nil))
     }
 
@@ -64,7 +68,7 @@ struct DecisionWindow: Sendable {
     /// Takes the hash of an accepted record.
     ///
     /// - Returns: the token of the oldest decision in flight, if the record is that decision.
-    mutating func confirm(_ hash: Hash) -> UInt64? {
+    package mutating func confirm(_ hash: Hash) -> UInt64? {
         guard let oldest = inFlight.first, oldest.hash == hash else { return nil }
         inFlight.removeFirst()
         consecutiveFailures = 0
@@ -72,7 +76,8 @@ struct DecisionWindow: Sendable {
         return oldest.token
     }
 
-    mutating func yieldToOtherManager() {
+    /// Closes the window until all decisions in flight are confirmed or discarded.
+    package mutating func yieldToOtherManager() {
         if !inFlight.isEmpty { isYielding = true }
     }
 
@@ -83,22 +88,24 @@ struct DecisionWindow: Sendable {
 
     // MARK: Reset
 
-    mutating func discardAll() {
+    /// Forgets the decisions in flight. Their records may still reach the journal.
+    package mutating func discardAll() {
         inFlight = []
         isYielding = false
     }
 
-    mutating func beginReset(token: UInt64) { reset = .awaitingJournalEnd(token: token) }
+    /// - Parameter token: identifies the request for the end of the journal.
+    package mutating func beginReset(token: UInt64) { reset = .awaitingJournalEnd(token: token) }
 
     /// - Returns: whether the current reset has asked for this end.
-    mutating func noteJournalEnd(_ end: Offset, token: UInt64) -> Bool {
+    package mutating func noteJournalEnd(_ end: Offset, token: UInt64) -> Bool {
         guard case .awaitingJournalEnd(token: token) = reset else { return false }
         reset = .reading(to: end)
         return true
     }
 
     /// - Returns: whether the reset is over.
-    mutating func finishReset(ifReadTo position: Offset) -> Bool {
+    package mutating func finishReset(ifReadTo position: Offset) -> Bool {
         guard case .reading(let end) = reset, position >= end else { return false }
         reset = .none
         return true
@@ -106,7 +113,8 @@ struct DecisionWindow: Sendable {
 
     mutating func abandonReset() { reset = .none }
 
-    func violations(confirmed state: ClusterState, ahead: ClusterState) -> [String] {
+    /// The broken invariants, as sentences.
+    package func violations(confirmed state: ClusterState, ahead: ClusterState) -> [String] {
         var found: [String] = []
         let head = ahead.head
         let sequence = state.head.sequence.value + UInt64(inFlight.count)

@@ -1,5 +1,5 @@
 internal import MusterCore
-internal import MusterModel
+package import MusterModel
 internal import MusterState
 
 /// What must be evaluated in a cluster, and when?
@@ -18,7 +18,7 @@ internal import MusterState
 ///
 /// Example: reports about g2 and g1 arrive in one batch, while a node joins. Only the subjects that
 /// these two groups affect are evaluated, and only once.
-struct EvaluationSchedule: Sendable {
+package struct EvaluationSchedule: Sendable {
     /// When the cluster must be evaluated even without an input, by the log's clock.
     var deadline: Timestamp?
     /// The newest record that another manager's decision has used as evidence. Nothing is evaluated
@@ -46,14 +46,17 @@ struct EvaluationSchedule: Sendable {
         let end: Duration
     }
 
-    var isRequested: Bool { if case .nothing = request { false } else { true } }
+    package init() {}
+
+    package var isRequested: Bool { if case .nothing = request { false } else { true } }
 
     /// In monotonic time; nil outside a grace period.
     var gracePeriodEnd: Duration? { gracePeriod?.end }
 
     func areGroupsIdle(at head: Hash) -> Bool { headWithIdleGroups == head }
 
-    mutating func requestFullEvaluation() { request = .everything }
+    /// Makes the next evaluation cover all subjects.
+    package mutating func requestFullEvaluation() { request = .everything }
 
     mutating func cancelRequest() { request = .nothing }
 
@@ -76,7 +79,8 @@ struct EvaluationSchedule: Sendable {
         request = .groups(known)
     }
 
-    mutating func beginGracePeriod(until end: Duration, newestEvidence: Position?) {
+    /// Requests a full evaluation, which waits for newer evidence or for the monotonic time `end`.
+    package mutating func beginGracePeriod(until end: Duration, newestEvidence: Position?) {
         gracePeriod = GracePeriod(newestEvidenceAtStart: newestEvidence, end: end)
         request = .everything
     }
@@ -84,7 +88,7 @@ struct EvaluationSchedule: Sendable {
     /// Ends the grace period if its time is over or anything was heard.
     ///
     /// - Returns: the remaining time; nil if there is no grace period any more.
-    mutating func updateGracePeriod(newestEvidence: Position?, now: Duration) -> Duration? {
+    package mutating func updateGracePeriod(newestEvidence: Position?, now: Duration) -> Duration? {
         guard let period = gracePeriod else { return nil }
         if newestEvidence == period.newestEvidenceAtStart, now < period.end {
             return period.end - now
@@ -94,10 +98,10 @@ struct EvaluationSchedule: Sendable {
     }
 
     /// Withdraws the request until the next evaluation, so that the cluster can leave the agenda.
-    mutating func postpone() { (request, isPostponed) = (.nothing, true) }
+    package mutating func postpone() { (request, isPostponed) = (.nothing, true) }
 
     /// Returns the requested subjects, and clears the request.
-    mutating func takeSubjects(of state: ClusterState) -> [Subject] {
+    package mutating func takeSubjects(of state: ClusterState) -> [Subject] {
         let scope = isPostponed ? .everything : request
         (request, isPostponed) = (.nothing, false)
         switch scope {

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterState
 
 /// What has this manager heard about a cluster, and is anything still missing after a takeover?
@@ -12,19 +12,22 @@ internal import MusterState
 /// Example: n3 has died an hour ago, while no manager ran. The recent history has no heartbeat of
 /// n3, although the state says that n3 is up. So n3 is in `nodesToSearch`, and the loop reads older
 /// and older heartbeats until it finds the last heartbeat of n3.
-struct EvidenceCollector: Sendable {
-    private(set) var evidence = Evidence()
+package struct EvidenceCollector: Sendable {
+    package private(set) var evidence = Evidence()
     /// The nodes whose last heartbeat is searched among older records.
-    private(set) var nodesToSearch: [NodeIdentity] = []
+    package private(set) var nodesToSearch: [NodeIdentity] = []
     /// Nil once the history is read and any node was heard.
     private var history: HeartbeatHistory?
     /// A `nodeUp` becomes evidence only after its decision, which must see the evidence from
     /// before.
     private var deferredAnnouncements: [(NodeUp, Evidence.Heard)] = []
 
+    package init() {}
+
     var hasDeferredAnnouncements: Bool { !deferredAnnouncements.isEmpty }
 
-    mutating func add(
+    /// Adds a heartbeat. If two processes use one name, the process that the state knows counts.
+    package mutating func add(
         _ heartbeat: Heartbeat, _ heard: Evidence.Heard, _ state: ClusterState, lease: Duration,
         isHistoryRead: Bool
     ) {
@@ -37,7 +40,9 @@ struct EvidenceCollector: Sendable {
 
     /// - Returns: the report including the groups that it only repeats, and whether the report may
     ///   begin or end a dispute about whose view of a group counts.
-    mutating func add(_ report: GroupsReport, _ heard: Evidence.Heard, _ state: ClusterState) -> (
+    package mutating func add(
+        _ report: GroupsReport, _ heard: Evidence.Heard, _ state: ClusterState
+    ) -> (
         complete: GroupsReport, isDisputed: Bool
     ) {
         let report = evidence.marked.complete(report, at: heard.appended)
@@ -52,7 +57,8 @@ struct EvidenceCollector: Sendable {
     /// Adds a fact that is also a sign of life or a report about groups.
     ///
     /// - Returns: whether the cluster must be evaluated even if the fact gives no decision.
-    mutating func add(_ fact: Fact, _ heard: Evidence.Heard, _ state: ClusterState) -> Bool {
+    package mutating func add(_ fact: Fact, _ heard: Evidence.Heard, _ state: ClusterState) -> Bool
+    {
         switch fact {
         case .nodeUp(let up):
             deferredAnnouncements.append((up, heard))
@@ -89,20 +95,20 @@ struct EvidenceCollector: Sendable {
     // MARK: The history
 
     /// - Parameter start: from when all heartbeats will be read; nil if the log has no heartbeats.
-    mutating func beginHistory(from start: Timestamp?, lastDecisionAt: Timestamp) {
+    package mutating func beginHistory(from start: Timestamp?, lastDecisionAt: Timestamp) {
         history = start.map { HeartbeatHistory(completeFrom: $0, lastDecisionAt: lastDecisionAt) }
     }
 
     /// Rule 3.3: adds the newest gap of the history to the evidence. `Evidence` finds gaps itself
     /// only between heartbeats that arrive in order.
-    mutating func finishHistory(lease: Duration) {
+    package mutating func finishHistory(lease: Duration) {
         guard let history, !history.isEmpty else { return }
         evidence.gap = history.newestGap(lease: lease)
         self.history = nil
     }
 
     /// Finds the nodes that count as up, but have no heartbeat in the history read so far.
-    mutating func updateNodesToSearch(_ state: ClusterState, at time: Timestamp?) {
+    package mutating func updateNodesToSearch(_ state: ClusterState, at time: Timestamp?) {
         guard let time else { return endSearch() }
         let since = time - state.lease
         nodesToSearch = state.nodes.compactMap { [evidence] node, known in

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 /// How far has the manager read the topic `heartbeats`, and may it have missed any heartbeat?
 ///
@@ -10,7 +10,7 @@ internal import MusterModel
 /// Example: a partition is read up to offset 900 when the manager takes more clusters over, and
 /// needs their heartbeats from offset 500 on. `position` goes back to 500, and `reached` stays at
 /// 900. So the loop can tell that the records in between are repetitions for its other clusters.
-struct HeartbeatCursors: Sendable {
+package struct HeartbeatCursors: Sendable {
     struct Cursor: Sendable {
         /// Where reading continues.
         var position: Offset
@@ -24,7 +24,7 @@ struct HeartbeatCursors: Sendable {
 
     private(set) var cursors = SortedMap<TopicPartition, Cursor>()
     /// Whether records from before a takeover are still to be read.
-    private(set) var isBehind = false
+    package private(set) var isBehind = false
     /// In monotonic time.
     private var behindSince = Duration.zero
     /// Whether the history is read, and the present ends of the partitions are not known yet.
@@ -40,10 +40,12 @@ struct HeartbeatCursors: Sendable {
 
     private static let rewindDistanceMin: UInt64 = 4096
 
+    package init() {}
+
     /// Makes sure that a partition is read from an offset on.
     ///
     /// - Returns: whether the reader must be moved there.
-    mutating func ensureReading(
+    package mutating func ensureReading(
         _ partition: TopicPartition, from: Offset, kept: Range<Offset>, now: Duration
     )
         -> Bool
@@ -63,7 +65,7 @@ struct HeartbeatCursors: Sendable {
     }
 
     /// Notes where reading continues, after records were read or skipped.
-    mutating func advance(_ partition: TopicPartition, to next: Offset) {
+    package mutating func advance(_ partition: TopicPartition, to next: Offset) {
         cursors.update(partition) { cursor in
             cursor.position = max(cursor.position, next)
             cursor.reached = max(cursor.reached, next)
@@ -91,7 +93,7 @@ struct HeartbeatCursors: Sendable {
     /// Goes back in each partition that has older records. Each call goes eight times as far.
     ///
     /// - Returns: the new positions; empty if everything was read.
-    mutating func rewindFurther() -> [Position] {
+    package mutating func rewindFurther() -> [Position] {
         var positions: [Position] = []
         for (partition, cursor) in cursors where cursor.lowestRead > cursor.logStart {
             let from = Offset(

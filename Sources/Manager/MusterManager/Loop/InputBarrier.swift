@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 /// Has the manager read all facts and requests of a partition? (Rule 3.2.)
 ///
@@ -12,7 +12,7 @@ internal import MusterModel
 ///
 /// Example: the removal of a silent node is due, and an operator's `cancel` is hidden at offset 12.
 /// The log answers with the end 13, so the removal waits until the `cancel` is read.
-struct InputBarrier: Sendable {
+package struct InputBarrier: Sendable {
     /// The ends that reading has not reached yet.
     private var awaitedEnds = SortedMap<TopicPartition, Offset>()
     private var request = EndsRequest.none
@@ -29,16 +29,18 @@ struct InputBarrier: Sendable {
     /// For this time after the ends were reached, decisions need no new request.
     private static let validity = Duration.seconds(1)
 
+    package init() {}
+
     /// Whether no record is known to be unread.
     var isReached: Bool { awaitedEnds.isEmpty }
 
     /// Whether the log was asked just now, and all its records were read.
-    func wasJustReached(now: Duration) -> Bool {
+    package func wasJustReached(now: Duration) -> Bool {
         if case .reached(let moment) = request { now - moment <= Self.validity } else { false }
     }
 
     /// - Returns: whether the log has to be asked; false if its answer is under way.
-    mutating func ask() -> Bool {
+    package mutating func ask() -> Bool {
         switch request {
         case .asked, .answered: return false
         case .none, .reached:
@@ -47,7 +49,8 @@ struct InputBarrier: Sendable {
         }
     }
 
-    mutating func expect(_ ends: [(TopicPartition, Offset)], isAnswer: Bool) {
+    /// - Parameter isAnswer: false if the driver has sent these ends unasked.
+    package mutating func expect(_ ends: [(TopicPartition, Offset)], isAnswer: Bool) {
         for (partition, end) in ends {
             awaitedEnds[partition] = max(awaitedEnds[partition] ?? end, end)
         }
@@ -57,7 +60,9 @@ struct InputBarrier: Sendable {
     /// Notes how far reading has come.
     ///
     /// - Returns: whether a wait has ended.
-    mutating func advance(to positions: SortedMap<TopicPartition, Offset>, now: Duration) -> Bool {
+    package mutating func advance(to positions: SortedMap<TopicPartition, Offset>, now: Duration)
+        -> Bool
+    {
         let wasWaiting = !isReached
         for (partition, end) in awaitedEnds where positions[partition] ?? end >= end {
             awaitedEnds[partition] = nil

@@ -1,6 +1,6 @@
 internal import MusterJournal
 internal import MusterLog
-internal import MusterModel
+package import MusterModel
 
 /// Which facts and requests of a cluster must this manager still consider, or consider again?
 ///
@@ -21,7 +21,7 @@ internal import MusterModel
 /// Example: input 7 gives a decision, and input 8 gives none because of that decision. Another
 /// manager's record wins the race. Both inputs return to the front of the queue, because input 8
 /// may give a decision on the other state.
-struct InputLedger: Sendable {
+package struct InputLedger: Sendable {
     /// The inputs to consider, oldest first.
     private(set) var queue = InputQueue<Entry>()
     /// The considered inputs that are not covered yet, in the order in which they were considered.
@@ -33,8 +33,9 @@ struct InputLedger: Sendable {
     /// For each input partition, the first input that this manager has read and will not consider.
     private var leftToOtherManager = SortedMap<TopicPartition, Offset>()
 
-    struct Entry: Sendable {
-        let position: Position
+    /// An input, with everything that is needed to consider it again.
+    package struct Entry: Sendable {
+        package let position: Position
         let appended: Timestamp
         let input: Input
         /// The input as a structured CloudEvent.
@@ -43,28 +44,38 @@ struct InputLedger: Sendable {
         var decision: UInt64?
         /// The token of the newest decision in flight when the input was considered, if any.
         var precedingDecision: UInt64?
+
+        package init(position: Position, appended: Timestamp, input: Input, event: [UInt8]) {
+            self.position = position
+            self.appended = appended
+            self.input = input
+            self.event = event
+        }
     }
 
-    init(startingAt offsets: SortedMap<TopicPartition, Offset> = SortedMap()) {
+    package init(startingAt offsets: SortedMap<TopicPartition, Offset> = SortedMap()) {
         (considered, settled) = (offsets, offsets)
     }
 
     // MARK: Considering
 
-    mutating func enqueue(_ entry: Entry) { queue.append(entry) }
+    /// The inputs of one partition must be added in the order of their offsets.
+    package mutating func enqueue(_ entry: Entry) { queue.append(entry) }
 
     mutating func dequeue(_ count: Int) { queue.removeFirst(count) }
 
-    mutating func markConsidered(_ position: Position) {
+    /// Makes the next decision cover the input. `keepUntilCovered` must follow.
+    package mutating func markConsidered(_ position: Position) {
         let next = position.offset.next
         considered.update(position.partition, default: next) { $0 = max($0, next) }
     }
 
-    mutating func keepUntilCovered(_ entry: Entry) { waiting.append(entry) }
+    /// Keeps a considered input, so that a reset can return it to the queue.
+    package mutating func keepUntilCovered(_ entry: Entry) { waiting.append(entry) }
 
     /// The offsets that the next decision must record, because the state has only the offsets
     /// `next`.
-    func consideredOffsets(beyond next: SortedMap<TopicPartition, Offset>) -> [Position] {
+    package func consideredOffsets(beyond next: SortedMap<TopicPartition, Offset>) -> [Position] {
         considered.compactMap { partition, offset in
             let recorded = next[partition] ?? .zero
             return offset > recorded ? Position(partition, offset) : nil
@@ -74,7 +85,7 @@ struct InputLedger: Sendable {
     /// Returns all waiting inputs to the front of the queue.
     ///
     /// - Returns: their number.
-    mutating func requeueWaiting() -> Int {
+    package mutating func requeueWaiting() -> Int {
         considered = settled
         let returned = waiting.filter {
             !DeliberateBug.undecidedInputsForgotten.isOn || $0.decision != nil
@@ -86,11 +97,15 @@ struct InputLedger: Sendable {
 
     // MARK: Covering
 
-    mutating func forgetInputs(coveredByJournal next: SortedMap<TopicPartition, Offset>) {
+    /// Forgets the waiting inputs before the offsets of the confirmed state.
+    package mutating func forgetInputs(coveredByJournal next: SortedMap<TopicPartition, Offset>) {
         waiting.removeAll { $0.position.offset < next[$0.position.partition] ?? .zero }
     }
 
-    mutating func forgetInputs(coveredByCheckpoint positions: SortedMap<TopicPartition, Offset>) {
+    /// Forgets the waiting inputs before the offsets of a checkpoint.
+    package mutating func forgetInputs(
+        coveredByCheckpoint positions: SortedMap<TopicPartition, Offset>
+    ) {
         waiting.removeAll { entry in
             let (partition, offset) = (entry.position.partition, entry.position.offset)
             guard let position = positions[partition], offset < position else { return false }
@@ -108,7 +123,7 @@ struct InputLedger: Sendable {
 
     /// The inputs that no checkpoint may pass: those that are not considered, and those whose
     /// answer rests on a decision in flight.
-    func unfinishedInputs(given window: DecisionWindow) -> [Position] {
+    package func unfinishedInputs(given window: DecisionWindow) -> [Position] {
         var positions = queue.all.map(\.position)
         for (partition, offset) in leftToOtherManager {
             positions.append(Position(partition, offset))
@@ -136,7 +151,8 @@ struct InputLedger: Sendable {
         queue = InputQueue()
     }
 
-    mutating func leaveEverythingToOtherManager() {
+    /// Gives up all queued and waiting inputs, and keeps this manager's checkpoints before them.
+    package mutating func leaveEverythingToOtherManager() {
         leaveQueueToOtherManager()
         for entry in waiting { leaveToOtherManager(entry.position) }
         (waiting, considered, settled) = ([], SortedMap(), SortedMap())
@@ -159,7 +175,7 @@ struct InputLedger: Sendable {
     // MARK: Invariants
 
     /// - Parameter next: the offsets that the confirmed state covers.
-    func violations(coveredByJournal next: SortedMap<TopicPartition, Offset>) -> [String] {
+    package func violations(coveredByJournal next: SortedMap<TopicPartition, Offset>) -> [String] {
         let waiting = self.waiting.map(\.position)
         var found: [String] = []
         for (partition, offset) in considered {

@@ -2,9 +2,11 @@ internal import MusterModel
 
 /// Collects the effects of one call of `ManagerLoop.handle`, in order, and hands out the tokens by
 /// which the driver reports their results. No token is handed out twice.
-struct LoopEffectBuffer: Sendable {
+package struct LoopEffectBuffer: Sendable {
     private var effects: [LoopEffect] = []
     private var lastToken: UInt64 = 0
+
+    package init() {}
 
     mutating func append(_ effect: LoopEffect) { effects.append(effect) }
 

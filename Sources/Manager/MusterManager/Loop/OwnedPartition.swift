@@ -1,6 +1,6 @@
 internal import MusterJournal
 internal import MusterLog
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// How far has the takeover of a journal partition come, and where are its inputs read?
@@ -17,7 +17,7 @@ internal import MusterWire
 ///
 /// Example: the checkpoint says offset 40, and the requests end at 45. A removal became due while
 /// the partition had no owner. That removal waits for requests 40 to 44, which may cancel it.
-struct OwnedPartition: Sendable {
+package struct OwnedPartition: Sendable {
     /// The token of the `LoopEffect.begin` of this takeover.
     let beginToken: UInt64
     /// The offsets in the newest checkpoint at the assignment; nil without a checkpoint.
@@ -25,7 +25,7 @@ struct OwnedPartition: Sendable {
     /// The highest input offsets that any cluster's state covered at the assignment.
     private let decidedOffsets: SortedMap<TopicPartition, Offset>
     /// Where to continue reading facts and requests; empty until the log has answered.
-    private(set) var positions = SortedMap<TopicPartition, Offset>()
+    package private(set) var positions = SortedMap<TopicPartition, Offset>()
     /// The ends that the input partitions had at the takeover, until reading reaches them.
     private(set) var backlog = SortedMap<TopicPartition, Offset>()
     /// For each input partition, a record that no checkpoint has passed yet.
@@ -39,7 +39,7 @@ struct OwnedPartition: Sendable {
     private(set) var listener: UInt64?
     var inputBarrier = InputBarrier()
 
-    init(
+    package init(
         beginToken: UInt64, checkpointOffsets: SortedMap<TopicPartition, Offset>?,
         decidedOffsets: SortedMap<TopicPartition, Offset>
     ) {
@@ -51,7 +51,7 @@ struct OwnedPartition: Sendable {
     /// Whether this manager publishes commands and views of the partition.
     var publishes: Bool { listener != nil }
 
-    var isCaughtUp: Bool { publishes && backlog.isEmpty }
+    package var isCaughtUp: Bool { publishes && backlog.isEmpty }
 
     /// The inputs that the log has deleted before any manager considered them.
     func lostInputs(given beginning: TakeoverOffsets) -> [LostInputs] {
@@ -63,7 +63,7 @@ struct OwnedPartition: Sendable {
     }
 
     /// - Returns: where to start in each partition of facts and requests.
-    mutating func beginReading(_ beginning: TakeoverOffsets) -> [Position] {
+    package mutating func beginReading(_ beginning: TakeoverOffsets) -> [Position] {
         journalEnd = beginning.journalEnd
         var starts: [Position] = []
         for (input, kept) in beginning.kept where input.topic != .heartbeats {
@@ -75,7 +75,8 @@ struct OwnedPartition: Sendable {
         return starts
     }
 
-    mutating func beginPublishing(listener: UInt64) { self.listener = listener }
+    /// Notes that the journal is read up to `journalEnd`.
+    package mutating func beginPublishing(listener: UInt64) { self.listener = listener }
 
     mutating func finishHistory() {
         if journalEnd != nil { isReadingHistory = false }

@@ -1,9 +1,9 @@
 internal import MusterCore
-internal import MusterJournal
-internal import MusterLog
-internal import MusterModel
+package import MusterJournal
+package import MusterLog
+package import MusterModel
 internal import MusterState
-internal import MusterWire
+package import MusterWire
 
 /// What must the manager write besides decisions, and has the log acknowledged it?
 ///
@@ -18,9 +18,9 @@ internal import MusterWire
 ///
 /// Example: the append of n1's view fails, and two more decisions change n1 during the backoff. The
 /// retry publishes a single view, with the result of all three decisions.
-struct Publisher {
+package struct Publisher {
     /// The number of appends so far, including retries.
-    private(set) var appendCount: UInt64 = 0
+    package private(set) var appendCount: UInt64 = 0
     private var changedViews = ChangedViews()
     /// By the token of the append.
     private var inFlight: [UInt64: Publication] = [:]
@@ -31,14 +31,25 @@ struct Publisher {
 
     /// What records are encoded from. A context must not outlive its call: the reader would have to
     /// copy the clusters at its next change.
-    struct Context {
+    package struct Context {
         let clusters: [JournalReader.Cluster]
         let owned: SortedMap<Int32, OwnedPartition>
         let checkpoints: SortedMap<Int32, Checkpoint>
         let now: Duration
+
+        package init(
+            clusters: [JournalReader.Cluster], owned: SortedMap<Int32, OwnedPartition>,
+            checkpoints: SortedMap<Int32, Checkpoint>, now: Duration
+        ) {
+            self.clusters = clusters
+            self.owned = owned
+            self.checkpoints = checkpoints
+            self.now = now
+        }
     }
 
-    enum Publication: Sendable {
+    /// A record to append, or what is needed to encode its newest form.
+    package enum Publication: Sendable {
         case command(NewRecord)
         /// The newest checkpoint of a partition.
         case checkpoint(Int32)
@@ -51,7 +62,11 @@ struct Publisher {
         case snapshot(pipeline: Int, SnapshotSchedule.Mark, NewRecord)
     }
 
-    var isIdle: Bool { inFlight.isEmpty && awaitingRetry.isEmpty && changedViews.due == nil }
+    package init() {}
+
+    package var isIdle: Bool {
+        inFlight.isEmpty && awaitingRetry.isEmpty && changedViews.due == nil
+    }
 
     /// When `publishWhatIsDue` has work, in monotonic time; nil if nothing waits.
     var nextDue: Duration? {
@@ -61,7 +76,7 @@ struct Publisher {
     var unacknowledged: [Publication] { inFlight.values + awaitingRetry }
 
     /// The inputs whose quarantine record is not in the log yet.
-    var inputsAwaitingQuarantine: [Position] {
+    package var inputsAwaitingQuarantine: [Position] {
         unacknowledged.compactMap { publication in
             if case .quarantine(let position, _) = publication { position } else { nil }
         }
@@ -78,7 +93,8 @@ struct Publisher {
 
     // MARK: Publishing
 
-    mutating func publish(
+    /// Appends the record at once, unless the context shows that it is no longer needed.
+    package mutating func publish(
         _ publication: Publication, _ context: Context, _ effects: inout LoopEffectBuffer
     ) {
         let record: NewRecord
@@ -184,7 +200,7 @@ struct Publisher {
     }
 
     /// Publishes the records whose backoff or rate limit has ended.
-    mutating func publishWhatIsDue(
+    package mutating func publishWhatIsDue(
         isStopping: Bool, _ context: Context, _ effects: inout LoopEffectBuffer
     ) {
         if !awaitingRetry.isEmpty, context.now >= retryAt {
@@ -199,14 +215,14 @@ struct Publisher {
     // MARK: Results of appends
 
     /// - Returns: what was published; nil if the token belongs to no publication.
-    mutating func acknowledge(_ token: UInt64) -> Publication? {
+    package mutating func acknowledge(_ token: UInt64) -> Publication? {
         guard let publication = inFlight.removeValue(forKey: token) else { return nil }
         consecutiveFailures = 0
         return publication
     }
 
     /// - Returns: what has failed; nil if the token belongs to no publication.
-    mutating func fail(
+    package mutating func fail(
         _ token: UInt64, _ error: LogError, now: Duration, _ effects: inout LoopEffectBuffer
     ) -> Publication? {
         guard let publication = inFlight.removeValue(forKey: token) else { return nil }

@@ -1,6 +1,6 @@
-internal import MusterJournal
-internal import MusterLog
-internal import MusterModel
+package import MusterJournal
+package import MusterLog
+package import MusterModel
 internal import MusterWire
 
 /// Which clusters need a new snapshot, and how much of the journal may a reader skip?
@@ -10,23 +10,27 @@ internal import MusterWire
 /// Example, with an interval of 1,000 records: a cluster with new decisions gets a snapshot after
 /// 1,000 records in its journal partition. An unchanged cluster gets a snapshot after 100,000
 /// records, so that readers need not start at its old offset forever.
-struct SnapshotSchedule: Sendable {
+package struct SnapshotSchedule: Sendable {
     private let interval: UInt64
     /// The newest snapshot of each cluster, by the cluster's index.
     private var newest: [Int: Mark] = [:]
 
-    struct Mark: Sendable {
+    /// The point in the journal at which a snapshot was made.
+    package struct Mark: Sendable {
         fileprivate let sequence: SequenceNumber
         fileprivate let journalOffset: Offset
         fileprivate var isAcknowledged = false
     }
 
     /// A reader with the snapshots of these clusters may start at this offset.
-    typealias Coverage = (journalOffset: Offset, clusters: [ClusterID])
+    package typealias Coverage = (journalOffset: Offset, clusters: [ClusterID])
 
-    init(interval: UInt64) { self.interval = interval }
+    package init(interval: UInt64) { self.interval = interval }
 
-    mutating func makeDueSnapshots(of partition: Int32, _ reader: JournalReader, isStopping: Bool)
+    /// Encodes the snapshots to publish. At a shutdown, every changed cluster is due.
+    package mutating func makeDueSnapshots(
+        of partition: Int32, _ reader: JournalReader, isStopping: Bool
+    )
         -> [(index: Int, mark: Mark, record: NewRecord)]
     {
         guard let position = reader.positions[partition] else { return [] }
@@ -54,17 +58,19 @@ struct SnapshotSchedule: Sendable {
         return snapshots
     }
 
-    mutating func acknowledge(_ mark: Mark, of index: Int) {
+    /// Notes that the snapshot is in the log, so that it counts for `coverage`.
+    package mutating func acknowledge(_ mark: Mark, of index: Int) {
         newest[index] = mark
         newest[index]?.isAcknowledged = true
     }
 
-    mutating func noteFailure(of index: Int) {
+    /// Makes the cluster due again if none of its snapshots was acknowledged.
+    package mutating func noteFailure(of index: Int) {
         if newest[index]?.isAcknowledged == false { newest[index] = nil }
     }
 
     /// Nil unless every cluster with a decision in the partition has a snapshot in the log.
-    func coverage(of partition: Int32, _ reader: JournalReader) -> Coverage? {
+    package func coverage(of partition: Int32, _ reader: JournalReader) -> Coverage? {
         let indexes = reader.clusters.indices.filter {
             reader.clusters.span[$0].partition == partition
                 && reader.clusters.span[$0].headOffset != nil

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 /// Which subjects must a running evaluation still ask the rules about?
 ///
@@ -9,7 +9,7 @@ internal import MusterModel
 ///
 /// Example: of the subjects a, b and c, only a gives a decision. The next pass has the same
 /// subjects, but skips b and c, unless a gives another decision.
-struct SubjectWorklist {
+package struct SubjectWorklist {
     /// All subjects of this pass.
     private(set) var subjects: [Subject]
     /// The events that this pass has appended to the journal.
@@ -19,22 +19,25 @@ struct SubjectWorklist {
     /// This number of subjects at the end of the list gave no decision on the present state.
     private var unchangedSuffixLength = 0
 
-    init(_ subjects: [Subject]) { self.subjects = subjects }
+    package init(_ subjects: [Subject]) { self.subjects = subjects }
 
     var isAtEndOfPass: Bool { next >= subjects.count }
 
     /// The subjects that may give the next decision, with their indexes in `subjects`.
-    var candidates: ArraySlice<Subject> { subjects[next...].dropLast(unchangedSuffixLength) }
+    package var candidates: ArraySlice<Subject> {
+        subjects[next...].dropLast(unchangedSuffixLength)
+    }
 
     /// Returns the candidate that has given a decision. The pass continues after that subject.
-    mutating func takeDecidingSubject(at index: Int) -> Subject {
+    package mutating func takeDecidingSubject(at index: Int) -> Subject {
         (next, unchangedSuffixLength) = (index + 1, 0)
         return subjects[index]
     }
 
     mutating func noteAppended(_ appended: [Event]) { events += appended }
 
-    mutating func beginNextPass(over followUps: [Subject]) {
+    /// - Parameter followUps: the subjects that the `events` of the finished pass affect.
+    package mutating func beginNextPass(over followUps: [Subject]) {
         unchangedSuffixLength =
             zip(subjects[next...].reversed(), followUps.reversed()).prefix(while: ==).count
         (subjects, events, next) = (followUps, [], 0)
