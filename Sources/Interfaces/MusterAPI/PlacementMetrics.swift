@@ -1,5 +1,6 @@
 internal import MusterAllocator
 import MusterCore
+internal import MusterFindings
 package import MusterHTTP
 package import MusterModel
 import MusterState

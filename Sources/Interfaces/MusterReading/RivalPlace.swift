@@ -1,3 +1,4 @@
+internal import MusterFindings
 internal import MusterJournal
 import MusterLog
 import MusterModel

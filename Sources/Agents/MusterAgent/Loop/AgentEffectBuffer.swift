@@ -3,13 +3,13 @@ internal import MusterRuntime
 
 /// Collects the effects of one call of `AgentLoop.handle`, in order, and hands out the tokens by
 /// which the driver reports their results. No token is handed out twice.
-struct AgentEffectBuffer: Sendable {
+package struct AgentEffectBuffer: Sendable {
     private var effects: [AgentEffect] = []
     private var lastToken: UInt64
     /// The last line that was logged about each kind of problem.
     private var lastLines = SortedMap<String, String>()
 
-    init(lastToken: UInt64) { self.lastToken = lastToken }
+    package init(lastToken: UInt64) { self.lastToken = lastToken }
 
     mutating func append(_ effect: AgentEffect) { effects.append(effect) }
 
@@ -28,7 +28,8 @@ struct AgentEffectBuffer: Sendable {
         if !text.isEmpty { log(level, text) }
     }
 
-    mutating func takeAll() -> [AgentEffect] {
+    /// Returns the effects in order, and empties the buffer.
+    package mutating func takeAll() -> [AgentEffect] {
         defer { effects = [] }
         return effects
     }

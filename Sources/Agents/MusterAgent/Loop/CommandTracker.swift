@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterRuntime
 internal import MusterWire
 
@@ -19,7 +19,7 @@ internal import MusterWire
 /// Example: the agent crashes while `addMember` runs. The next process finds a start note without
 /// an outcome, and reports the outcome as unknown. When that process reads the command from the log
 /// again, the id is already known, and the command is ignored.
-struct CommandTracker: Sendable {
+package struct CommandTracker: Sendable {
     private let cluster: ClusterID
     private var commands = SortedMap<CommandID, TrackedCommand>()
     /// The notes that are being written to the local journal, by token.
@@ -44,7 +44,7 @@ struct CommandTracker: Sendable {
         case reported
     }
 
-    init(cluster: ClusterID) { self.cluster = cluster }
+    package init(cluster: ClusterID) { self.cluster = cluster }
 
     /// Whether any command has left the stage `waiting`, and its outcome is not in the log yet.
     var hasCommandInProgress: Bool {
@@ -78,14 +78,15 @@ struct CommandTracker: Sendable {
 
     func knows(_ id: CommandID) -> Bool { commands[id] != nil }
 
-    mutating func enqueue(_ command: Command, id: CommandID) {
+    /// Adds a command in the stage `waiting`. Its id must not be known yet.
+    package mutating func enqueue(_ command: Command, id: CommandID) {
         commands[id] = TrackedCommand(
             executor: command.executor, command: command, notAfter: command.notAfter,
             stage: .waiting)
     }
 
     /// Writes the start note of each waiting command that may begin now.
-    mutating func admitWaitingCommands(
+    package mutating func admitWaitingCommands(
         brokerTime: Timestamp, isAgentStopping: Bool, _ outbox: inout FactOutbox,
         _ effects: inout AgentEffectBuffer
     ) {
@@ -116,7 +117,7 @@ struct CommandTracker: Sendable {
     ///
     /// - Returns: the command whose start note is now durable; the caller must `start` that
     ///   command.
-    mutating func finishNote(
+    package mutating func finishNote(
         _ token: UInt64, failure reason: String?, _ outbox: inout FactOutbox,
         _ effects: inout AgentEffectBuffer
     ) -> CommandID? {
@@ -137,7 +138,7 @@ struct CommandTracker: Sendable {
     /// Checks a command a last time, because writing its start note took time.
     ///
     /// - Returns: the command to carry out; nil if the command has failed the check.
-    mutating func start(
+    package mutating func start(
         _ id: CommandID, on identity: NodeIdentity, observation: NodeObservation?,
         brokerTime: Timestamp?, _ outbox: inout FactOutbox, _ effects: inout AgentEffectBuffer
     ) -> Command? {
@@ -185,7 +186,8 @@ struct CommandTracker: Sendable {
 
     // MARK: Ending a command
 
-    func isRunning(_ id: CommandID) -> Bool { commands[id]?.stage == .running }
+    /// Whether the command has passed `start`, and has no outcome yet.
+    package func isRunning(_ id: CommandID) -> Bool { commands[id]?.stage == .running }
 
     mutating func noteProgress(of id: CommandID, _ progress: CopyProgress) {
         if isRunning(id) { copies[id] = progress }

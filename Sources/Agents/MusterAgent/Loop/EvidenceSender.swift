@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// Sends heartbeats and reports about unchanged groups to the topic `heartbeats`.
@@ -6,7 +6,7 @@ internal import MusterWire
 /// Unlike a fact, such a message is never sent again, because the next message replaces it. A log
 /// that does not answer causes no backlog: with 16 appends in flight the reports stop, and with 32
 /// the heartbeats stop too.
-struct EvidenceSender: Sendable {
+package struct EvidenceSender: Sendable {
     private let cluster: ClusterID
     /// The appends in flight, by token. `mark` identifies a report for the `ReportRepeater`.
     private var inFlight = SortedMap<UInt64, (sentAt: Duration, mark: UInt64?)>()
@@ -14,12 +14,12 @@ struct EvidenceSender: Sendable {
 
     private static let reportsInFlightMax = 16
 
-    init(cluster: ClusterID, boot: BootID) {
+    package init(cluster: ClusterID, boot: BootID) {
         self.cluster = cluster
         repeater = ReportRepeater(boot: boot)
     }
 
-    var hasRoomForHeartbeat: Bool { inFlight.count < 2 * Self.reportsInFlightMax }
+    package var hasRoomForHeartbeat: Bool { inFlight.count < 2 * Self.reportsInFlightMax }
 
     /// Whether the manager understands messages that state only a difference to an earlier message.
     var managerReadsDifferences: Bool { repeater.listener != nil }
@@ -27,13 +27,15 @@ struct EvidenceSender: Sendable {
     /// Takes `MemberRecord.listener`, which changes whenever a manager takes the cluster over.
     mutating func follow(listener: UInt64?) { repeater.follow(listener) }
 
-    mutating func sendHeartbeat(
+    /// The caller must check `hasRoomForHeartbeat` first.
+    package mutating func sendHeartbeat(
         _ heartbeat: Heartbeat, now: Duration, _ effects: inout AgentEffectBuffer
     ) {
         send(.heartbeat(heartbeat), mark: nil, now: now, &effects)
     }
 
-    mutating func sendReports(
+    /// Drops the reports if too many appends are in flight.
+    package mutating func sendReports(
         about groups: [GroupReport], by identity: NodeIdentity, now: Duration,
         _ effects: inout AgentEffectBuffer
     ) {
@@ -44,7 +46,7 @@ struct EvidenceSender: Sendable {
     }
 
     /// - Returns: when the message was sent; nil if the token belongs to no message of this sender.
-    mutating func finishAppend(_ token: UInt64, isAcknowledged: Bool) -> Duration? {
+    package mutating func finishAppend(_ token: UInt64, isAcknowledged: Bool) -> Duration? {
         guard let (sentAt, mark) = inFlight[token] else { return nil }
         inFlight[token] = nil
         if isAcknowledged, let mark { repeater.acknowledge(mark) }

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// Which facts still have to reach the topic `events`, and which of them may be sent now?
@@ -17,9 +17,9 @@ internal import MusterWire
 /// Example: a node with thousands of groups adds two parts of its list, `nodeUp`, and its disk
 /// space. `send` appends the two parts. After both acknowledgements `send` appends `nodeUp`, and
 /// after that acknowledgement the disk space.
-struct FactOutbox: Sendable {
+package struct FactOutbox: Sendable {
     /// The facts in the order in which they were added.
-    private(set) var entries: [Entry] = []
+    package private(set) var entries: [Entry] = []
     /// After a failed append, nothing is sent before this monotonic time.
     private(set) var retryAt: Duration = .zero
     private var consecutiveFailures = 0
@@ -27,9 +27,10 @@ struct FactOutbox: Sendable {
     /// How long an append that was not acknowledged may still take to reach the log.
     static let appendDelayMax: Duration = .seconds(10)
 
-    struct Entry: Sendable {
-        let fact: Fact
-        var kind: Kind
+    /// A fact that the log has not acknowledged yet.
+    package struct Entry: Sendable {
+        package let fact: Fact
+        package var kind: Kind
         let causation: String?
         /// The token of the append in flight; nil while the fact is unsent.
         var token: UInt64?
@@ -42,7 +43,7 @@ struct FactOutbox: Sendable {
     }
 
     /// Determines when a fact may be sent, and what follows from its acknowledgement.
-    enum Kind: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
         case nodeUp
         /// A part of the list of the node's groups, or a change of that list.
         case groupList
@@ -56,11 +57,15 @@ struct FactOutbox: Sendable {
         case other
     }
 
+    package init() {}
+
     var containsAnnouncement: Bool { entries.contains(where: \.isPartOfAnnouncement) }
 
-    func contains(_ kind: Kind) -> Bool { entries.contains { $0.kind == kind } }
+    /// Whether a fact of this kind is unsent or in flight.
+    package func contains(_ kind: Kind) -> Bool { entries.contains { $0.kind == kind } }
 
-    mutating func add(_ fact: Fact, _ kind: Kind, causation: String? = nil) {
+    /// Queues a fact for a later call of `send`.
+    package mutating func add(_ fact: Fact, _ kind: Kind, causation: String? = nil) {
         entries.append(Entry(fact: fact, kind: kind, causation: causation))
     }
 
@@ -92,7 +97,8 @@ struct FactOutbox: Sendable {
         entries.contains { maySend($0, isNodeAnnounced: isNodeAnnounced) }
     }
 
-    mutating func send(
+    /// Appends every unsent fact that need not wait for another fact or for the backoff.
+    package mutating func send(
         to cluster: ClusterID, isNodeAnnounced: Bool, now: Duration,
         _ effects: inout AgentEffectBuffer
     ) {
@@ -120,10 +126,11 @@ struct FactOutbox: Sendable {
 
     // MARK: Results of appends
 
-    func index(ofAppend token: UInt64) -> Int? { entries.firstIndex { $0.token == token } }
+    /// The index in `entries`; nil if the token belongs to no fact in flight.
+    package func index(ofAppend token: UInt64) -> Int? { entries.firstIndex { $0.token == token } }
 
     /// Removes a fact that the log has stored, and ends the backoff.
-    mutating func acknowledge(at index: Int) -> Entry {
+    package mutating func acknowledge(at index: Int) -> Entry {
         consecutiveFailures = 0
         retryAt = .zero
         return entries.remove(at: index)
@@ -131,10 +138,11 @@ struct FactOutbox: Sendable {
 
     mutating func discard(at index: Int) { entries.remove(at: index) }
 
-    mutating func markForRetry(at index: Int) { entries[index].token = nil }
+    /// Makes a fact unsent again after its append has failed.
+    package mutating func markForRetry(at index: Int) { entries[index].token = nil }
 
     /// Pauses sending. The pause doubles with each failure in a row.
-    mutating func backOff(now: Duration) {
+    package mutating func backOff(now: Duration) {
         let pause = Duration.milliseconds(100) * (1 << min(consecutiveFailures, 6))
         consecutiveFailures += 1
         retryAt = now + min(pause, .seconds(5))

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// Which observed groups have changed, so that their report must be a fact?
@@ -11,16 +11,18 @@ internal import MusterWire
 /// Example: the append of "term 4" times out, and "term 5" is acknowledged. The first append may
 /// still reach the log after the second. So all groups are reported as facts again, once
 /// `FactOutbox.appendDelayMax` has passed.
-struct GroupReporter: Sendable {
+package struct GroupReporter: Sendable {
     /// The last acknowledged fact about each group.
     private var acknowledged = SortedMap<GroupID, ReportedGroupState>()
     /// When all groups are reported as facts again; nil if there is no reason.
     private var reportAllAgainAt: Duration?
 
+    package init() {}
+
     /// Adds facts about the changed groups to the outbox.
     ///
     /// - Returns: the reports about the unchanged groups.
-    mutating func reportChanges(
+    package mutating func reportChanges(
         in groups: [GroupReport], by identity: NodeIdentity, now: Duration,
         _ outbox: inout FactOutbox
     ) -> [GroupReport] {
@@ -56,7 +58,7 @@ struct GroupReporter: Sendable {
     /// longer.
     ///
     /// - Parameter index: where the acknowledged report stood in the outbox.
-    mutating func acknowledge(
+    package mutating func acknowledge(
         _ state: SortedMap<GroupID, ReportedGroupState>, at index: Int, now: Duration,
         _ outbox: inout FactOutbox
     ) {
@@ -67,7 +69,7 @@ struct GroupReporter: Sendable {
     }
 
     /// Notes that an outdated report may still reach the log.
-    mutating func expectLateReport(now: Duration) {
+    package mutating func expectLateReport(now: Duration) {
         reportAllAgainAt = now + FactOutbox.appendDelayMax
     }
 
@@ -110,7 +112,7 @@ struct GroupReporter: Sendable {
 }
 
 /// The parts of a group's report whose change must be published as a fact.
-struct ReportedGroupState: Hashable, Sendable {
+package struct ReportedGroupState: Hashable, Sendable {
     var state: ServerState
     var leader: NodeID?
     var term: Term

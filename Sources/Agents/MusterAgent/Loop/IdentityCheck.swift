@@ -1,6 +1,6 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterRuntime
-internal import MusterWire
+package import MusterWire
 
 /// Does the manager still take this process for the node? (Membership rule 1.3.)
 ///
@@ -18,7 +18,7 @@ internal import MusterWire
 /// Example: a virtual machine is restored from a snapshot, and counts start 4, while the record
 /// shows start 6. The agent waits until the record shows start 6 as down, and then restarts as
 /// start 7.
-struct IdentityCheck: Sendable {
+package struct IdentityCheck: Sendable {
     /// Whether the manager has ever recorded this start as the running start of the node.
     private(set) var wasCurrent = false
     /// Whether the manager has known the node as alive since the announcement, with any store.
@@ -33,7 +33,7 @@ struct IdentityCheck: Sendable {
     /// A script may announce the stop of a node some time before it stops the agent.
     private static let announcedStopMax: Duration = .seconds(90)
 
-    init(now: Duration) { laterStart = LaterStartCheck(now: now) }
+    package init(now: Duration) { laterStart = LaterStartCheck(now: now) }
 
     /// Takes every record with the node's name.
     mutating func noteRecord(_ record: MemberRecord, now: Duration) {
@@ -67,7 +67,7 @@ struct IdentityCheck: Sendable {
     /// is right.
     ///
     /// - Returns: why the agent must restart; nil if it must not.
-    mutating func restartReason(
+    package mutating func restartReason(
         afterRecordOfOtherStore record: MemberRecord, announcedAt: Timestamp, isWorking: Bool
     ) -> String? {
         if !record.isDown {
@@ -99,7 +99,7 @@ struct IdentityCheck: Sendable {
     ///
     /// - Parameter record: the record of this start; nil unless the agent is in the phase
     ///   `working`.
-    mutating func isMistakenForStopping(in record: MemberRecord?, now: Duration) -> Bool {
+    package mutating func isMistakenForStopping(in record: MemberRecord?, now: Duration) -> Bool {
         guard let record, record.isStopping, record.question == nil else {
             recordedAsStoppingSince = nil
             return false

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 /// When is the node's inventory published? The inventory has the engine's id of the member, and the
 /// groups that the engine places itself.
@@ -10,7 +10,7 @@ internal import MusterModel
 ///
 /// Example: one of three copies of a stream falls behind, which is published at once. The copy
 /// catches up a second later, which is published ten seconds after the first message.
-struct InventoryReporter: Sendable {
+package struct InventoryReporter: Sendable {
     private var lastPublished: (inventory: Inventory, at: Duration)?
 
     /// The copies that were behind within the last hour.
@@ -43,8 +43,10 @@ struct InventoryReporter: Sendable {
     /// How many bytes of an input the inventory may take.
     private static let bytesMax = 40_000
 
+    package init() {}
+
     /// Returns nil if the inventory is unchanged, or if its change has to wait.
-    mutating func inventoryToPublish(
+    package mutating func inventoryToPublish(
         in seen: NodeObservation, on store: StoreID, after recorded: Inventory?, now: Duration
     ) -> Inventory? {
         var known = recorded ?? Inventory()

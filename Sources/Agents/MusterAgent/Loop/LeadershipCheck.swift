@@ -1,5 +1,5 @@
-internal import MusterModel
-internal import MusterWire
+package import MusterModel
+package import MusterWire
 
 /// Does the manager know the groups that this node leads as they really are?
 ///
@@ -10,11 +10,14 @@ internal import MusterWire
 /// Example: a group keeps differing. It is reported again after 2, 4, 8 and 16 comparisons. The
 /// first mismatch never counts, because the members view may just be late. The pauses double,
 /// because the manager may have a reason to reject the report.
-struct LeadershipCheck: Sendable {
+package struct LeadershipCheck: Sendable {
     private var consecutiveMismatches = SortedMap<GroupID, Int>()
     private var nextComparisonAt: Duration = .zero
 
-    mutating func groupsToReportAgain(
+    package init() {}
+
+    /// Compares the leaderships if that is due; returns no groups otherwise.
+    package mutating func groupsToReportAgain(
         in observation: NodeObservation, ownRecord record: MemberRecord, _ view: MembersView,
         now: Duration
     ) -> [GroupID] {

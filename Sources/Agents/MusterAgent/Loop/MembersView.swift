@@ -1,34 +1,36 @@
-internal import MusterModel
-internal import MusterWire
+package import MusterModel
+package import MusterWire
 
 /// What the manager has published about the cluster: the newest record of each node in the topic
 /// `members`. Records may arrive out of order; the record with the highest sequence number counts.
-struct MembersView: Sendable {
+package struct MembersView: Sendable {
     private(set) var records = SortedMap<NodeID, MemberRecord>()
+
+    package init() {}
 
     subscript(node: NodeID) -> MemberRecord? { records[node] }
 
     /// - Returns: false if a newer record of the node is already known.
-    mutating func update(with record: MemberRecord) -> Bool {
+    package mutating func update(with record: MemberRecord) -> Bool {
         if let known = records[record.node], known.sequence > record.sequence { return false }
         records[record.node] = record
         return true
     }
 
     /// The record of the node; nil if that record is about another store.
-    func record(ofStore identity: NodeIdentity) -> MemberRecord? {
+    package func record(ofStore identity: NodeIdentity) -> MemberRecord? {
         records[identity.node].flatMap { $0.store == identity.store ? $0 : nil }
     }
 
     /// The record of the node; nil if that record is about another store or another start.
-    func record(ofStart identity: NodeIdentity) -> MemberRecord? {
+    package func record(ofStart identity: NodeIdentity) -> MemberRecord? {
         records[identity.node].flatMap {
             $0.store == identity.store && $0.start == identity.start ? $0 : nil
         }
     }
 
     /// Whether the manager knows a later start of the same store, and so ignores this start.
-    func hasLaterStart(than identity: NodeIdentity) -> Bool {
+    package func hasLaterStart(than identity: NodeIdentity) -> Bool {
         records[identity.node].map { $0.store == identity.store && $0.start > identity.start }
             ?? false
     }

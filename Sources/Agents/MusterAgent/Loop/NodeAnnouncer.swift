@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 internal import MusterWire
 
 /// How does the manager learn of this start of the node, and of the groups that the node has?
@@ -12,7 +12,7 @@ internal import MusterWire
 /// Example: a node with 1,000 groups gets the group q7, and sends only "q7 added". If q7 is gone
 /// again while that fact is in flight, "q7 removed" could overtake it. The node then sends its
 /// complete list with the next version.
-struct NodeAnnouncer: Sendable {
+package struct NodeAnnouncer: Sendable {
     private let settings: AgentSettings
     private let boot: BootID
     /// The append time of the first `nodeUp` of this store; nil until the log has acknowledged that
@@ -26,7 +26,7 @@ struct NodeAnnouncer: Sendable {
     /// Whether a difference has done more to this version of the list than add groups.
     private var hasChangedOrRemovedEntries = false
 
-    init(settings: AgentSettings, boot: BootID) {
+    package init(settings: AgentSettings, boot: BootID) {
         self.settings = settings
         self.boot = boot
     }
@@ -54,7 +54,7 @@ struct NodeAnnouncer: Sendable {
     /// Announces a changed list of groups.
     ///
     /// - Parameter old: the list as the manager knows it.
-    mutating func announceChange(
+    package mutating func announceChange(
         from old: [NodeGroup], to observation: NodeObservation, of identity: NodeIdentity,
         managerReadsDifferences: Bool, _ outbox: inout FactOutbox
     ) {

@@ -1,4 +1,4 @@
-internal import MusterModel
+package import MusterModel
 
 /// Decides which problems of the node are published.
 ///
@@ -8,7 +8,7 @@ internal import MusterModel
 ///
 /// A join may wait for the end of a problem that prevents the start of the server. So such a
 /// problem ends at once, and a problem of that kind which replaces it counts at once.
-struct ProblemReporter: Sendable {
+package struct ProblemReporter: Sendable {
     private var entries: [Entry] = []
     private var firstSeenAt: Duration?
     private var lastPublished: [NodeProblem] = []
@@ -27,6 +27,8 @@ struct ProblemReporter: Sendable {
     /// How long to wait for the members view before the same list is published again.
     static let repeatInterval: Duration = .seconds(60)
 
+    package init() {}
+
     /// Keeps the text of the problem that prevents the announcement unchanged for a while.
     ///
     /// The text may differ in each observation, for example if it quotes a hook. No text would then
@@ -42,7 +44,7 @@ struct ProblemReporter: Sendable {
     }
 
     /// Notes everything that is wrong now.
-    mutating func note(_ problems: [NodeProblem], now: Duration) {
+    package mutating func note(_ problems: [NodeProblem], now: Duration) {
         firstSeenAt = firstSeenAt ?? now
         let startPreventedSince = entries.first(where: \.problem.preventsStart)?.firstSeenAt ?? now
         for problem in problems {
@@ -63,7 +65,9 @@ struct ProblemReporter: Sendable {
     /// Returns nil if the members view is up to date, or if the change has to wait.
     ///
     /// - Parameter known: the list in the members view.
-    mutating func problemsToPublish(after known: [NodeProblem], now: Duration) -> [NodeProblem]? {
+    package mutating func problemsToPublish(after known: [NodeProblem], now: Duration)
+        -> [NodeProblem]?
+    {
         guard let firstSeenAt, now - firstSeenAt >= Self.debounceDelay else { return nil }
         let lasting = entries.filter { now - $0.firstSeenAt >= Self.debounceDelay }.map(\.problem)
             .limited

@@ -1,8 +1,8 @@
-internal import MusterModel
+package import MusterModel
 
 /// Regularly reports the space of the disk, and the sizes of the groups that the node leads (rule
 /// 8.8). The manager decides which changes are large enough to record.
-struct SpaceReporter: Sendable {
+package struct SpaceReporter: Sendable {
     private let interval: Duration
     private var nextReportAt: Duration = .zero
 
@@ -11,11 +11,12 @@ struct SpaceReporter: Sendable {
     /// This number of sizes fits into one input even with the longest group names.
     private static let sizesPerFactMax = 100
 
-    init(observationInterval: Duration) {
+    package init(observationInterval: Duration) {
         interval = observationInterval * Self.observationsPerReport
     }
 
-    mutating func reportIfDue(
+    /// A new report replaces the unsent reports about space in the outbox.
+    package mutating func reportIfDue(
         _ observation: NodeObservation, by identity: NodeIdentity, now: Duration,
         _ outbox: inout FactOutbox
     ) {

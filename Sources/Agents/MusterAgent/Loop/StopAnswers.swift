@@ -1,11 +1,11 @@
-internal import MusterModel
+package import MusterModel
 
 /// Answers the `StopQuestion` in the node's record of the members view (rule 7.11).
 ///
 /// An answer has two parts. First comes an observation that began after the question was read. Then
 /// the driver looks at the machine, and asks the engine's own check if the question needs it. Both
 /// are repeated while the question stands, and each heartbeat carries the newest complete answer.
-struct StopAnswers: Sendable {
+package struct StopAnswers: Sendable {
     /// The question that was open when the running observation began, and the time of that
     /// beginning.
     private var observing: (question: StopQuestion, began: Duration)?
@@ -13,8 +13,10 @@ struct StopAnswers: Sendable {
     private var unfinished: (answer: StopAnswer, began: Duration)?
     private var newest: (answer: StopAnswer, began: Duration)?
 
+    package init() {}
+
     /// Notes that an observation begins.
-    mutating func beginObservation(for question: StopQuestion?, now: Duration) {
+    package mutating func beginObservation(for question: StopQuestion?, now: Duration) {
         observing = question.map { ($0, now) }
         if question == nil { newest = nil }
     }
@@ -22,7 +24,7 @@ struct StopAnswers: Sendable {
     /// Takes the result of the running observation; nil if the servers could not be observed.
     ///
     /// - Returns: the question for which the second part has to begin; nil if there is none.
-    mutating func observed(_ seen: NodeObservation?) -> StopQuestion? {
+    package mutating func observed(_ seen: NodeObservation?) -> StopQuestion? {
         guard let (question, began) = observing, unfinished == nil else { return nil }
         observing = nil
         var answer = StopAnswer(to: question.asked, server: seen?.server ?? .unknown)
@@ -34,7 +36,7 @@ struct StopAnswers: Sendable {
     /// Completes the answer with the state of the machine and the engine's check.
     ///
     /// - Returns: whether the answer differs from the previous answer.
-    mutating func complete(_ machine: StopAnswer.Machine, _ check: EngineCheck?) -> Bool {
+    package mutating func complete(_ machine: StopAnswer.Machine, _ check: EngineCheck?) -> Bool {
         guard var done = unfinished else { return false }
         (done.answer.machine, done.answer.check) = (machine, check)
         defer { (newest, unfinished) = (done, nil) }
@@ -42,7 +44,7 @@ struct StopAnswers: Sendable {
     }
 
     /// The answer for a heartbeat; nil if there is none.
-    func answer(now: Duration) -> StopAnswer? {
+    package func answer(now: Duration) -> StopAnswer? {
         guard let newest else { return nil }
         var answer = newest.answer
         answer.age = .milliseconds((now - newest.began).milliseconds)

@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterFindings
 import MusterLog
 import MusterManager
 import MusterModel

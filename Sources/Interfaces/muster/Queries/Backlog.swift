@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterCore
+import MusterFindings
 import MusterJournal
 import MusterLog
 import MusterModel

@@ -1,6 +1,7 @@
 import MusterAllocator
 import MusterCommandLine
 import MusterCore
+import MusterFindings
 import MusterModel
 import MusterReading
 import MusterState

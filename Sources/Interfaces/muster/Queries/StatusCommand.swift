@@ -1,5 +1,6 @@
 import MusterAPI
 import MusterCommandLine
+import MusterFindings
 import MusterJournal
 import MusterLog
 import MusterManager

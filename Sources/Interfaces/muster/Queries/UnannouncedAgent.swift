@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterFindings
 import MusterJournal
 import MusterLog
 import MusterModel

@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterFindings
 import MusterModel
 import MusterReading
 import MusterRuntime

@@ -1,4 +1,5 @@
 internal import MusterCore
+internal import MusterFindings
 internal import MusterFleet
 internal import MusterManager
 internal import MusterModel
