@@ -4,7 +4,8 @@ import MusterWire
 import Testing
 
 @Suite struct LinkWatchTests {
-    private let (own, other) = (NodeID(unchecked: "n2"), NodeID(unchecked: "n3"))
+    private let own = NodeID(unchecked: "n2")
+    private let other = NodeID(unchecked: "n3")
 
     /// What the watch reports after observations at 0 and 20 seconds, in which the other node is not reached.
     private func reports(editing edit: (inout MemberRecord) -> Void = { _ in }) -> [[NodeID]] {

@@ -1,3 +1,4 @@
+import MusterFindings
 import MusterAPI
 import MusterAllocator
 import MusterCore
