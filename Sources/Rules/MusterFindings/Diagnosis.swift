@@ -8,12 +8,11 @@ internal import MusterState
 /// symptom outlives its cause. Each search in `Symptoms` lists what it sees, and does not ask why.
 /// `Finding` then puts each effect under its cause.
 ///
-/// For example, the machine n3 of three fails. The searches find four symptoms, which become one finding:
+/// For example, the machine n3 of three fails. The searches find three symptoms, which become one finding:
 ///
 /// ```
 /// memberDown: n3
-///   ├─ voterUnhealthy: n3 in g1
-///   ├─ voterUnhealthy: n3 in g2
+///   ├─ voterUnhealthy: n3 in g1 and g2
 ///   └─ removalBlocked: n3, because g1 would become too small
 /// ```
 package struct Diagnosis: Sendable {

@@ -36,6 +36,12 @@ package struct FindingView: ResultObject {
 
     private var problems: [Problem] { [finding.cause] + finding.effects }
 
+    /// The sentence of an inferred cause sums up the symptoms from which it was inferred.
+    private var effects: [Problem] {
+        let summedUp: [FindingCode] = cause.isInferred ? [.memberDown, .networkPartition] : []
+        return finding.effects.filter { !summedUp.contains($0.symptom.code) }
+    }
+
     /// The steps against the cause, and then the other ways out of its effects.
     private var remedies: [Remedy] {
         let ofEffects = finding.effects.filter { $0.weight == .trouble }.flatMap(\.wording.steps)
@@ -78,7 +84,7 @@ package struct FindingView: ResultObject {
         .init("since", "when it began; absent: that is not recorded") { $0.cause.since },
         .init("effects", "what follows from it, the worst first", title: "effect", path: "sentence")
         {
-            $0.finding.effects.map(Effect.init)
+            $0.effects.map(Effect.init)
         },
         .init("risk", "what is at risk; absent for a notice") { $0.risk },
         .init("actions", "what to do, the best first", title: "to do", path: "sentence") {

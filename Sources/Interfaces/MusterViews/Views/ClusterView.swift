@@ -135,11 +135,9 @@ package struct ClusterHealth: ResultObject {
             .init("health", "the health of the cluster", tones: Word.tones) { $0.word }, at: 2)
         members.insert(
             .init(
-                "automation", "the mode of automation: observe, propose or act",
-                labels: ["none: no policy": "observe (no policy)"], minor: 4
-            ) {
-                automation($0.state.policy)
-            }, at: 3)
+                "activity", "whether Muster acts or only observes, for people", title: "muster",
+                minor: 1
+            ) { activity($0.state.policy) }, at: 3)
         members[1] = .init(
             "mode", "standalone: the cluster has no policy, so Muster issues no commands", .wide,
             labels: ClusterView.Mode.labels
@@ -152,6 +150,9 @@ package struct ClusterHealth: ResultObject {
                 .init("degraded", "the groups with too few voters", .wide) { $0.degraded },
                 .init("stalled", "the nodes with a stalled change", .wide) {
                     $0.state.changes.filter { $0.value.isStalled }.map(\.key)
+                },
+                .init("automation", "the mode of automation: observe, propose or act", .wide) {
+                    automation($0.state.policy)
                 },
             ])
     }()
@@ -168,6 +169,14 @@ package struct ClusterHealth: ResultObject {
         if state.refusalIfRemovalsAreSuspended != nil { return .frozen }
         if problems.contains(where: { $0.weight == .trouble }) { return .troubled }
         return degraded.isEmpty ? .well : .degraded
+    }
+
+    private static func activity(_ policy: Policy?) -> String {
+        guard let policy else { return "observes (no policy)" }
+        let modes = Set(
+            Rule.allCases.filter { $0 != .placement || policy.replicas > 0 }.map(policy.mode))
+        if modes.contains(.act) { return modes.count == 1 ? "acts" : "acts in part" }
+        return modes.contains(.propose) ? "proposes" : "observes"
     }
 
     private static func automation(_ policy: Policy?) -> String {

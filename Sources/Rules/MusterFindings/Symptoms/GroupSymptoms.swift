@@ -209,9 +209,6 @@ struct GroupSymptoms {
 
     // MARK: Many groups
 
-    /// Up to so many groups with the same condition have a symptom each.
-    private static let separateGroupsMax = 3
-
     /// One failed node can impair thousands of groups. The first of them then stands for all.
     private static func merged(_ symptoms: [Symptom]) -> [Symptom] {
         var batches: [[Symptom]] = []
@@ -225,11 +222,13 @@ struct GroupSymptoms {
                 batches.append([symptom])
             }
         }
-        return batches.flatMap { batch -> [Symptom] in
-            if batch.count <= separateGroupsMax { return batch }
+        return batches.map { batch in
             var first = batch[0]
             first.groups = batch.flatMap(\.groups)
-            return [first]
+            first.handwork += batch.dropFirst().flatMap(\.handwork).filter {
+                !batch[0].handwork.contains($0)
+            }
+            return first
         }
     }
 
