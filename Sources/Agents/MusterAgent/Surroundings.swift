@@ -12,6 +12,10 @@ package struct Surroundings: Sendable {
     var removed: [NodeID] = []
     /// The disks of the nodes that are up, and whose agents report nothing against their servers.
     var serving = SortedMap<NodeID, StoreID>()
+    /// For each node with several ids: the disk on which it has started last.
+    var presentDisks = SortedMap<NodeID, StoreID>()
+    /// Those of these nodes that the journal lists with their present disk in all their groups.
+    var membersOnPresentDisk: [NodeID] = []
 
     /// The node and the disk for each of the engine's ids (rule 1.12). If several have an id, it means the
     /// member.

@@ -79,6 +79,9 @@ struct ChangeCompletion: ComponentWithAllocator {
             return nodeLevelSeat.map(waitBuilder.waitForSeat) ?? .act(eventsRequestingStop)
         }
         if let copying = CopyRebuilding(situation).wait(beforeEndOf: change) { return copying }
+        if let ending = SecondMemberRemoval(allocator).eventsCompleting(nodeChange) {
+            return .act(ending)
+        }
         guard !isRemovalRecorded || !joined.isEmpty,
             let ending = NonEmptyEvents(nodeChange.eventsRecordingRemoval + joined)
         else { return .act(nodeChange.eventsToEnd(nil)) }

@@ -12,6 +12,7 @@ package import MusterVerdicts
 ///
 /// | the node | its change |
 /// |---|---|
+/// | has a second member on a former disk | the removal of that member |
 /// | is a member whose disk is lost or has lost entries | a replacement in place |
 /// | runs on a removed disk | the stop of its servers |
 /// | has announced that it leaves | a leave |
@@ -19,7 +20,7 @@ package import MusterVerdicts
 ///
 /// The removal of a node that is down begins in `Removals`.
 ///
-/// For example, the member n3 restarts with an empty disk. The first row applies, so Muster removes
+/// For example, the member n3 restarts with an empty disk. The second row applies, so Muster removes
 /// its old member from each group and adds n3 again.
 package struct ChangeTriggers: ComponentWithAllocator {
     package let allocator: Allocator
@@ -32,6 +33,9 @@ package struct ChangeTriggers: ComponentWithAllocator {
             return .settled
         }
         if let wait = waitBeforeAnyChange(of: nodeState) { return wait }
+        if let verdict = SecondMemberRemoval(allocator).verdict(onOwner: nodeState) {
+            return verdict
+        }
         // Rules 1.4 and 1.5: a member that has lost its disk or log entries has to rejoin as a new
         // member.
         if cluster.allocation.replacesLostDisksInPlace, cluster.mustRejoinAsNewMember(nodeState),
@@ -100,12 +104,7 @@ package struct ChangeTriggers: ComponentWithAllocator {
             let seat = WantedSeats(situation).seat(forWholeNode: stop.own, .stopped, of: stop)
             return .act(NodeChange(allocator, stop).eventsToStart(with: [seat]))
         }
-        if cluster.hasRejoinedWithRemovedDisk(nodeState) {
-            return automation.refusalIfHeldOrPaused(node).map {
-                .wait(waitBuilder.wait(for: $0, since: now))
-            }
-                ?? Removals(allocator).verdictOnAutomaticRemoval(of: node, because: .policy)
-        }
+        if cluster.hasRejoinedWithRemovedDisk(nodeState) { return verdict(onRejoined: nodeState) }
         // Somebody has added the node back manually, but its disk has lost log entries. An operator
         // has to resolve that.
         if let lostEntries = nodeState.regressed, cluster.allocation.replacesLostDisksInPlace,
@@ -115,5 +114,21 @@ package struct ChangeTriggers: ComponentWithAllocator {
         }
         if tombstone.reason == .silence { return nil }
         return .joinRefused(node, .tombstoned(node, tombstone.reason.rawValue))
+    }
+
+    /// Rule 1.7: a removed disk that has made itself a voter leaves again. If its groups still want
+    /// the node, the node returns with a cleared disk.
+    private func verdict(onRejoined nodeState: NodeState) -> Verdict {
+        let node = nodeState.identity.node
+        if let refusal = automation.refusalIfHeldOrPaused(node) {
+            return .wait(waitBuilder.wait(for: refusal, since: now))
+        }
+        if policy.replacement == .act, !nodeState.leaving,
+            cluster.hasDisplacedOwnSuccessor(nodeState)
+        {
+            return Replacements(allocator).verdictOnAutomaticReplacement(
+                of: node, with: node, because: .policy)
+        }
+        return Removals(allocator).verdictOnAutomaticRemoval(of: node, because: .policy)
     }
 }

@@ -61,6 +61,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
 
     /// What to do if the change is stalled, its node has another disk, or a step has failed.
     package func verdictAfterFailure(_ ownedSeats: [Seat]) -> Verdict? {
+        if let first = SecondMemberRemoval(allocator).verdict(before: change) { return first }
         if change.isStalled { return recovery.verdictWhileStalled(ownedSeats) }
         return recovery.verdictIfOnAnotherDisk(ownedSeats)
             ?? recovery.verdictAfterFailedStep(ownedSeats)
@@ -191,6 +192,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             else { return nil }
             return .tombstoned(node, tombstone.reason.rawValue)
         case .remove, .leave:
+            if SecondMemberRemoval(allocator).supersedes(change) { return .superseded(node) }
             let isAwaited = !change.resumed.requests.isEmpty
             return isHeardAgain && !isAwaited && !seats.hasBegunRemoval(node)
                 ? .inContactAgain(node) : nil

@@ -105,12 +105,18 @@ package struct Removals: ComponentWithAllocator {
         var removal = Change(
             reason == .leave ? .leave : .remove, of: node, on: diskToRemove(of: node),
             role: nodes[node]?.role ?? .voter, because: reason, for: request, in: situation)
+        if reason == .policy {
+            removal.riskedGroups = SecondMemberRemoval(allocator).groupsGivenUp(for: node)
+        }
         if let earlier { removal.correlation = earlier.correlation }
         // A retry keeps the overrides of the original request.
         if let earlier, earlier.kind.isRemoval {
             (removal.overrides, removal.riskedGroups) = (earlier.overrides, earlier.riskedGroups)
         }
-        try throwIfRefused(strategy.refusalToBegin(removal: removal, for: request))
+        // The copies of a second member are checked at its step, as those of a former disk.
+        if request != nil || SecondMembers(cluster).owner(of: node, on: removal.store) == nil {
+            try throwIfRefused(strategy.refusalToBegin(removal: removal, for: request))
+        }
         let proofs = proofs(of: removal)
         var refusal = proofs.compactMap(\.refusal).first
         if refusal == nil, request != nil || reason == .leave {

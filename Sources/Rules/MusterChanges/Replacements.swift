@@ -94,7 +94,7 @@ package struct Replacements: ComponentWithAllocator {
         let node = nodeState.identity.node
         let returnsByItself =
             !cluster.allocation.replacesLostDisksInPlace || !cluster.isMember(node)
-            || changes[node]?.isInPlace == true
+            || changes[node]?.isInPlace == true || !SecondMembers(cluster).all(of: node).isEmpty
         guard successor ?? node == node, returnsByItself else { return false }
         if ProtectedCopies(situation).refusalIfLastCopiesAreMissing(on: node) != nil { return true }
         let isOnNewDisk =
@@ -131,6 +131,9 @@ package struct Replacements: ComponentWithAllocator {
             .replace, of: node, on: store, role: groupsAsVoter.isEmpty ? successor.role : .voter,
             because: reason, for: request, in: situation)
         change.newcomer = Change.NodeOnDisk(node: name, store: successor.identity.store)
+        if reason == .policy {
+            change.riskedGroups = SecondMemberRemoval(allocator).groupsGivenUp(for: node)
+        }
         let join = changes[name]
         if let join, !join.isStalled { change.requests += join.requests }
         // Keep the start time of the stalled replacement. That marks this change as its retry,

@@ -41,7 +41,7 @@ struct LeaveSteps: PlannerComponent {
     func verdictRemovingMember() throws(RefusalError) -> Verdict {
         try throwIfRefused(
             refusalIfNotSilent ?? ReplacementOrder(context).refusalIfSuccessorIsNotReady)
-        try throwIfRefused(refusalByProtectedGroups)
+        try throwIfRefused(refusalIfSecondMemberGoesFirst ?? refusalByProtectedGroups)
         let voterRemoval: Proof.Change = seat.instead == nil ? .removeVoter : .replaceVoter
         return try stepCommands.verdictChangingMembers(
             observedGroup.isVoter(node) ? voterRemoval : .removeLearner, .removeMember)
@@ -76,10 +76,22 @@ struct LeaveSteps: PlannerComponent {
 
     private var departingDisk: DepartingDisk { options.diskOfNodeChange.withDisk(node, on: store) }
 
+    /// Rule 1.12: the node's dead second member leaves first. Otherwise it would get the node's name
+    /// in the middle of this change.
+    private var refusalIfSecondMemberGoesFirst: Refusal? {
+        guard seat.owner == .change(node) else { return nil }
+        let dead = SecondMembers(cluster).all(of: node).map(\.node).first {
+            observedGroup.recordedState.has($0)
+                && ServerLiveness(situation).refusalIfLeaderReaches($0) == nil
+        }
+        return dead.map { .slotTaken($0) }
+    }
+
     /// The refusal if protected groups need the node's copies. They are not checked if the node
     /// only loses one replica, and its server keeps running.
     private var refusalByProtectedGroups: Refusal? {
         if seat.owner == .change(node) {
+            if let copies = SecondMemberCopies(context) { return copies.refusalToRemove }
             return protectedCopies.refusalToIssueCommand(for: options.diskOfOwningChange)
         }
         return leavesEngineCluster ? protectedCopies.refusalToIssueCommand(for: departingDisk) : nil

@@ -54,8 +54,11 @@ package struct Planner: RuleComponent {
         after failure: CommandFailure, of issuedCommand: IssuedCommand, on seat: Seat,
         _ options: SeatOptions, agentMessage: String
     ) -> NonEmptyEvents {
-        PendingCommand(SeatContext(situation, seat, options), issuedCommand).eventsAfterFailure(
-            failure, agentMessage: agentMessage)
+        let context = SeatContext(situation, seat, options)
+        let lastCopies = SecondMemberCopies(context)?.events(
+            after: failure, of: issuedCommand.command)
+        return PendingCommand(context, issuedCommand)
+            .eventsAfterFailure(failure, agentMessage: agentMessage).appending(lastCopies ?? [])
     }
 
     // MARK: The order of seats

@@ -101,7 +101,7 @@ struct StepCommands: PlannerComponent {
         let givenUp = nodes.look(node) { $0.lastCopies?.risks } ?? nil
         if [.stopMember, .prepareNode, .removeMember].contains(action) {
             command.risks = options.diskOfOwningChange.risks.joined(
-                with: givenUp ?? AcceptedRisks())
+                with: givenUp ?? SecondMemberCopies(context)?.acceptedRisks ?? AcceptedRisks())
             // Rule 4.12: the blanket override does not apply to a former disk. An operator has to
             // name each group whose last copy may be lost.
             if nodes.look(node, { $0.identity.store != store }) == true {

@@ -41,7 +41,8 @@ package struct DriftDetection: RuleComponent {
             .group(.removalWithdrawn(group, $0.node))
         }
         // The target size follows changes that were made manually.
-        let voters = new.filter { $0.role == .voter }.map(\.node)
+        let voters = new.filter { $0.role == .voter && !SecondMembers(cluster).contains($0) }.map(
+            \.node)
         let staying = UInt32(cluster.countOfStayingVoters(voters, of: group))
         let unreplaced = UInt32(cluster.countOfUnreplacedVoters(voters, of: group))
         let hasLostVoter =

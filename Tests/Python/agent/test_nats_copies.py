@@ -6,6 +6,7 @@
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -220,6 +221,82 @@ class VolumeTests(Copies, unittest.TestCase):
         self.settle("the node is back without the stream")
         self.assertIn(f"has given up the last copy of the stream APP/single on {holder.name}", self.muster("why", "APP/single"))
         self.assert_nothing_is_lost()
+
+
+class ReplacedVolumeTests(Copies, unittest.TestCase):
+    """A volume returns after Muster has replaced its server, and that server adds itself again."""
+
+    def replace_on_empty_folder(self, settings=""):
+        """Returns the node, and the folder with its volume."""
+        self.begin()
+        self.edit_common("jetstream { ", settings + "jetstream { ")
+        self.muster("configure", "--replacement", "act", "--removal", "act")
+        node = self.founders[-1]
+        node.server.terminate()
+        node.server.wait()
+        node.kill()
+        volume = node.data.rename(node.home / "volume")
+        node.data.mkdir(mode=0o700)
+        self.agent(node)
+        self.wait_for_joins(node, 1)
+        self.settle("the node is a member on the folder below the volume")
+        return node, volume
+
+    def mount(self, node, volume, settings=""):
+        node.kill()
+        node.own_settings = settings
+        node.data.rename(node.home / "below-the-volume")
+        volume.rename(node.data)
+        self.start_founder(node)
+        wait_for("the machine has two members", lambda: eventually("its size", lambda: self.engine.size(self.founders[0])) == 4, every=1)
+
+    def wait_for_joins(self, node, count):
+        wait_for(f"{node.name} has joined {count} times", lambda: self.muster("log").count(f"{node.name} has joined") == count, every=1)
+
+    def current_followers(self, name):
+        return sum(each["current"] for each in self.request(f"$JS.API.STREAM.INFO.{name}")["cluster"].get("replicas", []))
+
+    def assert_becomes_whole(self, node):
+        self.wait_for_joins(node, 2)
+        self.settle("the machine has one member")
+        self.assertEqual(re.findall(r"the target size of meta is (\d+)", self.muster("log"))[-1], "3")
+        wait_for("the stream has its three copies", lambda: self.current_followers("orders") == 2, every=1)
+        self.assert_nothing_is_lost()
+
+    def test_the_cluster_becomes_whole_by_itself(self):
+        node, volume = self.replace_on_empty_folder()
+        self.mount(node, volume)
+        # NATS may give these streams a replica on each of the two disks.
+        for name in ("first", "second", "third"):
+            self.ask(lambda client, name=name: self.engine.prepare(client, name, 3))
+        self.agent(node)
+        self.assert_becomes_whole(node)
+
+    def test_a_last_copy_on_the_volume_keeps_its_server(self):
+        node, volume = self.replace_on_empty_folder()
+        self.mount(node, volume, settings="server_tags: [volume]\n")
+        self.assertIs(self.create("single", placement={"tags": ["volume"]}), node)
+        self.request("single", "kept")
+        self.agent(node)
+        wait_for("the dead member has left", lambda: self.engine.size(self.founders[0]) == 3, every=1)
+        self.wait_for_status(node.name, "protectedCopy", "APP/single")
+        self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
+        self.muster("replace", node.name, "--with", node.name, "--risk-group", "APP/single", "--reason", "it is not needed", "--timeout", "3m")
+        self.assert_becomes_whole(node)
+
+    def test_a_last_copy_below_the_volume_needs_the_request_of_status(self):
+        node, volume = self.replace_on_empty_folder(settings="server_tags: [below]\n")
+        self.assertIs(self.create("single", placement={"tags": ["below"]}), node)
+        self.wait_for_protection(node, "APP/single")
+        self.mount(node, volume)
+        self.agent(node)
+        self.wait_for_status("unknown-")
+        self.wait_for_status(f"muster replace {node.name} --with {node.name} --risk-group=APP/single")
+        # Automation has the time to remove the member, which it must not do.
+        time.sleep(15)
+        self.assertEqual(self.engine.size(self.founders[0]), 4)
+        self.muster("replace", node.name, "--with", node.name, "--risk-group", "APP/single", "--reason", "it is hidden")
+        self.assert_becomes_whole(node)
 
 
 class UnreportedStreamTests(Copies, unittest.TestCase):

@@ -44,30 +44,18 @@ struct StatedObservation {
     /// - Parameter awaited: unknown ids whose agents may be about to report them. Nothing is said about
     ///   their groups until then.
     func observation(in surroundings: Surroundings, awaited: Set<String> = []) -> NodeObservation {
-        let owners = surroundings.owners(ownID: id)
-        func named(_ members: [StatedMember]) -> [StatedMember] {
-            var taken = Set(members.filter { $0.id == nil }.map(\.wireKey))
-            return members.map { stated in
-                guard let id = stated.id else { return stated }
-                // A node has one member in a group, also if somebody has added its next disk by hand.
-                let owner = owners[id.text].flatMap { taken.insert($0.node).inserted ? $0 : nil }
-                var member = stated
-                (member.seen.member.node, member.seen.member.store) = (
-                    owner?.node ?? stated.wireKey, owner?.store
-                )
-                return member
-            }
-        }
+        let naming = MemberNaming(
+            surroundings, ownID: id, views: groups.compactMap(\.view?.members))
         var seen = plain
         for var group in groups.sorted(by: { $0.wireKey < $1.wireKey }) {
             let members = group.view?.members ?? []
             if members.contains(where: { $0.id.map { awaited.contains($0.text) } ?? false }) {
                 continue
             }
-            group.view?.members = named(members)
+            group.view?.members = naming.named(inView: members)
             let own = group.plain.state == .leader && id != nil ? surroundings.own?.node : nil
             group.plain.leader =
-                group.plain.leader ?? group.leaderID.flatMap { owners[$0.text]?.node } ?? own
+                group.plain.leader ?? group.leaderID.flatMap(naming.node(withID:)) ?? own
             seen.groups.append(group.report)
         }
         if !groups.isEmpty, groups.allSatisfy({ $0.plain.state == .stopped }) {
@@ -75,7 +63,7 @@ struct StatedObservation {
                 NodeProblem(.serverDown, "its server is stopped", advice: "start it"), at: 0)
         }
         seen.protected = protected?.map { group in
-            let members = named(group.members)
+            let members = naming.named(inProtectedGroup: group.members)
             var found = ProtectedGroups(
                 group.name, copies: members.filter(group.counts).map(\.seen.member.node),
                 behind: members.filter { !group.counts($0) }.map(\.seen.member.node),

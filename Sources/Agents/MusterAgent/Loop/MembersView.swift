@@ -1,15 +1,17 @@
-internal import MusterModel
-internal import MusterWire
+package import MusterModel
+package import MusterWire
 
 /// What the manager has published about the cluster: the newest record of each node in the topic
 /// `members`. Records may arrive out of order; the record with the highest sequence number counts.
-struct MembersView: Sendable {
+package struct MembersView: Sendable {
     private(set) var records = SortedMap<NodeID, MemberRecord>()
+
+    package init() {}
 
     subscript(node: NodeID) -> MemberRecord? { records[node] }
 
     /// - Returns: false if a newer record of the node is already known.
-    mutating func update(with record: MemberRecord) -> Bool {
+    package mutating func update(with record: MemberRecord) -> Bool {
         if let known = records[record.node], known.sequence > record.sequence { return false }
         records[record.node] = record
         return true
@@ -46,7 +48,7 @@ struct MembersView: Sendable {
     }
 
     /// What an executor may need to know about the other nodes when it observes its own node.
-    func surroundings(of identity: NodeIdentity) -> Surroundings {
+    package func surroundings(of identity: NodeIdentity) -> Surroundings {
         var ids = SortedMap<NodeID, [Inventory.MemberID]>()
         for (node, record) in records { ids[node] = record.inventory?.ids }
         let removed = records.filter { $0.value.membership == .removed }.map(\.key)
@@ -56,9 +58,18 @@ struct MembersView: Sendable {
         {
             serving[node] = record.store
         }
-        return Surroundings(
+        var surroundings = Surroundings(
             own: identity, members: addresses(of: nil), ids: ids, removed: removed, serving: serving
         )
+        // Only a node with several ids can have two members.
+        for (node, record) in records where record.inventory?.ids.count ?? 0 > 1 {
+            surroundings.presentDisks[node] = record.store
+            let entries = record.groups.filter { $0.role != nil }
+            if !entries.isEmpty, entries.allSatisfy({ $0.store == nil }) {
+                surroundings.membersOnPresentDisk.append(node)
+            }
+        }
+        return surroundings
     }
 
     /// The addresses of the members of a group, or of all groups.

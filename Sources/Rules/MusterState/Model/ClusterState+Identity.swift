@@ -104,6 +104,18 @@ extension ClusterState {
             && groups(of: node).contains { hasRejoinedWithRemovedDisk(node, to: $0) }
     }
 
+    /// Rule 1.7: whether the node runs on a replaced disk, and a later disk of the node was replaced
+    /// too. Only its disks were given up then, and its groups still want the node.
+    package func hasDisplacedOwnSuccessor(_ nodeState: NodeState) -> Bool {
+        let node = nodeState.identity.node
+        guard let own = tombstones[nodeState.identity.store], own.reason == .replaced,
+            let newest = newestTombstone(of: node), newest.reason == .replaced, newest.at > own.at
+        else { return false }
+        return groups(of: node).contains { group in
+            groups.look(group) { $0.voters.count <= Int($0.desired) } == true
+        }
+    }
+
     /// Rule 6.15: whether a server makes itself a voter of the group as soon as it runs.
     package func votesOnStart(_ group: GroupID) -> Bool {
         nodes.hasValue {

@@ -9,8 +9,10 @@ extension ClusterState {
     package func inventory(of nodeState: NodeState) -> Inventory? {
         guard var inventory = nodeState.inventory else { return nil }
         let node = nodeState.identity.node
+        let secondMembers = SecondMembers(self).all(of: node)
         inventory.ids.removeAll { each in
             each.store != nodeState.identity.store && !groups.isEmpty
+                && !secondMembers.contains { $0.store == each.store }
                 && !groups(of: node).contains { groups[$0]?.has(node, on: each.store) == true }
         }
         return inventory

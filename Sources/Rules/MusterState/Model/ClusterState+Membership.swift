@@ -94,9 +94,13 @@ extension ClusterState {
         return max(min(wanted, desired), desired == 0 ? 0 : Proof.quorum(of: desired))
     }
 
-    /// Counts the voters, except those that are being replaced by a node that is already a voter.
+    /// Counts the voters, except second members and those that are being replaced by a node that is
+    /// already a voter.
     package func countOfUnreplacedVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         voters.count { node in
+            if let member = groups[group]?.member(node), SecondMembers(self).contains(member) {
+                return false
+            }
             guard let seat = seats[node, group], seat.want == .out, seat.owner != nil else {
                 return true
             }

@@ -1,0 +1,45 @@
+package import MusterModel
+
+/// Rule 1.12: which members without an agent are other disks of a known node?
+///
+/// If a group lists two disks of a node, the present disk has the node's name. The other disk is a
+/// *second member*. Its name belongs to no node, but its disk is in the inventory of its *owner*.
+///
+/// For example, n3 was replaced on an empty folder, as the member 7. Then its volume returns, and
+/// that server adds itself again. The group lists n3 and its second member `unknown-7`.
+package struct SecondMembers {
+    private let cluster: ClusterState
+
+    package init(_ cluster: ClusterState) { self.cluster = cluster }
+
+    /// The node whose disk is listed under `name`; nil if that is no second member.
+    package func owner(of name: NodeID, on store: StoreID?) -> NodeState? {
+        guard let store, cluster.nodes.place(holding: name) == nil else { return nil }
+        return cluster.nodes.values.first { nodeState in
+            nodeState.inventory?.ids.contains { $0.store == store } == true
+        }
+    }
+
+    /// Whether the member is a second member.
+    package func contains(_ member: Member) -> Bool {
+        owner(of: member.node, on: member.store) != nil
+    }
+
+    /// The node's second members on former disks. A member counts until its removal has ended.
+    package func all(of node: NodeID) -> [Change.NodeOnDisk] {
+        let formerDisks = cluster.nodes.look(node) { nodeState in
+            let present = nodeState.identity.store
+            return (nodeState.inventory?.ids ?? []).map(\.store).filter { $0 != present }
+        }
+        return (formerDisks ?? []).compactMap { member(of: node, on: $0) }
+    }
+
+    private func member(of node: NodeID, on store: StoreID) -> Change.NodeOnDisk? {
+        let listed = cluster.groups(of: node).compactMap { group in
+            cluster.groups[group]?.configuration?.members.first { $0.store == store }?.node
+        }
+        let leaving = cluster.changes.values.filter { $0.store == store }.map(\.node)
+        let name = (listed + leaving).first { cluster.nodes.place(holding: $0) == nil }
+        return name.map { Change.NodeOnDisk(node: $0, store: store) }
+    }
+}
