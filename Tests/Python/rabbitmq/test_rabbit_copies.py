@@ -35,6 +35,9 @@ EMPTY_TABLE = """begin
     timer:sleep(2000),
     Run(fun() -> ets:insert(Table, Rows) end),
     Listed end"""
+# How many copies of streams on the broker have messages.
+FILLED_COPIES = """length([Role || {{Role, _}, #{offset := Offset}} <- maps:to_list(osiris_counters:overview()),
+    lists:member(Role, [osiris_writer, osiris_replica]), Offset >= 0])"""
 
 
 class CopyTests(unittest.TestCase):
@@ -139,6 +142,24 @@ class CopyTests(unittest.TestCase):
         for name, arguments in queues.items():
             self.assertLessEqual(arguments.items(), self.first.ask(f"queues/%2F/{name}?disable_stats=true")["arguments"].items())
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+    def test_a_broker_without_quorum_queues_is_started_on_a_new_disk_for_its_stream(self):
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.muster.request("drain", self.victim.name, cluster="mq")
+        self.muster.request("release", self.victim.name, cluster="mq")
+        self.declares({"events": {"x-queue-type": "stream"}})
+        until("all brokers have the message", lambda: all(each.evaluate(FILLED_COPIES) == 1 for each in self.cluster.brokers))
+        until("Muster knows the stream", lambda: self.is_protected("events"))
+        self.assertNotIn(self.victim.name, self.muster.voters()["orders"])
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.muster.starts(self.victim)
+        until("the broker has a replica", lambda: self.victim.name in self.muster.voters()["orders"])
+        until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
+        until("the stream accepts a message", lambda: self.publishes("events", "last"))
+        self.assertIn("old", read_stream(("127.0.0.1", self.victim.amqp), "events", "last"))
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0 and "not all copies" not in self.status())
 
     def test_the_queues_of_a_removed_broker_are_empty_elsewhere_when_a_person_has_given_them_up(self):
         queues = {name: SINGLES[name] for name in ("legacy", "single")}

@@ -3,7 +3,8 @@ internal import MusterState
 internal import MusterVerdicts
 
 /// Rules 8.2 and 8.8: which optional moves would improve the cluster? In order of priority, they
-/// free nearly full disks, spread replicas over zones and nodes, and spread leaderships.
+/// free nearly full disks, start servers that protected groups wait for, spread replicas over zones
+/// and nodes, and spread leaderships.
 ///
 /// The replicas of a group with a failed member are not rebalanced, because that group cannot spare
 /// a working member.
@@ -23,9 +24,9 @@ struct Rebalancing: ComponentWithAllocator {
         let urgent = moving.count { ![.zones, .load, .leaders].contains(groups[$0]?.move?.why) }
         let movesOffFullDisks = planMovesOffFullDisks(atMost: min(allowed - urgent, most), planning)
         let limit = min(allowed - moving.count, most)
-        if !movesOffFullDisks.moves.isEmpty || limit <= 0 || waitBeforeRebalancing != nil {
-            return movesOffFullDisks
-        }
+        if !movesOffFullDisks.moves.isEmpty || limit <= 0 { return movesOffFullDisks }
+        if let firstReplica = planFirstReplica(planning) { return firstReplica }
+        if waitBeforeRebalancing != nil { return movesOffFullDisks }
         let isBalanced = planning.placementForInitiator.isBalanced && !placement.hasSeveralZones
         let replicas = planning.plan(atMost: isBalanced ? 0 : limit) { _, state, placement in
             guard canAllMembersVote(in: state, placement) else { return .nothing }
@@ -87,6 +88,32 @@ struct Rebalancing: ComponentWithAllocator {
             )
             .map(MovePlanning.GroupNeed.choice) ?? .nothing
         }
+    }
+
+    /// Plans a move to a node whose server is awaited, because a server on a new disk starts only with
+    /// its first replica. Nil if no such move can start. This also runs while nodes are down.
+    ///
+    /// The smallest group that keeps its spread over zones is chosen. If there is none, the smallest
+    /// group gives up its spread until the server runs, and a later move restores it.
+    private func planFirstReplica(_ planning: MovePlanning) -> MovePlanning.Plan? {
+        let awaited = nodes.keys.filter(cluster.isUnstartedServerAwaited(on:))
+        if awaited.isEmpty { return nil }
+        let sizes = (0..<groups.count).map { index in (groups.look(at: index) { $0.bytes }, index) }
+        let order = sizes.sorted(by: <).map(\.1)
+        for keepsSpread in [true, false] {
+            let plan = planning.plan(atMost: 1, in: order) { _, state, placement in
+                guard canAllMembersVote(in: state, placement),
+                    state.voters.count == cluster.replicas(of: state)
+                else { return .nothing }
+                return BalanceChooser(placement).moveOfFirstReplica(
+                    state.voters, toOneOf: awaited, keepsSpread: keepsSpread,
+                    targetRequirements(of: state)
+                )
+                .map(MovePlanning.GroupNeed.choice) ?? .nothing
+            }
+            if !plan.moves.isEmpty { return plan }
+        }
+        return nil
     }
 
     private func planLeadershipTransfers(atMost limit: Int, _ planning: MovePlanning)

@@ -4,6 +4,7 @@ internal import MusterState
 /// Rules 8.2 and 8.8: which replica or leadership of a complete group should move to another node?
 ///
 /// A replica never moves to a zone that has more replicas of its group than its present zone has.
+/// Only the first replica of a node may be exempt.
 ///
 /// For example, n1 has 10 replicas and the new node n4 has none. If all nodes are in one zone, a
 /// group on n1, n2 and n3 moves one replica from its most loaded node to n4.
@@ -68,6 +69,30 @@ package struct BalanceChooser {
             }
         }
         return nil
+    }
+
+    /// A move to one of the `targets` that neither has nor gets a replica; nil if none can take it.
+    /// The source is in the group's most crowded zone, and has the highest load there.
+    ///
+    /// - Parameter keepsSpread: whether the spread over zones must not get worse.
+    func moveOfFirstReplica(
+        _ replicaNodes: [NodeID], toOneOf targets: [NodeID], keepsSpread: Bool,
+        _ requirements: Placement.TargetRequirements
+    ) -> Placement.ChosenMove? {
+        let new = placement.bestTarget(remaining: replicaNodes, current: replicaNodes, requirements)
+        { node, host in
+            host.replicas == 0 && targets.contains(node) ? 0 : nil
+        }
+        guard let new else { return nil }
+        func gain(from old: NodeID) -> (zones: Int, load: Int) {
+            let remainingReplicas = replicaNodes.filter { $0 != old }
+            let zones = gainInZoneDiversity(from: old, to: new, remaining: remainingReplicas)
+            return (zones, placement.loadAboveFairShare(of: old))
+        }
+        guard let old = replicaNodes.max(by: { gain(from: $0) < gain(from: $1) }),
+            !keepsSpread || gain(from: old).zones >= 0
+        else { return nil }
+        return Placement.ChosenMove(source: old, target: new, why: .load)
     }
 
     /// How much the move improves the spread over zones: the number of other replicas in the old

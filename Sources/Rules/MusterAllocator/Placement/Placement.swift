@@ -5,8 +5,8 @@ internal import MusterState
 ///
 /// Each chosen move is applied to this value before the next is chosen, so no global plan can
 /// become outdated. Every move reduces one of these, in order of priority: missing or lost
-/// replicas, surplus replicas, full disks, crowded zones, uneven load. So rebalancing always
-/// terminates.
+/// replicas, surplus replicas, full disks, unstarted servers, crowded zones, uneven load. So
+/// rebalancing always terminates.
 package struct Placement: Sendable {
     /// The move, addition or removal of one replica, or the transfer of one leadership.
     package struct ChosenMove: Hashable, Sendable {

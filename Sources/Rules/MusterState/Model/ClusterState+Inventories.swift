@@ -18,6 +18,18 @@ extension ClusterState {
         return inventory
     }
 
+    /// Rule 8.2: whether protected groups lack their copy on a member that has a new disk, no replica
+    /// and no running server.
+    package func isUnstartedServerAwaited(on node: NodeID) -> Bool {
+        let isUnstarted = nodes.look(node) { nodeState in
+            if nodeState.hasData { return false }
+            return nodeState.problems.contains { $0.code == .serverDown }
+        }
+        guard isUnstarted == true, isMember(node), !isInAnyGroup(node), changes[node] == nil
+        else { return false }
+        return protectedGroups(on: node).contains { $0.behind.contains(node) }
+    }
+
     /// The protected groups that have a copy on the node, according to the node itself and the
     /// other nodes of the cluster.
     ///
