@@ -48,7 +48,7 @@ package struct MembersView: Sendable {
     }
 
     /// What an executor may need to know about the other nodes when it observes its own node.
-    func surroundings(of identity: NodeIdentity) -> Surroundings {
+    package func surroundings(of identity: NodeIdentity) -> Surroundings {
         var ids = SortedMap<NodeID, [Inventory.MemberID]>()
         for (node, record) in records { ids[node] = record.inventory?.ids }
         let removed = records.filter { $0.value.membership == .removed }.map(\.key)
@@ -58,9 +58,18 @@ package struct MembersView: Sendable {
         {
             serving[node] = record.store
         }
-        return Surroundings(
+        var surroundings = Surroundings(
             own: identity, members: addresses(of: nil), ids: ids, removed: removed, serving: serving
         )
+        // Only a node with several ids can have two members.
+        for (node, record) in records where record.inventory?.ids.count ?? 0 > 1 {
+            surroundings.presentDisks[node] = record.store
+            let entries = record.groups.filter { $0.role != nil }
+            if !entries.isEmpty, entries.allSatisfy({ $0.store == nil }) {
+                surroundings.membersOnPresentDisk.append(node)
+            }
+        }
+        return surroundings
     }
 
     /// The addresses of the members of a group, or of all groups.
