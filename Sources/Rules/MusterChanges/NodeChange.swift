@@ -192,7 +192,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             else { return nil }
             return .tombstoned(node, tombstone.reason.rawValue)
         case .remove, .leave:
-            if SecondMemberRemoval(allocator).supersedes(change) { return .superseded(node) }
+            if let reason = SecondMemberRemoval(allocator).reasonToEnd(change) { return reason }
             let isAwaited = !change.resumed.requests.isEmpty
             return isHeardAgain && !isAwaited && !seats.hasBegunRemoval(node)
                 ? .inContactAgain(node) : nil

@@ -42,21 +42,25 @@ struct SecondMemberRemoval: ComponentWithAllocator {
             .map { .act(eventsStartingRemoval(of: $0)) }
     }
 
-    /// Whether an automatic removal has to end, so that automation decides again.
-    func supersedes(_ removal: Change) -> Bool {
-        guard removal.reason == .policy, removal.requests.isEmpty else { return false }
+    /// Why an automatic removal has to end, so that automation decides again; nil if it goes on.
+    func reasonToEnd(_ removal: Change) -> Refusal? {
+        guard removal.reason == .policy, removal.requests.isEmpty else { return nil }
         let secondMembers = SecondMembers(cluster)
         guard let owner = secondMembers.owner(of: removal.node, on: removal.store)?.identity else {
             // The stop of a removed disk begins before the leader reports both members.
-            return !secondMembers.all(of: removal.node).isEmpty
-                && cluster.nodes[removal.node].map(cluster.hasRejoinedWithRemovedDisk) == true
-                && !seats.mayHaveLeftAnyGroup(removal.node)
+            guard let second = secondMembers.all(of: removal.node).first,
+                cluster.nodes[removal.node].map(cluster.hasRejoinedWithRemovedDisk) == true,
+                !seats.mayHaveLeftAnyGroup(removal.node)
+            else { return nil }
+            return .ended(second.node, .removalComesFirst)
         }
         let hasNameAgain = cluster.groups(of: owner.node).contains {
             groups[$0]?.has(owner.node, on: removal.store) == true
         }
         let isInUseAgain = owner.store == removal.store && !seats.mayHaveLeftAnyGroup(removal.node)
-        return isInUseAgain || hasNameAgain && !cluster.isMember(removal.node)
+        if isInUseAgain { return .ended(owner.node, .sourceReturned) }
+        return hasNameAgain && !cluster.isMember(removal.node)
+            ? .ended(removal.node, .noLongerMember) : nil
     }
 
     /// The events that end the removal of a second member, and record its disk as a replaced disk of

@@ -74,6 +74,7 @@ extension ClusterState {
         }
         if nodeState.regressed != nil && isMember(identity.node) { return true }
         if hasRejoinedWithRemovedDisk(nodeState) { return true }
+        if !SecondMembers(self).all(of: identity.node).isEmpty { return true }
         return !groups.isEmpty && !isMember(identity.node)
             || needsPromotionOrRejoin(nodeState, reportedGroups)
     }

@@ -279,7 +279,7 @@ class ReplacedVolumeTests(Copies, unittest.TestCase):
         self.request("single", "kept")
         self.agent(node)
         wait_for("the dead member has left", lambda: self.engine.size(self.founders[0]) == 3, every=1)
-        self.wait_for_status(node.name, "protectedCopy", "APP/single")
+        self.wait_for_status(f"muster replace {node.name} --with {node.name} --risk-group=APP/single")
         self.assertEqual(self.request("$JS.API.STREAM.INFO.single")["state"]["messages"], 1)
         self.muster("replace", node.name, "--with", node.name, "--risk-group", "APP/single", "--reason", "it is not needed", "--timeout", "3m")
         self.assert_becomes_whole(node)

@@ -255,6 +255,7 @@ def of_installed_hooks() -> list[Step]:
     return [
         Step("nats-acceptance", NATS_COPIES + " AcceptanceTests"),
         Step("nats-copies", NATS_COPIES + " SlowLinkTests VolumeTests CountTests"),
+        Step("nats-replaced-volume", NATS_COPIES + " ReplacedVolumeTests"),
         Step("nats-unreported", NATS_COPIES + " UnreportedStreamTests"),
         Step("nats-setups", NATS_SETUPS + " SettingsTests RemovedServerTests"),
         Step("nats-consumers", NATS_SETUPS + " ManyConsumersTests", lanes=2),

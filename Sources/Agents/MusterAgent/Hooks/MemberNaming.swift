@@ -28,6 +28,11 @@ struct MemberNaming {
 
     func node(withID id: NodeID) -> NodeID? { owners[id.text]?.node }
 
+    /// Nil if that server is known to be down, or is on a disk that its node no longer has.
+    func node(withRunningServer id: NodeID) -> NodeID? {
+        owners[id.text].flatMap { surroundings.serving[$0.node] == $0.store ? $0.node : nil }
+    }
+
     /// A node's only member has its name on any disk, so that the manager notices a lost disk.
     func named(inView members: [StatedMember]) -> [StatedMember] {
         named(members, except: Set(surplusIDs(in: members)))

@@ -80,10 +80,7 @@ struct StatedObservation {
         }
         seen.unreached = unreached.compactMap { member in
             guard let id = member.id else { return member.seen.member.node }
-            // Nobody can reach the member of a disk that its node no longer has.
-            return owners[id.text].flatMap {
-                surroundings.serving[$0.node] == $0.store ? $0.node : nil
-            }
+            return naming.node(withRunningServer: id)
         }
         return seen
     }

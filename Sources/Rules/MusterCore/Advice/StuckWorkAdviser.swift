@@ -62,6 +62,11 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                         .remove(node: node),
                         to: "remove \(node.text), so that it can join with a cleared disk")
                 ].map(adviser.addingOverrideIfNeeded)
+            // A removed disk has added itself again, and has got data that no other node has.
+            case .change(let node)
+            where refusal?.override == .protected
+                && nodes[node].map(cluster.hasRejoinedWithRemovedDisk) == true:
+                [adviser.addingOverride(.protected, in: cluster.adviceToReplaceDisk(of: node))]
             // A member that has lost its disk and cannot be replaced may still be removed.
             case .change(let node) where nodes[node].map(cluster.mustRejoinAsNewMember) == true:
                 [Advice(.remove(node: node), to: "remove \(node.text)")]

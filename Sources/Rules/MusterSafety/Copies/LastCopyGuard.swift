@@ -124,8 +124,23 @@ package struct LastCopyGuard: RuleComponent {
         disks.compactMap { disk in
             let last = disk.groups.filter { groups in
                 !groups.copies.contains { $0 != node && reportsWorkingCopy($0, of: groups) }
+                    && !hasGotProvedCopy(groups)
             }
             return last.isEmpty ? nil : LastCopies.Disk(disk.store, groups: last)
+        }
+    }
+
+    /// Whether groups that had no known copy when the disk changed, for example during an election,
+    /// now have a proved copy on another node.
+    private func hasGotProvedCopy(_ groups: ProtectedGroups) -> Bool {
+        guard groups.copies.isEmpty, groups.names.count == groups.count else { return false }
+        return groups.behind.contains { other in
+            guard other != node, reportsWorkingCopy(other, of: groups) else { return false }
+            let proved = (nodes[other]?.inventory?.protected ?? []).filter {
+                $0.isProved && $0.kind == groups.kind && $0.copies.contains(other)
+                    && $0.copies.count >= $0.needed
+            }
+            return groups.names.allSatisfy(proved.flatMap(\.names).contains)
         }
     }
 

@@ -155,7 +155,9 @@ package struct ProtectedCopies: RuleComponent {
             // that they do not block each other.
             let isLater =
                 since.map { changes[node] != nil && ($0, node) < (change.began, other) } ?? false
-            if !isLater || seats.mayHaveLeftAnyGroup(other) { return false }
+            // A dead node goes first, because the other node cannot leave until its copy is rebuilt.
+            let goesFirst = isLater || since != nil && serverLiveness.isDead(node)
+            if !goesFirst || seats.mayHaveLeftAnyGroup(other) { return false }
         }
         let stillServes = nodeState.inventory?.protected.contains(where: \.outlivesRemoval) == true
         return nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.isHeld(at: now)
