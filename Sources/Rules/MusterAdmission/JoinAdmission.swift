@@ -15,7 +15,7 @@ package import MusterVerdicts
 /// |---|---|
 /// | the node, its disk or its address | `refusalIfNodeIsUnfit` |
 /// | the role that the node wants in a group | `refusalIfRoleIsUnavailable` |
-/// | only what automation may do by itself | `mayJoinAutomatically` |
+/// | only what automation may do by itself | `refusalByJoinPolicy` |
 /// | only clusters that place replicas | `PlacedReplicas.refusalToJoin` in `MusterAllocator` |
 ///
 /// For example, n5 announces the same host and port as the living member n2. The group would get
@@ -38,12 +38,13 @@ package struct JoinAdmission: RuleComponent {
 
     /// The refusal if the node may join only by request.
     package func refusalByJoinPolicy(_ node: NodeID) -> Refusal? {
-        situation.hasPolicy && !mayJoinAutomatically(node) ? .notListed(node) : nil
+        guard situation.hasPolicy else { return nil }
+        return policy.joinPolicy == .open || policy.listed.contains(node) ? nil : .notListed(node)
     }
 
     /// Whether the policy lets automation add the node.
     package func mayJoinAutomatically(_ node: NodeID) -> Bool {
-        situation.hasPolicy && (policy.joinPolicy == .open || policy.listed.contains(node))
+        situation.hasPolicy && refusalByJoinPolicy(node) == nil
     }
 
     /// The refusal if one of these groups cannot have the node in that role.

@@ -16,6 +16,10 @@ extension SeatOptions {
         wipesDisk = change.wipes
         // The cleanup after an ended change continues even while automation is paused.
         waitsWhileAutomationIsPaused = change.isAutomatic && seat.owner != nil
+        mayAbandonStop = seat.owner == nil
+        alwaysChecksProtectedGroups = seat.owner == .change(seat.node)
+        // Operators see the message later, as the reason why placement avoids the node.
+        if case .move? = seat.owner { recordsAgentMessage = true }
 
         addsNewMember = change.kind != .promote
         waitsForThirdVoter = change.kind == .join

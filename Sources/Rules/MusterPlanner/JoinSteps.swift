@@ -134,7 +134,7 @@ struct JoinSteps: PlannerComponent {
             return automation.verdictProposingOrReporting(
                 .promotion, node, request, proofs: [proof])
         }
-        return try stepCommands.verdictCommandingLeader(
+        return try stepCommands.verdictIssuingCommandToLeader(
             .promoteMember, within: policy.changeLimit, proof)
     }
 

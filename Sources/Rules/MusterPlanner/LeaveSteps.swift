@@ -33,7 +33,7 @@ struct LeaveSteps: PlannerComponent {
     }
 
     private func verdictIssuingTransfer(to target: NodeID) throws(RefusalError) -> Verdict {
-        try stepCommands.verdictCommandingLeader(
+        try stepCommands.verdictIssuingCommandToLeader(
             .transferLeadership(to: target), within: policy.transferLimit,
             stepCommands.prove(.transfer, of: target))
     }
@@ -59,9 +59,8 @@ struct LeaveSteps: PlannerComponent {
     }
 
     func verdictStoppingServer() throws(RefusalError) -> Verdict {
-        // This stop is the cleanup after a failed join. It waits until the node's learners are
-        // removed, and is abandoned if the node is a member again or its agent is unreachable.
-        if seat.owner == nil {
+        if options.mayAbandonStop {
+            // The node counts as a member until its unwanted learners are removed.
             let learners = seats.all.filter {
                 $0.node == node && $0.want == .givenUp && cluster.isInProgress($0)
             }
@@ -79,7 +78,7 @@ struct LeaveSteps: PlannerComponent {
     /// Rule 1.12: the node's dead second member leaves first. Otherwise it would get the node's name
     /// in the middle of this change.
     private var refusalIfSecondMemberGoesFirst: Refusal? {
-        guard seat.owner == .change(node) else { return nil }
+        guard options.alwaysChecksProtectedGroups else { return nil }
         let dead = SecondMembers(cluster).all(of: node).map(\.node).first {
             observedGroup.recordedState.has($0)
                 && ServerLiveness(situation).refusalIfLeaderReaches($0) == nil

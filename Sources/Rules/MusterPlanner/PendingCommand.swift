@@ -184,9 +184,7 @@ struct PendingCommand: PlannerComponent {
         if !step.name.leads(to: SeatPlan(seat, observedGroup).nextStep) { return [] }
         let why = canRepeat ? Refusal.attemptsUsedUp : Refusal.commandRejected
         var refusal = why(in: group, node, step.attempt, command.action.name)
-        // For a move, keep the agent's message in the refusal. Operators see it later as the reason
-        // why placement avoids the node.
-        if case .move? = seat.owner, !agentMessage.isEmpty {
+        if options.recordsAgentMessage, !agentMessage.isEmpty {
             refusal.said = agentMessage.cut(toBytes: 300)
         }
         return eventsFailingStep(refusal).all

@@ -16,6 +16,13 @@ package struct SeatOptions {
     package var wipesDisk = false
     /// Whether the seat waits while automation is paused.
     package var waitsWhileAutomationIsPaused = false
+    /// Whether the refusal after a failed command keeps what the agent has said about the failure.
+    package var recordsAgentMessage = false
+    /// Whether protected groups are checked before a removal, even if the node's server stays in the
+    /// engine's cluster.
+    package var alwaysChecksProtectedGroups = true
+    /// Whether the stop of the server is given up if the node is a member or its agent is away.
+    package var mayAbandonStop = false
 
     /// Whether the node is new to the group, so that its identity is checked and its server may
     /// need a start.

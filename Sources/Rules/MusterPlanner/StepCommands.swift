@@ -39,12 +39,15 @@ struct StepCommands: PlannerComponent {
     func verdictChangingMembers(_ change: Proof.Change, _ action: Command.Action)
         throws(RefusalError) -> Verdict
     {
-        try verdictCommandingLeader(action, within: policy.changeLimit, prove(change, of: node))
+        try verdictIssuingCommandToLeader(
+            action, within: policy.changeLimit, prove(change, of: node))
     }
 
     /// Issues a command to the leader's agent. The agent executes it only if the leader, the term
     /// and the configuration are still those of the proof.
-    func verdictCommandingLeader(_ action: Command.Action, within limit: Duration, _ proof: Proof)
+    func verdictIssuingCommandToLeader(
+        _ action: Command.Action, within limit: Duration, _ proof: Proof
+    )
         throws(RefusalError) -> Verdict
     {
         guard let leader = observedGroup.leader, let leaderReport = observedGroup.latestLeaderReport

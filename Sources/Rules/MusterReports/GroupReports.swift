@@ -52,7 +52,7 @@ package struct GroupReports: RuleComponent {
                 events += eventsForCredibleReport(groupReport, GroupState(), by: node, appendedAt)
             case .fromUnauthorizedNode
             where groupReport.state != .leader
-                || !FollowerReports(situation, group).hasFollower(of: node):
+                || !FollowerReports(situation, group).isFollowedByAnotherMember(node):
                 continue
             case .credible, .fromUnauthorizedNode:
                 if let groupEvents = groups.look(

@@ -233,8 +233,8 @@ package struct NodeReports: RuleComponent {
         let (before, store) = (
             cluster.inventory(of: nodeState) ?? Inventory(), nodeState.identity.store
         )
-        // The engine may use one id for the node's old and new disk. List old disks first, so that
-        // a lookup finds the old disk until it has left its groups.
+        // The old and the new disk may share an id of the engine. A lookup takes the first match, and
+        // must find the old disk while a group lists it. So old disks come first.
         reported.ids =
             before.ids.filter { $0.store != store }
             + reported.ids.filter { $0.store == store }.prefix(1)

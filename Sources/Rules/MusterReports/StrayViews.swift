@@ -80,7 +80,8 @@ package struct StrayViews: RuleComponent {
                 group.selfReportedState(node) == .leader,
                 confirmedLeader(of: group, otherThan: node) == nil,
                 !followerReports.hasFollowerOmittedFrom(stray, of: node),
-                !cluster.isOutsider(node, to: stray.group) || followerReports.hasFollower(of: node)
+                !cluster.isOutsider(node, to: stray.group)
+                    || followerReports.isFollowedByAnotherMember(node)
             {
                 return eventsAcceptingView(stray, of: node)
             }

@@ -35,8 +35,8 @@ package struct UnrecordedViews: RuleComponent {
             ?? []
     }
 
-    /// The events for a view, without any event that records an obsolete stray view. The next
-    /// decision would drop such a view, and the two decisions would repeat forever.
+    /// Like `events(for:)`, but skips obsolete stray views. Otherwise Muster would record and drop
+    /// them in an endless loop.
     private func eventsOmittingObsoleteStrays(for view: UnrecordedView) -> [Event] {
         events(for: view).filter { !StrayViews(situation).recordsObsoleteView($0) }
     }
@@ -54,8 +54,8 @@ package struct UnrecordedViews: RuleComponent {
         let followerReports = FollowerReports(situation, group)
         let isElected =
             groupState.leader == node
-            ? followerReports.hasFollower(of: node, after: groupState.term)
-            : followerReports.hasFollower(of: node)
+            ? followerReports.isFollowedByAnotherMember(node, after: groupState.term)
+            : followerReports.isFollowedByAnotherMember(node)
         if isElected { return true }
         // The recorded leader has stepped down. Believe the node again, because its report may be
         // needed to confirm the next leader.

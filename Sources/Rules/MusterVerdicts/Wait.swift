@@ -72,9 +72,9 @@ package struct Wait: Sendable {
     /// A field of the state in which the journal records why a work item is blocked.
     package enum JournalField: Sendable {
         case step(NodeID, GroupID?)
-        /// The removal or replacement of the node that automation wants to begin.
+        /// Records why the node's automatic removal or replacement cannot begin.
         case removal(NodeID)
-        /// The join of the node.
+        /// Records why the node cannot join.
         case admission(NodeID)
     }
 

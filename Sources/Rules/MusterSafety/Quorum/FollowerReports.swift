@@ -83,7 +83,7 @@ package struct FollowerReports: RuleComponent {
     }
 
     /// Whether a member of the cluster names the node as the leader of the group.
-    package func hasFollower(of node: NodeID) -> Bool {
+    package func isFollowedByAnotherMember(_ node: NodeID) -> Bool {
         let members =
             groups[group]?.configuration?.members
             ?? nodes.keys.filter(cluster.belongsToCluster).map {
@@ -93,7 +93,7 @@ package struct FollowerReports: RuleComponent {
     }
 
     /// Whether another voter follows `node` in a term later than `term`.
-    package func hasFollower(of node: NodeID, after term: Term) -> Bool {
+    package func isFollowedByAnotherMember(_ node: NodeID, after term: Term) -> Bool {
         votersWithAgents.filter { $0.node != node }.compactMap(acceptedLeader).contains {
             $0.leader == node && $0.term > term
         }

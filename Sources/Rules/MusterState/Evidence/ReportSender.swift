@@ -10,8 +10,7 @@ package struct ReportSender {
     let mayIntroduceGroups: Bool
     /// The groups in which a majority has contradicted the sender's claim about the leader.
     let overruledIn: [GroupID]
-    /// When Muster last began to believe the sender again after a majority had contradicted it; nil
-    /// if that never happened.
+    /// When the sender's last overruling ended; nil if none has ended.
     let overruledUntil: Timestamp?
 
     /// Whether the sender's claim about the group's leader is ignored, because a majority has
