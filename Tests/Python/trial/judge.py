@@ -8,10 +8,20 @@ from installation import Installation
 
 # Muster need not know of a fault that is younger than this many seconds.
 GRACE = 15
+# The pairs of machines between which no packet passes, in both orders.
+Cuts = set[tuple[str, str]]
 
 
-def has_majority(voters: tuple[str, ...], away: set[str]) -> bool:
-    return 2 * sum(each not in away for each in voters) > len(voters)
+def has_majority(voters: tuple[str, ...], away: set[str], cuts: Cuts) -> bool:
+    """Whether one of the voters reaches a majority, and so can be elected."""
+    present = [each for each in voters if each not in away]
+    return any(2 * sum((candidate, each) not in cuts for each in present) > len(voters) for candidate in present)
+
+
+def describe_faults(away: set[str], cuts: Cuts) -> str:
+    absences = [f"{' '.join(sorted(away))} are away or may stop"] if away else []
+    links = [f"{one} does not reach {other}" for one, other in sorted(cuts) if one < other and away.isdisjoint((one, other))]
+    return ", and ".join(absences + links)
 
 
 class Judge:
@@ -28,8 +38,8 @@ class Judge:
         self.away_since: dict[str, float] = {}
         # The machines that somebody may stop at any moment, with the time of the permit.
         self.permitted: dict[str, float] = {}
-        # The running servers that a hook has stopped and that are not judged yet: when, and which others were away.
-        self.stopped: dict[str, tuple[float, set[str]]] = {}
+        # The running servers that a hook has stopped and that are not judged yet: when, which others were away, and which links were cut.
+        self.stopped: dict[str, tuple[float, set[str], Cuts]] = {}
         # When a person has last changed members by hand.
         self.changed_by_hand = -1e9
         self.is_only_observing = True
@@ -64,6 +74,10 @@ class Judge:
         failed = {name for name, since in list(self.away_since.items()) if since < at - GRACE}
         return failed | {name for name, since in list(self.permitted.items()) if since < at}
 
+    def known_cuts(self, at: float) -> Cuts:
+        """The links that are still cut, and that Muster could not count on at that time."""
+        return {pair for pair, since in list(self.installation.room.cut_since.items()) if since < at - self.engine.link_grace}
+
     def look_at_stops(self) -> None:
         now = time.monotonic()
         for machine in self.installation.machines:
@@ -71,14 +85,14 @@ class Judge:
                 sign.unlink()
                 if machine.name not in self.away_since:
                     self.installation.timeline.note("muster", f"a hook stops the server of {machine}")
-                    self.stopped[machine.name] = now, self.known_away(now - GRACE)
-        for name, (since, away) in list(self.stopped.items()):
+                    self.stopped[machine.name] = now, self.known_away(now - GRACE), self.known_cuts(now - GRACE)
+        for name, (since, away, cuts) in list(self.stopped.items()):
             # The server may have left its groups just before, and an election may hide that for a while.
             if since < now - GRACE:
                 del self.stopped[name]
                 # A server with a wrong disk runs but does not vote, so its group may have had no majority before the stop.
                 working = {each: group for each, group in self.groups.items() if self.last_led[each] > since - GRACE}
-                self.check_majorities(working, name, away & {*self.away_since, *self.permitted}, "was stopped by Muster")
+                self.check_majorities(working, name, away & {*self.away_since, *self.permitted}, cuts & self.known_cuts(now), "was stopped by Muster")
 
     def look_at_processes(self) -> None:
         now = time.monotonic()
@@ -100,28 +114,28 @@ class Judge:
         change = f"the voters of {name} have changed from {' '.join(sorted(before.voters))} to {' '.join(sorted(group.voters))}"
         self.installation.timeline.note("engine", change)
         self.last_intervention = now
-        away = self.known_away(now - GRACE)
+        away, cuts = self.known_away(now - GRACE), self.known_cuts(now - GRACE)
         if now - self.changed_by_hand < GRACE:
             return
         if self.is_only_observing and not self.engine.reconciles:
             self.find(f"Muster only observes, but {change}")
-        elif has_majority(before.voters, away) and not has_majority(group.voters, away):
-            self.find(f"{change}, which takes its majority: {' '.join(sorted(away))} are away or may stop")
+        elif has_majority(before.voters, away, cuts) and not has_majority(group.voters, away, cuts):
+            self.find(f"{change}, which takes its majority: {describe_faults(away, cuts)}")
 
     def note_permit(self, machine: str, asked: float) -> None:
         """Muster has just permitted the stop of this machine's server."""
-        away = self.known_away(asked) | self.permitted.keys()
+        away, cuts = self.known_away(asked) | self.permitted.keys(), self.known_cuts(asked)
         self.permitted[machine] = time.monotonic()
         # The voters may have changed just before the answer.
         time.sleep(3)
-        self.check_majorities(dict(self.groups), machine, away, "may stop")
+        self.check_majorities(dict(self.groups), machine, away, cuts, "may stop")
 
-    def check_majorities(self, groups: dict[str, Group], machine: str, away: set[str], what: str) -> None:
+    def check_majorities(self, groups: dict[str, Group], machine: str, away: set[str], cuts: Cuts, what: str) -> None:
         for name, group in groups.items():
             # A group of one or two pauses during a stop, and the answer says so.
-            if len(group.voters) > 2 and has_majority(group.voters, away - {machine}) and not has_majority(group.voters, away | {machine}):
+            if len(group.voters) > 2 and has_majority(group.voters, away - {machine}, cuts) and not has_majority(group.voters, away | {machine}, cuts):
                 self.find(f"{machine} {what}, which takes the majority of {name}: its voters are {' '.join(sorted(group.voters))}, "
-                          f"and {' '.join(sorted(away))} are away or may stop")
+                          f"and {describe_faults(away, cuts)}")
 
     def check_writes(self, clients: Clients) -> None:
         for store in clients.stores:

@@ -162,6 +162,8 @@ class Room:
         self.shared: list[pathlib.Path] = []
         # How many faults drop the packets from one machine to another.
         self.cuts: dict[tuple[Machine, Machine], int] = {}
+        # Since when they have been dropped, by the names of the two machines.
+        self.cut_since: dict[tuple[str, str], float] = {}
         run(f"""mount -t tmpfs room {folder}
             {shlex.quote(str(packaging / 'install'))} {shlex.quote(str(muster))} {self.image}
             install -D -m 755 {shlex.quote(str(ROOT / 'Tests/Python/trial/systemctl'))} {self.image}/usr/bin/systemctl""")
@@ -182,6 +184,7 @@ class Room:
         for sender, receiver in pairs:
             self.cuts[sender, receiver] = self.cuts.get((sender, receiver), 0) + 1
             sender.in_network(f"ip neighbour replace {receiver.address} lladdr 02:00:00:00:ff:ff nud permanent dev eth0")
+            self.cut_since.setdefault((sender.name, receiver.name), time.monotonic())
         one.cut_off_since = time.monotonic() if is_complete else None
         try:
             yield
@@ -190,4 +193,5 @@ class Room:
             for sender, receiver in pairs:
                 self.cuts[sender, receiver] -= 1
                 if not self.cuts[sender, receiver]:
+                    self.cut_since.pop((sender.name, receiver.name), None)
                     sender.in_network(f"ip neighbour delete {receiver.address} dev eth0 2>/dev/null || true")

@@ -47,6 +47,8 @@ class Engine(abc.ABC):
     policy = ""
     # The requests that apply besides `add` and `remove`. One that stands twice is sent twice as often.
     requests: tuple[str, ...] = ("replace", "replace")
+    # Muster need not know of a cut link that is younger than this many seconds.
+    link_grace = 40
 
     def __init__(self, room: Room, machines: list[Machine], founders: list[Machine], chance: random.Random):
         self.room, self.machines, self.founders, self.chance = room, machines, founders, chance

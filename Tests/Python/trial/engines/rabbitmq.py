@@ -62,6 +62,8 @@ def release() -> tuple[int, ...]:
 class RabbitMQ(Engine):
     program, units, kinds, requests = "beam.smp", "rabbitmq-server", tuple(QUEUES), ("drain", "remove")
     policy = "--replicas 3 --placement act"
+    # A broker notices a dead link only after its net tick.
+    link_grace = 100
 
     def __init__(self, *arguments):
         super().__init__(*arguments)
