@@ -43,8 +43,6 @@ class Judge:
         # When a person has last changed members by hand.
         self.changed_by_hand = -1e9
         self.is_only_observing = True
-        # When voters have last changed, or a stop was permitted. Muster cannot have lost a later write.
-        self.last_intervention = -1e9
 
     def find(self, text: str) -> None:
         self.installation.timeline.note("JUDGE", text)
@@ -54,8 +52,6 @@ class Judge:
         while not is_over.wait(1):
             self.look_at_stops()
             self.look_at_processes()
-            if self.permitted:
-                self.last_intervention = time.monotonic()
             try:
                 groups = self.engine.groups()
             except NO_ANSWER:
@@ -113,7 +109,6 @@ class Judge:
             return
         change = f"the voters of {name} have changed from {' '.join(sorted(before.voters))} to {' '.join(sorted(group.voters))}"
         self.installation.timeline.note("engine", change)
-        self.last_intervention = now
         away, cuts = self.known_away(now - GRACE), self.known_cuts(now - GRACE)
         if now - self.changed_by_hand < GRACE:
             return
@@ -148,12 +143,8 @@ class Judge:
                 continue
             if not missing:
                 continue
-            first = min(missing, key=store.keys.get)
-            loss = f"{store.name} has lost {len(missing)} of {len(store.keys)} acknowledged writes, the first {time.monotonic() - store.keys[first]:.0f} s ago"
-            if store.keys[first] > self.last_intervention + GRACE:
-                self.installation.timeline.note("JUDGE", f"{loss}, by faults alone: no member has changed or was allowed to stop since")
-            else:
-                self.find(loss)
+            age = time.monotonic() - min(store.keys[key] for key in missing)
+            self.find(f"{store.name} has lost {len(missing)} of {len(store.keys)} acknowledged writes, the first {age:.0f} s ago")
 
     def read(self, clients: Clients, store: str) -> set[str]:
         """Some servers are no members, and a leader may just be elected."""
