@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests managers that share the partitions of a real Kafka. They join, leave, die and pause, with an input every 20 ms.
 
-  test_sharing.py MUSTER      MUSTER_TEST_KAFKA names a Kafka (host:port)
+  test_sharing.py MUSTER      MUSTER_TEST_KAFKA names a single Kafka broker on this machine (host:port)
 """
 import json
 import pathlib
@@ -16,7 +16,9 @@ from confluent_kafka.admin import AdminClient
 
 import stoppable
 import test_managers
+from broker_relay import BrokerRelay
 from brokers import LIMIT, Sender, Ticker
+from patience import wait_for
 from test_managers import Cluster, Kafka, JournalCase, World
 
 
@@ -135,38 +137,40 @@ class SharingTests(SharingCase):
     def test_what_a_paused_manager_appends_after_another_took_over_is_void(self):
         """The paused manager resumes as if nothing had happened.
 
-        Sometimes it first learns about its successor. Then it is paused again.
+        It may learn about its successor before it decides again, so a relay delays one of its appends across the pause.
         """
-        with World(0, Kafka) as world:
-            managers = [world.start(), world.start()]
+        with World(0, Kafka) as world, BrokerRelay(world.log.servers) as relay:
+            # The relay has to read the records.
+            zombie = world.start(["env", f"MUSTER_LOG=kafka://{relay.servers}/{world.log.prefix}", "MUSTER_KAFKA_COMPRESSION_TYPE=none",
+                                  test_managers.MUSTER, "manager", "--checkpoint-interval", "1s"])
+            successor = world.start()
             world.wait_for_journal()
-            late, rounds = [], 0
             with Flow(world) as flow:
-                while not late:
-                    self.assertLess(rounds, 10, "it never decided what its successor had decided")
-                    late = self.pause(flow, managers[rounds % 2])
-                    rounds += 1
+                paused, ends = self.pause_during_append(flow, zombie, relay)
+                relay.release()
+                zombie.send_signal(signal.SIGCONT)
+                flow.wait_for(2, 2)
             audit = self.check(world, 0)
-            for manager in managers:
+            known = {audit.cause(decision) for partition, offset, decision in audit.decisions if offset < ends[partition]} - {None}
+            late = [decision for partition, offset, decision in audit.voided
+                    if offset >= ends[partition] and manager_of(decision) == paused and audit.cause(decision) in known]
+            self.assertTrue(late, "the delayed append is not among the void records")
+            for manager in (zombie, successor):
                 self.assertEqual(world.stop(manager), 0)
             world.run("verify")
             self.replayed(world)
-            print(f"paused, {len(late)} inputs were decided that a successor had decided, in round {rounds}; "
-                  f"{audit.void} void records")
+            print(f"paused, {len(late)} inputs were decided that a successor had decided; {audit.void} void records")
 
-    @staticmethod
-    def pause(flow, zombie):
-        """Pauses a manager until its partitions have another owner. Returns inputs that both have decided."""
+    def pause_during_append(self, flow, zombie, relay):
+        """Returns the id of the paused manager, and the ends of the journal when its successor has decided the same inputs."""
         both = flow.wait_for(2, 2)
+        relay.hold(f"{flow.world.log.prefix}.journal", '"topic":"events"')
+        self.assertTrue(relay.holds.wait(LIMIT), "it decides no input")
         zombie.send_signal(signal.SIGSTOP)
+        undecided = set(flow.world.audit().wanting())
         (paused,) = both - flow.wait_for(4)
-        ends = flow.ends()
-        zombie.send_signal(signal.SIGCONT)
-        flow.wait_for(2, 2)
-        audit = flow.world.audit()
-        known = {audit.cause(decision) for partition, offset, decision in audit.decisions if offset < ends[partition]}
-        return [audit.cause(decision) for partition, offset, decision in audit.voided
-                if offset >= ends[partition] and manager_of(decision) == paused and audit.cause(decision) in known]
+        wait_for("the successor has decided the same inputs", lambda: undecided.isdisjoint(flow.world.audit().wanting()))
+        return paused, flow.ends()
 
     def test_five_managers_on_four_partitions_survive_two_of_them(self):
         with World(0, Kafka) as world:
