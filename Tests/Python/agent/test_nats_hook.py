@@ -158,6 +158,33 @@ class ProofTests(unittest.TestCase):
         self.assertEqual([(each["effect"], each["count"]) for each in harms], [("loss", 1), ("majority", 25_000)])
 
 
+class LinkTests(unittest.TestCase):
+    """n2 leads the meta group."""
+
+    def setUp(self):
+        self.addCleanup(shutil.rmtree, DATA / "muster-state", ignore_errors=True)
+
+    def unreached(self, node, answering, offline=(), members=SERVERS):
+        survey = Survey(Servers(dict.fromkeys(answering), members=members))
+        for server in offline:
+            survey.followers[peer_id(server)]["offline"] = True
+        found = survey.unreached(peer_id(node), memory.meta_members(survey))
+        return [server for server in SERVERS if peer_id(server) in found]
+
+    def test_a_follower_that_only_the_leader_hears_is_unreached(self):
+        self.assertEqual(self.unreached("n1", ["n1", "n2"]), ["n3"])
+
+    def test_the_members_are_remembered_while_the_leader_is_unreached(self):
+        self.assertEqual(self.unreached("n1", SERVERS), [])
+        self.assertEqual(self.unreached("n1", ["n1", "n3"]), ["n2"])
+
+    def test_only_the_leader_reports_a_follower_that_it_misses(self):
+        self.assertEqual([self.unreached(node, ["n1", "n2"], offline=["n3"]) for node in ("n1", "n2")], [[], ["n3"]])
+
+    def test_a_removed_server_reports_nobody(self):
+        self.assertEqual(self.unreached("n1", ["n1", "n2"], members=("n2", "n3")), [])
+
+
 class SyntaxTests(unittest.TestCase):
     def password(self, text, encoding="utf-8"):
         (DATA / "common.conf").write_text(text, encoding=encoding)

@@ -169,13 +169,15 @@ class Servers:
     def group(self):
         return next(iter(json.loads(self.muster("groups", "-o", "json", code=None) or "{}").get("groups", [])), {})
 
+    def has_expected_status(self):
+        return subprocess.run([MUSTER, "status"], env=self.environment, capture_output=True, check=False).returncode == 0
+
     def settle(self, what):
         """Waits until the nodes of the test are the voters, for Muster and for the engine."""
         voters = sorted(set(self.nodes) - set(self.engine.observers))
 
         def is_settled():
-            status = subprocess.run([MUSTER, "status"], env=self.environment, capture_output=True, check=False)
-            is_quiet = status.returncode == 0 and not json.loads(self.muster("changes", "-o", "json"))["changes"]
+            is_quiet = self.has_expected_status() and not json.loads(self.muster("changes", "-o", "json"))["changes"]
             return is_quiet and self.group().get("voters") == voters
         wait_for(what, is_settled, every=1)
         self.muster("wait", "--for", f"group/{self.engine.group}=healthy", "--timeout", "5m")

@@ -4,6 +4,7 @@
   test_zookeeper_catching_up.py MUSTER [TEST]      MUSTER is the built program
 """
 import functools
+import json
 import pathlib
 import re
 import subprocess
@@ -84,6 +85,14 @@ class HookTests(Stops, unittest.TestCase):
     def setUp(self):
         super().setUp()
         self.engine.of_founders = "reconfigEnabled=true\n"
+
+    def has_expected_status(self):
+        """While the founders lack a setting that they need, that is the only problem."""
+        if release() >= (3, 9, 4) or LINE in self.engine.of_founders:
+            return super().has_expected_status()
+        answer = subprocess.run([test_ordinary_stores.MUSTER, "status", "-o", "json"], env=self.environment, capture_output=True, check=False)
+        problems = json.loads(answer.stdout or "{}").get("problems")
+        return answer.returncode != 0 and problems and all(LINE in each["sentence"] for each in problems)
 
     def begin_affected(self):
         if release() >= (3, 9, 4):

@@ -123,7 +123,7 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
                 "usr/libexec/muster/spare-servers", "usr/libexec/muster/muster-demo",
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
-                *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "snapshots")),
+                *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "snapshots")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
                     "assignments", "barrier", "config", "listing", "memory", "metalog", "s2", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),

@@ -1,4 +1,4 @@
-"""What earlier observations of this node have seen of the streams and consumers."""
+"""What earlier observations of this node have seen of the meta group, the streams and the consumers."""
 import dataclasses
 import time
 
@@ -8,6 +8,7 @@ from streams import Group, Positions
 from survey import Look, Survey
 
 POSITIONS, GROUPS, MEMBER = STATE / "positions.json", STATE / "groups.json", STATE / "member.json"
+META_GROUP = STATE / "meta-group.json"
 # How long a server with a leader must not list a group before the group counts as deleted.
 SECONDS_OF_DOUBT = 10
 # Listing consumers is much work for the servers. Beyond this number, each thousand adds a second between two surveys.
@@ -27,6 +28,15 @@ def member_id() -> str | None:
 def note_member_id(peer: str) -> None:
     if member_id() != peer:
         server.note(MEMBER, {"id": peer}, is_durable=True)
+
+
+def meta_members(survey: Survey) -> set[str]:
+    """Only the leader lists the members, so its last list counts while it does not answer."""
+    if survey.leader is None:
+        return set(server.recall(META_GROUP).get("members", []))
+    members = {survey.leader, *survey.followers}
+    server.note(META_GROUP, {"members": sorted(members)})
+    return members
 
 
 def positions() -> Positions:
@@ -80,3 +90,4 @@ def forget() -> None:
     POSITIONS.unlink(missing_ok=True)
     GROUPS.unlink(missing_ok=True)
     MEMBER.unlink(missing_ok=True)
+    META_GROUP.unlink(missing_ok=True)

@@ -133,6 +133,15 @@ class Survey:
     def reaches_majority(self) -> bool:
         return len(self.answering) * 2 > self.size
 
+    def unreached(self, own: str, members: set[str]) -> set[str]:
+        """The members whose answers have not come. NATS passes a message over one route only, so each answer proves a direct one.
+
+        The list of routes proves nothing: it keeps a dead route until several pings have failed.
+        """
+        # The roll call has not waited for the followers that the leader misses, so only the leader reports them.
+        unawaited = {peer for peer, each in self.followers.items() if not is_in_contact(each) and own != self.leader}
+        return members - self.answering - unawaited - {own} if own in members else set()
+
     def look(self, with_consumers: bool) -> Look:
         """The copies of the servers. One that does not list them in time is left out."""
         found: Look = {}

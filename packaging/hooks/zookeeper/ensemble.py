@@ -15,6 +15,7 @@ RECONFIG_DISABLED = -123
 # No configuration has this version, because the first epoch is 1.
 IMPOSSIBLE_VERSION = 1
 OBSTACLE = STATE / "obstacle.json"
+LINES = STATE / "lines.json"
 SECONDS_BETWEEN_PROBES = 20
 WEIGHTS = ("the ensemble has groups or weights, and Muster can count only simple majorities, so it neither changes the members nor "
            "permits a stop; take the lines group.N and weight.N out of the configuration")
@@ -50,14 +51,20 @@ def votes(line: str) -> bool:
     return line.partition(";")[0].endswith(":participant")
 
 
+def networks_in(line: str) -> list[tuple[str, int, int]]:
+    """The host, the quorum port and the election port of the server with this line, in each of its networks."""
+    networks = (each.rsplit(":", 2) for each in line.partition(";")[0].rpartition(":")[0].split("|"))
+    return [(host, int(quorum_port), int(election_port)) for host, quorum_port, election_port in networks]
+
+
 def address_in(line: str) -> str:
     """The address for clients of the server with this line. Of several networks, it is in the first."""
-    peers, _, clients = line.partition(";")
-    host, port, _ = peers.rpartition(":")[0].partition("|")[0].rsplit(":", 2)
+    clients = line.partition(";")[2]
+    host, port, _ = networks_in(line)[0]
     # The line has only the port without TLS.
     if clients and not server.tls():
         return f"{host}:{clients.rpartition(':')[2]}"
-    return f"{host}:{int(port) - server.port(':0', 1, PORTS)}"
+    return f"{host}:{port - server.port(':0', 1, PORTS)}"
 
 
 def reconfigure(client: Any, lines: dict[str, str], version: int) -> None:
@@ -80,11 +87,12 @@ def reconfig_disabled(who: str = "the leader") -> Refusal:
 
 
 def probe(address: str) -> Ensemble:
-    """Raises a refusal if this server or its leader stands in the way of changes. It changes nothing."""
+    """Raises a refusal if this server or its leader stands in the way of changes. It changes nothing in ZooKeeper."""
     from kazoo import exceptions
 
     with session(address) as client:
         ensemble = Ensemble.read(client)
+        server.note(LINES, ensemble.lines)
         if ensemble.has_weights:
             raise Refusal(WEIGHTS)
         # The leader checks its setting before the version.
@@ -94,6 +102,11 @@ def probe(address: str) -> Ensemble:
     if ensemble.version == 0:
         raise reconfig_disabled(f"the server at {address}")
     return ensemble
+
+
+def recent_voters() -> dict[str, str]:
+    """The lines of the voters at the last probe. Reading them anew would need a leader, and a write."""
+    return {number: line for number, line in server.recall(LINES).items() if votes(line)}
 
 
 def probe_all(address: str) -> None:

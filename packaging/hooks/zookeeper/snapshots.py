@@ -80,7 +80,7 @@ def note_stop() -> None:
 
 
 def review(number: str, listener: int | None) -> str | None:
-    """Keeps the mark of the own server true. Returns a warning if the server lacks the setting and needs it."""
+    """Keeps the mark of the own server true. Returns an alarm if the server lacks the setting and needs it."""
     note = note_of_this_run(listener)
     if not 0 <= time.time() - note["at"] < SECONDS_BETWEEN_REVIEWS:
         from kazoo import exceptions  # type: ignore
