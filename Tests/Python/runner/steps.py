@@ -108,6 +108,7 @@ def of_every_run() -> list[Step]:
         quick("rabbitmq-unit", PYTHON + "rabbitmq/test_rabbit_unit.py", after=()),
         quick("nats-hook", PYTHON + "agent/test_nats_hook.py", after=()),
         quick("zookeeper-hidden-server", PYTHON + "agent/test_zookeeper_hidden_server.py", after=()),
+        quick("zookeeper-links", PYTHON + "agent/test_zookeeper_links.py", after=()),
         quick("runner", PYTHON + "runner/test_runner.py", after=()),
         # Tests with real servers.
         early("etcd-two-of-five", ETCD_STORIES + " two_of_five_are_lost"),
@@ -285,7 +286,10 @@ def of_muster() -> list[Step]:
 
 
 def of_trials() -> list[Step]:
-    return [Step(f"trial-{engine}", trial(engine, "1", minutes=3), needs=needs, lanes=2) for engine, needs in TRIED.items() if engine != "etcd"]
+    return [
+        *(Step(f"trial-{engine}", trial(engine, "1", minutes=3), needs=needs, lanes=2) for engine, needs in TRIED.items() if engine != "etcd"),
+        *(Step(f"cut-link-{engine}", f"{PYTHON}trial/test_cut_link.py {{muster}} {engine}", needs=needs) for engine, needs in TRIED.items()),
+    ]
 
 
 def combined_modes() -> list[tuple[tuple[str, ...], int]]:

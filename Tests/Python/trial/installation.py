@@ -17,9 +17,9 @@ POLICY = ("--heartbeat-interval 2s --lease 8s --removal-delay 25s --trust-delay 
 
 
 class Installation:
-    def __init__(self, kind: type[Engine], room: Room, timeline: Timeline, chance: random.Random):
+    def __init__(self, kind: type[Engine], room: Room, timeline: Timeline, chance: random.Random, size: int = 5):
         self.room, self.timeline = room, timeline
-        self.machines = [room.add(f"m{number}") for number in range(1, 6)]
+        self.machines = [room.add(f"m{number}") for number in range(1, size + 1)]
         self.manager = room.add("manager")
         self.engine = kind(room, self.machines, self.machines[:chance.choice((3, 3, 4))], chance)
         self.automation = f"--join {chance.choice(('act', 'observe'))}" + "".join(f" --listed {self.engine.node(each)}" for each in self.machines)

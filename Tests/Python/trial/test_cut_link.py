@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+"""Cuts the link between the two followers of a real engine. Their leader sees both as healthy, but they elect nobody without it.
+
+  test_cut_link.py MUSTER ENGINE      MUSTER is the built program
+"""
+import contextlib
+import pathlib
+import random
+import shutil
+import sys
+import tempfile
+import time
+import unittest
+
+import machines
+import stoppable
+from clients import NO_ANSWER, Clients
+from engines import ENGINES
+from installation import Installation
+from judge import Judge
+from patience import wait_for
+from people import DONE, REFUSED
+from step import ROOT
+from timeline import Timeline
+
+MUSTER, ENGINE = pathlib.Path("muster"), "etcd"
+
+
+class CutLinkTests(unittest.TestCase):
+    def setUp(self):
+        self.logs = pathlib.Path(tempfile.mkdtemp(prefix="muster-cut-link-"))
+        print(f"After a failure, the logs stay in {self.logs}.", flush=True)
+        (self.logs / "room").mkdir()
+        self.room = machines.Room(MUSTER, ROOT / "packaging", self.logs / "room", self.logs)
+        self.timeline = Timeline(self.logs / "timeline.txt")
+        self.installation = Installation(ENGINES[ENGINE], self.room, self.timeline, random.Random(0), size=3)
+        self.engine, self.clients = self.installation.engine, Clients(self.installation, random.Random(0))
+        self.installation.start()
+        wait_for("the founders have formed their cluster", self.engine.has_formed, every=2)
+        wait_for("a write is acknowledged", self.writes, every=1)
+        wait_for("Muster knows three healthy voters", self.leader, every=2)
+        self.installation.let_muster_act()
+
+    def test_the_leader_may_stop_only_while_its_followers_reach_each_other(self):
+        leader = wait_for("the group has a leader", self.leader, every=2)
+        one, other = (each for each in self.installation.machines if each is not leader)
+        wait_for("the leader could stop", lambda: self.hold(leader, "--dry-run").returncode == DONE, every=2)
+
+        with self.room.partition(one, [other], is_complete=False):
+            self.timeline.note("fault", f"{one} and {other} do not reach each other")
+            if ENGINE == "rabbitmq":
+                self.check_refusals_while_brokers_part(leader)
+            else:
+                self.check_refusal(leader, one, other)
+        self.timeline.note("fault", "the link works again")
+
+        wait_for("status names no link", lambda: not self.link_problems(), every=2)
+        answer = self.hold(leader, "--wait --timeout 5m")
+        self.assertEqual(answer.returncode, DONE, answer.stdout + answer.stderr)
+        leader.power_off()
+        wait_for("the others acknowledge a write", self.writes, every=1)
+        judge = Judge(self.installation)
+        judge.check_writes(self.clients)
+        judge.check_foreign_files()
+        self.assertEqual(judge.findings, [])
+        self.remove_logs()
+
+    def check_refusal(self, leader, one, other):
+        def names_both():
+            sentences = " ".join(self.link_problems())
+            return all(f"cannot reach {self.engine.node(each)}" in sentences for each in (one, other))
+
+        wait_for("status names both followers", names_both, every=2)
+        answer = self.hold(leader)
+        self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
+        self.assertIn("quorumAfter", answer.stdout + answer.stderr)
+
+    def check_refusals_while_brokers_part(self, leader):
+        """Brokers answer a dead link by closing others, and by restarts. So the reason varies, but the two never have a majority."""
+        time.sleep(self.engine.link_grace)
+        for _ in range(10):
+            self.link_problems()
+            answer = self.hold(leader)
+            self.assertEqual(answer.returncode, REFUSED, answer.stdout + answer.stderr)
+            time.sleep(4)
+
+    def writes(self):
+        with contextlib.suppress(*NO_ANSWER):
+            self.clients.write(self.clients.stores[0] if self.clients.stores else self.clients.create("replicated"))
+            return True
+        return False
+
+    def leader(self):
+        """The leader of a group with three healthy voters; None if there is none."""
+        groups = self.installation.query("groups").get("groups", [])
+        return next((self.installation.machine(each.get("leader")) for each in groups if len(each.get("healthy", [])) == 3), None)
+
+    def link_problems(self):
+        sentences = [each["sentence"] for each in self.installation.query("status")["problems"]]
+        self.timeline.note("status", " | ".join(sentences) or "no problems")
+        return [each for each in sentences if "its server cannot reach" in each]
+
+    def hold(self, machine, options=""):
+        line = f"hold {self.engine.node(machine)} --until-back {options}"
+        answer = self.installation.muster(line, 330)
+        self.timeline.note("person", f"runs `{line}`: exit {answer.returncode}: {answer.stdout} {answer.stderr}")
+        return answer
+
+    def remove_logs(self):
+        for machine in self.room.machines:
+            machine.power_off()
+        machines.run(f"umount --lazy {self.room.folder}")
+        shutil.rmtree(self.logs)
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 3 or sys.argv[2] not in ENGINES:
+        sys.exit(__doc__)
+    machines.enter_namespaces()
+    MUSTER, ENGINE = pathlib.Path(sys.argv.pop(1)).resolve(), sys.argv.pop(1)
+    stoppable.main()
