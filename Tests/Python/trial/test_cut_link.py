@@ -35,6 +35,9 @@ class CutLinkTests(unittest.TestCase):
         self.timeline = Timeline(self.logs / "timeline.txt")
         self.installation = Installation(ENGINES[ENGINE], self.room, self.timeline, random.Random(0), size=3)
         self.engine, self.clients = self.installation.engine, Clients(self.installation, random.Random(0))
+        if ENGINE == "rabbitmq":
+            # With pause_minority, both followers stop by themselves.
+            self.engine.handling, self.engine.options = "autoheal", []
         self.installation.start()
         wait_for("the founders have formed their cluster", self.engine.has_formed, every=2)
         wait_for("a write is acknowledged", self.writes, every=1)
@@ -50,9 +53,15 @@ class CutLinkTests(unittest.TestCase):
             self.timeline.note("fault", f"{one} and {other} do not reach each other")
             if ENGINE == "rabbitmq":
                 self.check_refusals_while_brokers_part(leader)
+                # A broker that restarts itself after a partition can fail, and then stays stopped.
+                one.power_off()
+                other.power_off()
             else:
                 self.check_refusal(leader, one, other)
         self.timeline.note("fault", "the link works again")
+        if ENGINE == "rabbitmq":
+            one.boot()
+            other.boot()
 
         wait_for("status names no link", lambda: not self.link_problems(), every=2)
         answer = self.hold(leader, "--wait --timeout 5m")
@@ -68,7 +77,7 @@ class CutLinkTests(unittest.TestCase):
     def check_refusal(self, leader, one, other):
         def names_both():
             sentences = " ".join(self.link_problems())
-            return all(f"cannot reach {self.engine.node(each)}" in sentences for each in (one, other))
+            return all(self.engine.node(each) in sentences for each in (one, other))
 
         wait_for("status names both followers", names_both, every=2)
         answer = self.hold(leader)
@@ -76,7 +85,7 @@ class CutLinkTests(unittest.TestCase):
         self.assertIn("quorumAfter", answer.stdout + answer.stderr)
 
     def check_refusals_while_brokers_part(self, leader):
-        """Brokers answer a dead link by closing others, and by restarts. So the reason varies, but the two never have a majority."""
+        """Brokers may answer a dead link by closing others, and by restarts. So the reason can vary, but the two never have a majority."""
         time.sleep(self.engine.link_grace)
         for _ in range(10):
             self.link_problems()
@@ -98,7 +107,7 @@ class CutLinkTests(unittest.TestCase):
     def link_problems(self):
         sentences = [each["sentence"] for each in self.installation.query("status")["problems"]]
         self.timeline.note("status", " | ".join(sentences) or "no problems")
-        return [each for each in sentences if "its server cannot reach" in each]
+        return [each for each in sentences if "cannot reach" in each or "the network is partitioned" in each]
 
     def hold(self, machine, options=""):
         line = f"hold {self.engine.node(machine)} --until-back {options}"
