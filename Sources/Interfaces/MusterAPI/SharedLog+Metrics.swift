@@ -28,6 +28,7 @@ extension SharedLog {
         else { return }
         await write(status, to: &page)
         ClusterMetrics(status: status, states).write(to: &page)
+        FindingMetrics(status: status).write(to: &page)
         PlacementMetrics(states).write(to: &page)
     }
 

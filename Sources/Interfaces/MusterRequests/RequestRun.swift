@@ -156,8 +156,10 @@ package struct RequestRun: Sendable {
                     + "effect")
         }
         let evidence = try await query.evidence(of: state)
-        return .dryRun(
+        var outcome = RequestOutcome.dryRun(
             request, state, evidence, at: query.now, namesCluster: query.namesCluster)
+        outcome.addFindings(of: ClusterSnapshot(state, evidence, now: query.now))
+        return outcome
     }
 
     // MARK: Sending

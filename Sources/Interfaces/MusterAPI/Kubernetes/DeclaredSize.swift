@@ -209,7 +209,7 @@ actor DeclaredSize {
         let overrides: [Request.Override] = isHeld ? [.held] : []
         let dry = try await cluster.request(
             step.action, overriding: overrides, because: reason, isDry: true)
-        if let refusal = dry.obstacle { return refusal }
+        if dry.word == .rejected, let refusal = dry.obstacle { return refusal }
         let pause = min(attempts[step].map { $0.pause * 2 } ?? .seconds(10), .seconds(600))
         attempts[step] = (.now + pause, pause)
         let outcome = try await cluster.request(step.action, overriding: overrides, because: reason)

@@ -31,6 +31,9 @@ static const console_file files[] = {
     {"dom.js", TEXT("javascript"), BYTES {
 #embed "../Page/dom.js" suffix(, 0)
     }},
+    {"findings.js", TEXT("javascript"), BYTES {
+#embed "../Page/findings.js" suffix(, 0)
+    }},
     {"history.js", TEXT("javascript"), BYTES {
 #embed "../Page/history.js" suffix(, 0)
     }},

@@ -1,7 +1,8 @@
 // The views of the current state of a cluster and of a node.
 import {h, ago, at, count, prose, until} from './dom.js';
 import {get} from './api.js';
-import {badge, changes, decisions, feed, health, matrix, removals, view} from './parts.js';
+import {findings} from './findings.js';
+import {badge, changes, decisions, feed, health, matrix, refusal, removals, view} from './parts.js';
 
 /** The heading of every view of a cluster, with links to the other views. */
 export function heading(name, here, title, ...facts) {
@@ -37,14 +38,14 @@ export function cluster(name, context) {
     },
     render() {
       const state = data.status.clusters[0];
-      const notes = [...data.status.problems.map(each => ['bad', each.sentence]), ...data.status.notices.map(each => ['', each.sentence])];
       return [
         heading(name, 'now', null, health(state.health), h('ul.facts', null,
           h('li', null, h('b', null, `${state.up - (state.serversDown ?? 0)} of ${state.nodes - state.gone}`), ' nodes up'),
           state.serversDown > 0 && h('li', null, h('b', null, state.serversDown), state.serversDown === 1 ? ' server down' : ' servers down'),
           h('li', null, h('b', null, state.groups), state.groups === 1 ? ' group' : ' groups'),
+          h('li', null, 'Muster ', h('b', null, state.activity)),
           h('li', null, 'decision ', h('b', null, state.seq), ', ', ago(state.at)), state.pausedUntil && h('li', null, 'automation is paused, ends ', until(state.pausedUntil)))),
-        attention(notes),
+        findings(data.status.findings),
         h('div.split.now', null,
           h('div.urgent', null,
             data.removals.length > 0 && h('section.sheet', {id: 'removals'}, h('h2', null, 'Removals'), removals(name, data.removals, {isAllowed: context.server.allowsRequests})),
@@ -55,13 +56,6 @@ export function cluster(name, context) {
       ];
     },
   };
-}
-
-/** The problems and notices. The end of a long list is collapsed. */
-function attention(notes) {
-  const list = some => h('ul.notes', {'aria-label': 'What needs attention'}, some.map(([tone, sentence]) => h('li', {class: tone}, prose(sentence))));
-  if (notes.length <= 6) return notes.length > 0 && list(notes);
-  return h('div', null, list(notes.slice(0, 5)), h('details.more-notes', null, h('summary', null, `${notes.length - 5} more`), list(notes.slice(5))));
 }
 
 const removedBecause = {
@@ -77,16 +71,17 @@ export function node(name, id) {
     async load(signal) { data = await get(['node', id], {cluster: name}, signal); },
     render() {
       const facts = [
-        ['Status', [data.status, data.statusSince && [' since ', at(data.statusSince)]]], ['Role', data.role],
+        ['Status', [data.statusLabel, data.statusSince && [' since ', at(data.statusSince)]]], ['Role', data.role],
         ['Address', data.address], ['Zone', data.zone], ['Started', data.started && ago(data.started)], ['Start', data.start],
         ['Held until', data.heldUntil && at(data.heldUntil)], ['Disk', data.store && h('code', null, data.store)],
         ['Removed', data.tombstone && [removedBecause[data.tombstone.reason] ?? data.tombstone.reason, ', ', at(data.tombstone.at)]],
-        ['Why it does not join', data.refusal && prose(data.refusal.sentence)],
+        ['Why it does not join', data.refusal && refusal(data.refusal)],
+        ['Its agent reports', data.problems.length > 0 && data.problems.map(each => h('p', null, prose(each.sentence)))],
       ].filter(([, value]) => value);
       const columns = ['Group', 'Role', 'Server', 'Healthy', 'Behind', 'Data'];
       return [
-        heading(name, null, id, badge(data.membership, ''), badge(data.status, {up: 'good', suspect: 'warning', down: 'bad'}[data.status])),
-        attention(data.problems.map(each => ['bad', [each.sentence, each.since && ` (since ${each.since})`].filter(Boolean).join('')])),
+        heading(name, null, id, badge(data.membership, ''), badge(data.statusLabel, {up: 'good', suspect: 'warning', 'agent silent': 'warning', down: 'bad'}[data.status])),
+        findings(data.findings),
         h('div.split', null,
           h('div', null,
             h('section.sheet', null, h('h2', null, 'Identity'), h('table', null, h('tbody', null, facts.map(([key, value]) => h('tr', null, h('th', {scope: 'row'}, key), h('td', null, value)))))),

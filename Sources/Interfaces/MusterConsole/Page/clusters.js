@@ -1,6 +1,7 @@
 // The view of all clusters, the least healthy first.
 import {h, ago, count, prose} from './dom.js';
 import {get} from './api.js';
+import {findings} from './findings.js';
 import {health, healths, view} from './parts.js';
 
 const rank = Object.keys(healths);
@@ -20,25 +21,24 @@ export function clusters() {
       for (const cluster of changed) {
         const fresh = await get('status', {cluster}, signal);
         const others = list => list.filter(each => each.cluster !== cluster);
-        for (const key of ['clusters', 'problems', 'notices']) status[key] = [...others(status[key]), ...fresh[key].filter(each => each.cluster === cluster)];
+        for (const key of ['clusters', 'findings']) status[key] = [...others(status[key]), ...fresh[key].filter(each => each.cluster === cluster)];
       }
     },
 
     render(isFirst) {
-      const reasons = new Map();
-      for (const {cluster, sentence} of [...status.notices, ...status.problems]) reasons.set(cluster, sentence);
+      // The worst finding of a cluster comes first.
+      const reasons = new Map(status.findings.toReversed().map(finding => [finding.cluster, finding]));
       const all = status.clusters.toSorted((a, b) => rank.indexOf(a.health) - rank.indexOf(b.health) || a.cluster.localeCompare(b.cluster));
       const counts = rank.map(word => [word, all.filter(each => each.health === word).length]).filter(([, count]) => count);
       const text = state.filter.toLowerCase();
       const shown = all.filter(each => (!state.health || each.health === state.health) && (!text || each.cluster.toLowerCase().includes(text)));
       this.isPartial = isFirst && shown.length > firstRows;
-      const general = status.problems.filter(problem => !problem.cluster);
       return [
         h('div.head', null, h('h1', {tabindex: '-1'}, count(all.length, 'cluster')),
           h('div.chips', {role: 'group', 'aria-label': 'Only clusters that are'}, counts.map(([word, number]) =>
             h('button', {'data-do': 'health', 'data-word': word, 'aria-pressed': String(state.health === word)}, `${number.toLocaleString()} `, health(word)))),
           h('label', null, h('span.unseen', null, 'Filter by name'), h('input', {type: 'search', id: 'filter', placeholder: 'Filter by name  /', value: state.filter, 'data-do': 'filter'}))),
-        general.length > 0 && h('ul.notes', null, general.map(problem => h('li.bad', null, prose(problem.sentence)))),
+        findings(status.findings.filter(finding => !finding.cluster)),
         status.quarantined > 0 && h('ul.notes', null, h('li', null, prose(status.quarantine))),
         all.length > 20 && h('div.map', {'aria-hidden': 'true'}, all.map(each =>
           h('a', {href: view(each.cluster), tabindex: '-1', title: `${each.cluster}: ${healths[each.health][1]}`, class: healths[each.health][0]}))),
@@ -54,12 +54,17 @@ export function clusters() {
   };
 }
 
+function reason(finding) {
+  return finding && [prose(finding.cause), ' ', h('code', null, finding.code)];
+}
+
 function table(clusters, reasons) {
-  const head = [['Health'], ['Cluster'], ['', 'why wide'], ['Nodes up', 'number'], ['Groups', 'number'], ['Changes', 'number'], ['Removals', 'number'], ['Last decision', 'number']];
+  const head = [['Health'], ['Cluster'], ['', 'why wide'], ['Muster', 'number'], ['Nodes up', 'number'], ['Groups', 'number'], ['Changes', 'number'], ['Removals', 'number'], ['Last decision', 'number']];
   return h('table.rows', null, h('thead', null, h('tr', null, head.map(([text, kind]) => h('th', {scope: 'col', class: kind}, text || h('span.unseen', null, 'Why'))))),
     h('tbody', null, clusters.map(each => h('tr', {'data-key': each.cluster},
       h('td', null, health(each.health)), h('th', {scope: 'row'}, h('a', {href: view(each.cluster)}, each.cluster)),
-      h('td.why', null, each.health === 'well' ? '' : prose(each.frozen ?? reasons.get(each.cluster))),
+      h('td.why', null, each.health === 'well' ? '' : reason(reasons.get(each.cluster))),
+      h('td.number', null, each.activity),
       h('td.number', null, `${each.up - (each.serversDown ?? 0)} of ${each.nodes - each.gone}`), h('td.number', null, each.groups),
       h('td.number', null, each.changes || '–'), h('td.number', null, each.removals || '–'), h('td.number', null, ago(each.at))))));
 }

@@ -22,6 +22,12 @@ export function health(word) {
   return badge(text, tone);
 }
 
+/** The sentence of a refusal, with its code beside it. */
+export function refusal({code, sentence}) {
+  const prefix = `${code}: `;
+  return [prose(sentence.startsWith(prefix) ? sentence.slice(prefix.length) : sentence), ' ', h('code.quiet', null, code)];
+}
+
 // The matrix
 
 function seat(entry, node, group, isPast) {
@@ -29,7 +35,7 @@ function seat(entry, node, group, isPast) {
   if (!entry.role) return ['copying', 'copies the data'];
   const kind = entry.leads ? 'leader' : entry.role;
   if (isPast) return [`past ${kind}`, kind];
-  const isSick = entry.role === 'voter' && (group.healthy ? !group.healthy.includes(node.node) : node.status === 'down');
+  const isSick = entry.role === 'voter' && (group.working ? !group.working.includes(node.node) : node.statusLabel === 'down');
   return [isSick ? `${kind} sick` : kind, isSick ? `${kind}, not healthy` : kind];
 }
 
@@ -51,19 +57,20 @@ function short(number) {
 function describe(node) {
   const parts = [];
   if (node.membership !== 'member') parts.push(node.membership);
-  if (node.status !== 'up' && node.membership !== 'removed') parts.push(node.status);
+  if (node.status !== 'up' && node.membership !== 'removed') parts.push(node.statusLabel);
   if (node.role !== 'voter') parts.push(node.role);
   if (node.heldUntil) parts.push('held');
   if (node.problem) parts.push(plain(node.problem));
+  if (node.finding && node.finding !== 'memberDown') parts.push(plain(node.finding));
   if (node.zone) parts.push(node.zone);
-  return parts.join(' · ');
+  return [...new Set(parts)].join(' · ');
 }
 
 function majority(group) {
-  if (!group.healthy) return h('td', null, String(group.voters.length));
-  const tone = group.spare < 0 ? 'bad' : group.spare === 0 ? 'warning' : 'good';
+  if (!group.working) return h('td', null, String(group.voters.length));
+  const tone = group.workingSpare < 0 ? 'bad' : group.workingSpare === 0 ? 'warning' : 'good';
   return h('td', {title: `${group.needed} needed. One more failure ${group.oneMoreFailure}`},
-    badge(`${group.healthy.length} of ${group.voters.length}`, tone));
+    badge(`${group.working.length} of ${group.voters.length}`, tone));
 }
 
 /** The number of groups that the table shows. A cluster may have thousands. */
@@ -74,13 +81,13 @@ export function matrix(cluster, nodes, groups, isPast = false) {
   if (!nodes.length) return h('p.empty', null, 'No nodes yet. They appear when their agents start.');
   const rank = node => node.membership === 'removed' ? 1 : 0;
   const rows = nodes.toSorted((a, b) => rank(a) - rank(b) || names.compare(a.node, b.node));
-  const missing = group => group.healthy ? group.voters.length - group.healthy.length : Number.MAX_SAFE_INTEGER;
+  const missing = group => group.working ? group.voters.length - group.working.length : Number.MAX_SAFE_INTEGER;
   const columns = groups.toSorted((a, b) => missing(b) - missing(a) || names.compare(a.group, b.group)).slice(0, columnsMax)
     .sort((a, b) => names.compare(a.group, b.group));
   // With few groups there is space for more columns about the nodes.
   const isWide = columns.length <= 6;
-  const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.status === 'down' ? 'down' : null;
-  const more = [['Status', node => node.status], ['Since', node => node.statusSince && (isPast ? at : ago)(node.statusSince)],
+  const state = node => node.membership === 'removed' ? 'removed' : !isPast && node.statusLabel === 'down' ? 'down' : null;
+  const more = [['Status', node => node.statusLabel], ['Since', node => node.statusSince && (isPast ? at : ago)(node.statusSince)],
     ['Address', node => node.address], ['Zone', node => node.zone]].filter(([, value]) => isWide && rows.some(value));
   const row = node => h('tr', {'data-key': node.node, class: state(node)},
     h('th', {scope: 'row', title: node.address || null}, h('a', {href: view(cluster, 'node', node.node)}, node.node), h('small', null, describe(node))),
@@ -105,21 +112,21 @@ function legend(isPast) {
 // Removals and changes
 
 const phases = {
-  announced: ['stop announced', 'warning'], waiting: ['waiting', 'warning'], due: ['due', 'warning'], observed: ['only observed', 'warning'], held: ['blocked', 'warning'], proposed: ['proposed', 'warning'],
+  announced: ['stop announced', 'warning'], waiting: ['waiting', 'warning'], due: ['due', 'warning'], observed: ['only observed', 'warning'], blocked: ['blocked', 'warning'], proposed: ['proposed', 'warning'],
   agentLost: ['blocked', 'warning'], frozen: ['frozen', 'bad'], running: ['under way', ''], stalled: ['stalled', 'bad'],
 };
 
 /** Pending removals. `isAllowed`: whether this page can send requests. */
 export function removals(cluster, all, {isAllowed = false, moment = null} = {}) {
   return all.map(removal => {
-    const [word, tone] = phases[removal.phase] ?? [removal.phase, ''];
+    const [word, tone] = phases[removal.phaseLabel] ?? [removal.phaseLabel, ''];
     const isDue = removal.due && removal.phase !== 'observed';
     const isCounting = isDue && !moment && Date.parse(removal.due) > 0;
     return h('div.countdown', {'data-key': removal.node},
       h('div.line', null, h('a', {href: view(cluster, 'node', removal.node)}, h('strong', null, removal.node)), badge(word, tone),
         isDue && h('span.digits', null, 'due ', moment ? at(removal.due) : until(removal.due))),
       isCounting && h('div.bar', {'data-since': removal.since, 'data-due': removal.due, 'aria-hidden': 'true'}),
-      removal.blocked && h('p.why', null, prose(removal.blocked.sentence)),
+      removal.obstacle && h('p.why', null, refusal(removal.blocked ?? {code: removal.finding, sentence: removal.obstacle})),
       isAllowed && isDue && h('p.chips', null,
         h('button', {'data-do': 'cancel', 'data-cluster': cluster, 'data-node': removal.node}, `Keep ${removal.node}`),
         h('button', {'data-do': 'extend', 'data-cluster': cluster, 'data-node': removal.node}, 'Wait 5 min longer')));
@@ -141,8 +148,9 @@ export function changes(cluster, all) {
     h('div.line', null, h('span', null, change.kind + ' ', h('a', {href: view(cluster, 'node', change.node)}, h('strong', null, change.node)),
       change.newcomer && [' with ', h('strong', null, change.newcomer)], change.principal && asked(change.principal)),
       change.phase !== 'active' && badge(change.phase === 'stalled' ? 'stalled' : 'rolling back', change.phase === 'stalled' ? 'bad' : 'warning'),
+      change.phaseLabel === 'blocked' && badge('blocked', 'warning'),
       h('span.quiet', null, ago(change.began))),
-    change.trouble && h('p.refusal', null, prose(change.trouble.sentence)),
+    (change.trouble ?? change.obstacle) && h('p.refusal', null, refusal(change.trouble ?? {code: change.finding, sentence: change.obstacle})),
     change.steps.map(step => {
       const track = order[change.kind] ?? [];
       const place = step.step === 'done' ? track.length : track.indexOf(step.step);
@@ -151,7 +159,7 @@ export function changes(cluster, all) {
         h('ol.steps', null, shown.map((name, index) => h('li', {
           class: index < place ? 'done' : null, 'aria-current': name === step.step ? 'step' : null,
         }, doing[name] ?? name))),
-        step.waitsFor && h('p.why', null, prose(step.waitsFor.sentence)));
+        step.waitsFor && h('p.why', null, refusal(step.waitsFor)));
     })));
 }
 
@@ -230,6 +238,6 @@ export function proof(proof) {
     h('dl', null,
       h('dt', null, 'Now'), h('dd', null, votes(proof.voters, proof.healthy, proof.needed)),
       h('dt', null, 'After'), h('dd', null, after(proof))),
-    proof.refusal && h('p.refusal', null, prose(proof.refusal.sentence)),
+    proof.refusal && h('p.refusal', null, refusal(proof.refusal)),
     proof.leader && h('p.quiet', null, `seen by the leader ${proof.leader}`));
 }

@@ -1,7 +1,8 @@
 // A dry run of a request: the decision, and the proof that the groups keep their majority.
 import {h, prose} from './dom.js';
 import {get, Problem} from './api.js';
-import {badge, proof, view} from './parts.js';
+import {findings} from './findings.js';
+import {badge, proof, refusal, view} from './parts.js';
 import {heading} from './cluster.js';
 
 const actions = {
@@ -60,6 +61,7 @@ export function trial(name, options, context) {
           needs.includes('with') && select('with', 'With', pairs(data.nodes), 'any suitable node'),
           overrides[word].map(({name, description}) => h('label.flag', null, h('input', {type: 'checkbox', 'data-do': 'flag', 'data-key': name, checked: options[name] === 'true'}), description)))),
         data.outcome ? verdict(data.outcome) : h('p.empty', null, 'Choose a node to see the decision. No request is sent.'),
+        findings(data.outcome?.findings ?? []),
         data.outcome?.outcome === 'possible' && context.server.allowsRequests && h('section.sheet', null, h('h2', null, 'Send the request'), h('div.fields', null,
           h('label', null, 'Reason, for the journal', h('input', {id: 'reason', size: 40})), h('button.main', {'data-do': 'send'}, `${actions[word][0]}: ${options.node}`))),
         sent && h('section.sheet', {role: 'status'}, h('p', {class: sent.isRefused ? 'refusal' : null}, sent.sentence)),
@@ -78,7 +80,7 @@ export function trial(name, options, context) {
 function verdict(outcome) {
   const isPossible = outcome.outcome === 'possible';
   return h('section.sheet', {'aria-live': 'polite'},
-    h('p.verdict', null, badge(isPossible ? 'possible' : 'refused', isPossible ? 'good' : 'bad'), ' ', prose(outcome.refusal?.sentence ?? outcome.sentence)),
+    h('p.verdict', null, badge(outcome.outcome === 'rejected' ? 'refused' : outcome.outcome, isPossible ? 'good' : 'bad'), ' ', outcome.refusal ? refusal(outcome.refusal) : prose(outcome.sentence)),
     outcome.movesSummary?.map(text => h('p', null, prose(text))),
     outcome.moves?.length > 0 && h('details', null, h('summary', null, 'Where the replicas would go'), h('ul', null, outcome.moves.map(text => h('li', null, prose(text))))),
     outcome.proofs.length > 0 && h('div.proofs', null, outcome.proofs.map(proof)),

@@ -6,7 +6,7 @@ internal import MusterVerdicts
 
 extension ChangeView: ResultObject {
     /// Why it does not continue, and when it is tried again.
-    private var trouble: (refusal: Refusal?, retry: Timestamp?) {
+    var trouble: (refusal: Refusal?, retry: Timestamp?) {
         switch record.phase {
         case .active: (nil, nil)
         case .old(let old): (old.refusal, nil)
@@ -14,7 +14,11 @@ extension ChangeView: ResultObject {
         }
     }
 
-    package static let form = ResultForm<ChangeView>([
+    package static let form = ResultForm(
+        subjectForm.members + phaseForm.members + progressForm.members)
+
+    /// What is changed, and why.
+    static let subjectForm = ResultForm<ChangeView>([
         .init("node", "the node that is changed") { $0.record.node },
         .init("kind", "the kind of change", title: "change") { $0.record.kind },
         .init("newcomer", "the new node of a replacement", title: "new node") {
@@ -23,6 +27,9 @@ extension ChangeView: ResultObject {
         .init("reason", "the reason of the change") { $0.record.reason },
         .init("principal", "the requester", title: "requested by") { $0.record.principal },
         .init("began", "the start of the change") { $0.record.began },
+    ])
+
+    private static let phaseForm = ResultForm<ChangeView>([
         .init(
             "phase", "the state of the change",
             tones: ["stalled": .bad, OldPhase.outputName: .warning]
@@ -30,6 +37,10 @@ extension ChangeView: ResultObject {
         .init("trouble", "the reason why the change does not continue", path: "sentence") {
             $0.trouble.refusal
         },
+    ])
+
+    /// What happens next.
+    static let progressForm = ResultForm<ChangeView>([
         .init("retry", "the time of the next attempt", title: "next attempt") { $0.trouble.retry },
         .init("wait", "what the first step that waits is waiting for", title: "waits for") {
             GroupStep.all(of: $0).lazy.compactMap(\.reason).first

@@ -1,5 +1,6 @@
 internal import MusterCommandLine
 internal import MusterCore
+internal import MusterFindings
 package import MusterModel
 package import MusterState
 
@@ -25,6 +26,19 @@ package struct GroupView: ResultObject {
         health.flatMap { $0.isUnknownAfterElection || $0.voters.isEmpty ? nil : $0 }
     }
 
+    /// The health with the voters that work while their agents are silent. A held voter may stop at any
+    /// moment, so it is not added.
+    private var working: GroupHealth? {
+        guard var health = known, let participating = health.forOperators?.healthy else {
+            return known
+        }
+        let withoutAgent = participating.filter {
+            state.nodes[$0]?.liveness != .up && !state.isHeld($0, at: state.at)
+        }
+        health.healthy = Set(health.healthy + withoutAgent).sorted()
+        return health
+    }
+
     package static let form = ResultForm<GroupView>([
         .init("cluster", "the cluster's name", .wide) { $0.state.id },
         .init("group", "the group's name") { $0.id },
@@ -46,21 +60,30 @@ package struct GroupView: ResultObject {
         },
         .init(
             "healthy", "the voters with a recent heartbeat, contact to the leader and all entries",
-            minor: 1
+            .hidden
         ) {
             $0.known?.healthy
         },
+        .init(
+            "working",
+            "the healthy voters, and those whose servers work while their agents are silent",
+            title: "healthy", minor: 1
+        ) { $0.working?.healthy },
         .init("needed", "number of voters that are a majority", minor: 2) {
             Proof.quorum(of: $0.group.voters.count)
         },
         .init(
             "spare", "number of healthy voters that may fail without the loss of the majority",
-            tones: ["0": .warning]
+            .hidden
         ) {
             $0.known?.toleratedFailures
         },
+        .init(
+            "workingSpare", "the same for the working voters", title: "spare",
+            tones: ["0": .warning]
+        ) { $0.working?.toleratedFailures },
         .init("oneMoreFailure", "the effect of one more failure", .wide) {
-            $0.known.map(Messages.oneMoreFailure)
+            $0.working.map(Messages.oneMoreFailure)
         },
         .init("observed", "the time of the newest observation by a leader", .wide) {
             $0.health?.lastReportTime

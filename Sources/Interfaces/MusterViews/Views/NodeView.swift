@@ -1,5 +1,6 @@
 package import MusterCommandLine
 internal import MusterCore
+internal import MusterFindings
 internal import MusterJournal
 package import MusterModel
 package import MusterState
@@ -12,11 +13,19 @@ package struct NodeView: ResultObject {
     package let record: MemberRecord
     package let node: NodeState
     package let groups: [NodeGroupView]
+    /// The findings whose cause lies on this node, the worst first.
+    package let findings: [FindingView]
+    private let isOnlyAgentSilent: Bool
+    /// Nil if the node is not being removed.
+    package private(set) var removal: RemovalView?
 
     /// Nil if neither the cluster nor one of its groups knows the node.
     ///
     /// - Parameter heard: the reports of heartbeats and leaders about its groups.
-    package init?(_ state: ClusterState, _ id: NodeID, _ heard: HeardGroups? = nil) {
+    package init?(
+        _ state: ClusterState, _ id: NodeID, _ heard: HeardGroups? = nil,
+        findings: NodeFindings = NodeFindings()
+    ) {
         var state = state
         if state.nodes[id] == nil { state.nodes[id] = NodeState(neverHeard: id, state) }
         guard let record = MemberRecord(state, id), let node = state.nodes[id] else { return nil }
@@ -24,18 +33,29 @@ package struct NodeView: ResultObject {
         self.record = record
         self.node = node
         groups = record.groups.map { NodeGroupView($0, of: id, heard) }
+        self.findings = findings.about([id])
+        isOnlyAgentSilent = findings.isOnlyAgentSilent(on: id)
+        removal = RemovalView(ClusterSnapshot(state), id)
     }
 
-    /// All nodes, in order.
-    package static func all(_ state: ClusterState, _ heard: HeardGroups? = nil) -> [NodeView] {
-        state.allNodes.compactMap { NodeView(state, $0, heard) }
+    /// All nodes, in order, as the journal alone describes them.
+    package static func all(_ state: ClusterState) -> [NodeView] {
+        state.allNodes.compactMap { NodeView(state, $0) }
+    }
+
+    /// All nodes, in order, with their findings if the snapshot has evidence.
+    package static func all(_ snapshot: ClusterSnapshot, _ heard: HeardGroups?) -> [NodeView] {
+        let (findings, removals) = (NodeFindings(snapshot), RemovalView.all(snapshot))
+        return snapshot.state.allNodes.compactMap { node in
+            var view = NodeView(snapshot.state, node, heard, findings: findings)
+            view?.removal = removals.first { $0.node == node }
+            return view
+        }
     }
 
     private func ifHeard<Value>(_ value: Value) -> Value? {
         node.liveness == .unknown ? nil : value
     }
-
-    package var removal: RemovalView? { RemovalView(ClusterSnapshot(state), record.node) }
 
     package static let form = ResultForm<NodeView>([
         .init("cluster", "the cluster's name", .wide) { $0.record.cluster },
@@ -45,9 +65,13 @@ package struct NodeView: ResultObject {
             tones: ["member": .good, "removing": .warning, "removed": .dim]
         ) { $0.record.membership },
         .init(
-            "status", "the status, based on the heartbeats of the node's agent",
-            tones: ["up": .good, "suspect": .warning, "down": .bad]
+            "status", "the status, based on the heartbeats of the node's agent", .hidden
         ) { $0.record.liveness },
+        .init(
+            "statusLabel", "the status for people; agent silent: the node's server works",
+            title: "status",
+            tones: ["up": .good, "suspect": .warning, "agent silent": .warning, "down": .bad]
+        ) { $0.isOnlyAgentSilent ? "agent silent" : $0.record.liveness.rawValue },
         .init(
             "statusSince", "the start of this status; absent: no heartbeat was received",
             title: "since", minor: 2
@@ -58,23 +82,33 @@ package struct NodeView: ResultObject {
         .init(
             "standing",
             "the groups of the node; * marks a leader, and a role is added if it is not voter",
-            title: "groups"
+            .hidden
         ) { Messages.standing($0.record) },
+        .init("groupLabels", "the same for people; a removed node has none", title: "groups") {
+            $0.record.membership == .removed ? [] : Messages.standing($0.record)
+        },
         .init("groups", "the groups of the node, by name", .hidden) { $0.groups },
+        .init("finding", "the code of the worst finding whose cause lies on the node") {
+            $0.findings.first?.cause.code
+        },
         .init(
-            "problem", "the most important problem that its agent reports", tones: NodeProblem.tones
+            "problem", "the most important problem that its agent reports",
+            tones: NodeProblem.tones, minor: 4
         ) { $0.record.problems.present.first?.code },
         .init("problems", "the problems that its agent reports", .hidden) { $0.record.problems },
+        .init("removal", "the state of the pending removal; absent: none", .hidden) {
+            $0.removal?.phase.stage
+        },
         .init(
-            "removal", "the state of the pending removal; absent: none",
+            "removalLabel", "the same for people", title: "removal",
             tones: ["scheduled": .warning, "blocked": .warning, "stalled": .bad]
-        ) { $0.removal?.phase.stage },
+        ) { $0.removal?.stageLabel },
         .init("removalDue", "the deadline of the pending removal", title: "due", minor: 1) {
             $0.record.removalDue
         },
         .init("reason", "the reason why the node may not join, or why its removal is blocked") {
             view in
-            view.removal?.blocked.map(Messages.sentence)
+            view.removal?.obstacleSentence
                 ?? view.record.refusal.map { Messages.explained($0, view.state) }
         },
         .init("refusal", "the reason why the node may not join", .hidden) { $0.record.refusal },

@@ -1,5 +1,6 @@
 internal import MusterCommandLine
 internal import MusterCore
+internal import MusterFindings
 package import MusterModel
 internal import MusterState
 
@@ -41,7 +42,7 @@ package struct RemovalView: ResultObject {
     }
 
     private let cluster: ClusterID
-    private let node: NodeID
+    let node: NodeID
     private let cause: Change.Reason
     package let phase: Phase
     private let store: StoreID
@@ -52,12 +53,25 @@ package struct RemovalView: ResultObject {
     package private(set) var blocked: Refusal?
     private var proposal: SequenceNumber?
     private var retry: Timestamp?
+    private var obstacle: WorkObstacles.Obstacle?
 
+    /// What blocks the removal; nil if nothing does.
+    var obstacleSentence: String? { blocked.map(Messages.sentence) ?? obstacle?.sentence }
+
+    /// The stage for people. An announced stop has started no deadline yet.
+    var stageLabel: String {
+        if phase == .announced { return "if it stays away" }
+        return isBlocked ? "blocked" : phase.stage.rawValue
+    }
+
+    private var isBlocked: Bool {
+        phase == .held || obstacle != nil && (phase == .running || phase == .due)
+    }
 }
 
 extension RemovalView {
-    /// Nil if the node is not being removed.
-    package init?(_ snapshot: ClusterSnapshot, _ node: NodeID) {
+    /// The removal as the journal records it; nil if the node is not being removed.
+    init?(_ snapshot: ClusterSnapshot, _ node: NodeID) {
         let (state, now) = (snapshot.state, snapshot.now)
         if let change = state.progress(of: .change(node)), change.kind.isRemoval {
             self.init(
@@ -128,10 +142,20 @@ extension RemovalView {
         return since.compactMap { $0 }.max().map { snapshot.now - $0 }
     }
 
-    /// All removals, in node order.
+    /// The removal of one node, with its obstacle; nil if there is no removal.
+    package static func of(_ node: NodeID, in snapshot: ClusterSnapshot) -> RemovalView? {
+        all(snapshot).first { $0.node == node }
+    }
+
+    /// All removals, in node order, with the obstacles that `status` finds.
     package static func all(_ snapshot: ClusterSnapshot) -> [RemovalView] {
-        Set(snapshot.state.nodes.keys + snapshot.state.changes.keys).sorted()
+        var removals = Set(snapshot.state.nodes.keys + snapshot.state.changes.keys).sorted()
             .compactMap { RemovalView(snapshot, $0) }
+        guard !removals.isEmpty, let obstacles = WorkObstacles(snapshot) else { return removals }
+        for (index, removal) in removals.enumerated() {
+            removals[index].obstacle = obstacles.obstacle(ofRemovalOf: removal.node)
+        }
+        return removals
     }
 
     package static let form = ResultForm<RemovalView>([
@@ -144,21 +168,26 @@ extension RemovalView {
                 + "returns in time; observed: the node is silent, and the policy only observes or "
                 + "proposes removals; held: something blocks the removal (tables show blocked); "
                 + "proposed: the removal waits for an approval; agentLost: a leader has contact "
-                + "with the node; frozen: no node is removed at the moment",
+                + "with the node; frozen: no node is removed at the moment", .hidden
+        ) { $0.phase },
+        .init(
+            "phaseLabel", "the state for people; blocked: the removal cannot go on", title: "phase",
             tones: [
                 "blocked": .warning, "agentLost": .warning, "frozen": .warning, "stalled": .bad,
-            ],
-            // Only a request holds a node.
-            labels: ["held": "blocked"]
-        ) { $0.phase },
+            ]
+        ) { $0.isBlocked ? "blocked" : $0.phase.rawValue },
         .init("since", "the start of the deadline or of the removal", minor: 3) { $0.since },
         .init("due", "the deadline", minor: 2) { $0.due },
         .init("left", "the time until the deadline") { $0.left },
         .init("unreached", "time since the last contact of a leader with the node", minor: 1) {
             $0.unreached
         },
-        .init("blocked", "the obstacle of the removal", title: "blocked by", path: "sentence") {
-            $0.blocked
+        .init("blocked", "the recorded obstacle of the removal", .hidden) { $0.blocked },
+        .init("obstacle", "what blocks the removal, for people", title: "blocked by") {
+            $0.obstacleSentence
+        },
+        .init("finding", "the code of the finding that explains the obstacle") {
+            $0.obstacle?.finding
         },
         .init("retry", "the next attempt of a stalled removal", title: "next attempt") { $0.retry },
         .init("proposal", "the number of the proposal, for `approve`", .wide) {

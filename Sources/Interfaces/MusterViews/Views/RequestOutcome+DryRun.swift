@@ -24,6 +24,8 @@ extension RequestOutcome {
                 MoveForecast(
                     request, events, state, evidence, at: moment,
                     named: namesCluster ? state.id : nil))
+            outcome.startObstacle = outcome.findStartObstacle(in: state)
+            if outcome.startObstacle != nil { outcome.word = .blocked }
         }
         outcome.background =
             Messages.oldData(request.action, state) ?? Messages.beforeRemoval(request.action, state)
@@ -33,6 +35,37 @@ extension RequestOutcome {
         }
         outcome.explain(state, evidence, at: moment)
         return outcome
+    }
+
+    /// Adds the findings about the node of the request, and about its successor.
+    package mutating func addFindings(of snapshot: ClusterSnapshot) {
+        var nodes = [request.action.node] + changes(in: snapshot.state).map(\.newcomer?.node)
+        if case .replace(_, let successor) = request.action { nodes.append(successor) }
+        let named = nodes.compactMap(\.self)
+        guard !named.isEmpty, let evidence = snapshot.evidence else { return }
+        let problems = ClusterProblems(
+            of: snapshot.state, evidence, now: snapshot.now, isAlone: !namesCluster)
+        diagnosis = (named, problems)
+    }
+
+    /// The changes that the request would start, or wait for.
+    private func changes(in state: ClusterState) -> [Change] {
+        let started = events.compactMap { event -> Change? in
+            if case .change(.started(let change, _)) = event { change } else { nil }
+        }
+        guard started.isEmpty, joined != nil, let node = request.action.node else { return started }
+        return [state.changes[node]].compactMap(\.self)
+    }
+
+    private func findStartObstacle(in state: ClusterState) -> StartObstacle? {
+        let changes = changes(in: state)
+        switch request.action {
+        case .add(let node, _, _, _) where changes.isEmpty && !isIdle:
+            return StartObstacle(ofAdmitted: node, in: state)
+        case .add, .replace, .approve, .retry:
+            return changes.compactMap { StartObstacle(of: $0, in: state) }.first
+        default: return nil
+        }
     }
 
     private mutating func add(_ forecast: MoveForecast?) {

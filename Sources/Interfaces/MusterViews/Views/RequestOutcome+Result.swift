@@ -14,6 +14,7 @@ extension RequestOutcome {
         switch word {
         case .possible, .appended, .completed: .ok
         case .unanswered, .accepted: .timedOut
+        case .blocked: .conflict
         case .rejected, .failed:
             refusal.map { Self.absences.contains($0.code) } == true ? .notFound : .conflict
         }
@@ -24,6 +25,8 @@ extension RequestOutcome {
         let why = refusal.map { " (\($0.code.rawValue)): \($0.sentence)" } ?? ""
         return switch word {
         case .possible: "\(what): possible\(already); nothing was changed"
+        case .blocked:
+            "\(what): would be accepted, but \(startObstacle?.sentence ?? ""); nothing was changed"
         case .appended: "\(what): sent; `muster log -f` shows what becomes of it"
         case .unanswered where awaited != nil:
             "\(what): waits for new reports, because \(awaited?.sentence ?? ""); `\(wait)` waits for its end"
@@ -55,7 +58,11 @@ extension RequestOutcome {
 
     package static let form = ResultForm<RequestOutcome>([
         .init("cluster", "the cluster's name", .hidden) { $0.cluster },
-        .init("outcome", "the outcome of the request", .hidden) { $0.word },
+        .init(
+            "outcome",
+            "the outcome of the request; blocked: in a dry run, a server that it needs cannot start",
+            .hidden
+        ) { $0.word },
         .init("sentence", "the description of the outcome", .lines) { $0.sentence },
         .init("joins", "the earlier change that the request waits for", .lines) { $0.joined },
         .init("refusal", "the reason of the refusal or failure", .hidden) { $0.refusal },
@@ -89,6 +96,10 @@ extension RequestOutcome {
             outcome.upcomingChanges.map { Messages.sentence($0) }
         },
         .init("instead", "an alternative to the request", .lines) { $0.instead },
+        .init(
+            "findings", "the findings about the nodes of the request, for --dry-run",
+            .blocks(labelledBy: "severity")
+        ) { $0.diagnosis.map { NodeFindings($0.problems).about($0.nodes) } },
         .init("permit", "the id of the permit that was granted", .hidden) {
             $0.isDry ? nil : $0.grant?.permit.id
         },

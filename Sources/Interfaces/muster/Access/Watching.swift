@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterLog
 import MusterModel
 import MusterReading
 import MusterViews
@@ -15,15 +16,16 @@ enum Watching {
     ///
     /// A table on a terminal is redrawn in place. A pipe receives the result again when it changes;
     /// a change of relative times alone does not count.
+    ///
+    /// - Parameter isUseful: for rows that can do without evidence, whether it is worth reading.
     static func list<Row: ResultObject>(
-        _ call: Invocation, evidence depth: HeardMessages.Depth? = .whole,
+        _ call: Invocation, evidence depth: HeardMessages.Depth = .whole,
+        onlyIf isUseful: (@Sendable (ClusterState) -> Bool)? = nil,
         _ rows: @escaping (ClusterSnapshot) -> [Row]
     ) async throws -> ExitCode {
         try await Query.run(call) { query in
             let state = try query.cluster()
-            let evidence =
-                if let depth { try await query.evidence(of: state, depth) } else { Evidence() }
-            var shown = rows(ClusterSnapshot(state, evidence, now: query.now))
+            var shown = rows(try await snapshot(of: state, query, depth, onlyIf: isUseful))
             guard call.flag(option.name) else {
                 try call.show(list: shown)
                 return .ok
@@ -32,9 +34,8 @@ enum Watching {
                 try redraw(shown, call)
                 while !Task.isCancelled {
                     _ = try await follower.next(waitingUpTo: .seconds(1))
-                    let snapshot = try await query.snapshot(
-                        of: state.id, follower, evidence: depth)
-                    guard let next = snapshot.map(rows) else { continue }
+                    guard let current = follower.state(of: state.id) else { continue }
+                    let next = rows(try await snapshot(of: current, query, depth, onlyIf: isUseful))
                     if isScreen(call) || next.resultValue?.lasting != shown.resultValue?.lasting {
                         try redraw(next, call)
                     }
@@ -42,6 +43,21 @@ enum Watching {
                 }
             }
             return .ok
+        }
+    }
+
+    private static func snapshot(
+        of state: ClusterState, _ query: Query, _ depth: HeardMessages.Depth,
+        onlyIf isUseful: (@Sendable (ClusterState) -> Bool)?
+    ) async throws -> ClusterSnapshot {
+        let now = max(query.now, state.at)
+        guard isUseful?(state) ?? true else { return ClusterSnapshot(state, now: now) }
+        do {
+            let evidence = try await query.evidence(of: [state], depth, at: now)[state.id]
+            return ClusterSnapshot(state, evidence ?? Evidence(), now: now)
+        } catch LogError.permission where isUseful != nil {
+            // This user may read only the journal.
+            return ClusterSnapshot(state, now: now)
         }
     }
 

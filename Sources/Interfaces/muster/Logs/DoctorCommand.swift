@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterFindings
 import MusterHTTP
 import MusterJournal
 import MusterLog
@@ -46,6 +47,7 @@ struct Checkup: ResultObject {
         let check: String
         let verdict: CheckResult
         let sentence: String
+        let code: FindingCode?
 
         static let form = ResultForm<Finding>([
             .init("check", "the subject of the check") { $0.check },
@@ -54,6 +56,9 @@ struct Checkup: ResultObject {
                 tones: ["ok": .good, "warning": .warning, "failed": .bad]
             ) { $0.verdict },
             .init("sentence", "details and advice", title: "details") { $0.sentence },
+            .init(
+                "code", "the code that `muster status` has for it; `muster help CODE` explains it"
+            ) { $0.code },
         ])
     }
 
@@ -154,8 +159,10 @@ struct Checkup: ResultObject {
         }
     }
 
-    private mutating func note(_ check: String, _ verdict: CheckResult, _ sentence: String) {
-        findings.append(Finding(check: check, verdict: verdict, sentence: sentence))
+    private mutating func note(
+        _ check: String, _ verdict: CheckResult, _ sentence: String, code: FindingCode? = nil
+    ) {
+        findings.append(Finding(check: check, verdict: verdict, sentence: sentence, code: code))
     }
 
     /// A manager may start after this check, so its absence is only a warning here.
@@ -170,7 +177,7 @@ struct Checkup: ResultObject {
             case .rights: "rights"
             }
         let isWarning = finding.weight == .warning || finding.aspect == .managers
-        note(check, isWarning ? .warning : .failed, finding.sentence)
+        note(check, isWarning ? .warning : .failed, finding.sentence, code: finding.code)
     }
 
     /// Notes the findings about these aspects, and returns whether there are none.
@@ -217,7 +224,8 @@ struct Checkup: ResultObject {
         if report.topics.isEmpty {
             note(
                 "topics", .failed,
-                "no topic exists; create them with `muster topics create` or start a manager")
+                "no topic exists; create them with `muster topics create` or start a manager",
+                code: .logSettings)
             return
         }
         for finding in report.findings {
@@ -232,7 +240,9 @@ struct Checkup: ResultObject {
                 case .unchecked: .skipped
                 case .advice: .warning
                 }
-            note("topics", verdict, "\(fault): \(finding.cost)")
+            note(
+                "topics", verdict, "\(fault): \(finding.cost)",
+                code: verdict == .skipped ? nil : .logSettings)
         }
     }
 
@@ -314,7 +324,9 @@ struct Checkup: ResultObject {
 
     private mutating func lookAtJournal(_ query: Query, _ judgement: LogJudgement?) async throws {
         let troubles = JournalTrouble.all(in: query.projection)
-        for trouble in troubles { note("journal", .failed, trouble.sentence.text) }
+        for trouble in troubles {
+            note("journal", .failed, trouble.sentence.text, code: .journalDamaged)
+        }
         if note(.journal, of: judgement), troubles.isEmpty {
             let clusters = counted(query.projection.clusters.count, "cluster")
             note("journal", .ok, "\(clusters), each chain unbroken as far as it was read")
@@ -323,7 +335,9 @@ struct Checkup: ResultObject {
         do {
             let backlog = try await Backlog.measure(query)
             let problems = backlog.problems(now: Timestamp(milliseconds: call.context.now()))
-            for problem in problems { note("lag", .failed, problem.sentence) }
+            for problem in problems {
+                note("lag", .failed, problem.sentence, code: problem.symptom.code)
+            }
             if areVisible, problems.isEmpty {
                 note("lag", .ok, "\(counted(backlog.count, "input")) behind the newest checkpoints")
             }
@@ -341,7 +355,7 @@ struct Checkup: ResultObject {
             note(
                 "managers", .warning,
                 "no manager has reported itself; start one with `muster manager`. A manager of version 0.1 "
-                    + "may run nevertheless, because it does not report")
+                    + "may run nevertheless, because it does not report", code: .noManager)
         } else {
             note("managers", .ok, "`muster managers` lists them")
         }

@@ -26,6 +26,10 @@ enum ListCommands {
             The membership is what the groups of the node have confirmed, not what is planned. The \
             status depends on the heartbeats of the node's agent. A star marks the groups that the \
             node leads.
+
+            FINDING is the code of the worst finding of `muster status` whose cause lies on the node. \
+            While the journal records nothing unusual about any node, the command reads no reports of \
+            agents and shows no findings, unless --lag is given.
             """,
         examples: [
             .init("nodes", "list all nodes"),
@@ -48,15 +52,19 @@ enum ListCommands {
         result: .list(
             "nodes", of: NodeView.self, "the nodes, by name", name: "node", empty: "no nodes")
     ) { call in
-        let withEvidence = call.flag("lag")
         let status = call.text("status")
         let membership = call.text("membership")
-        return try await Watching.list(call, evidence: withEvidence ? .whole : nil) { snapshot in
-            let heard = withEvidence ? HeardGroups(snapshot) : nil
-            return NodeView.all(snapshot.state, heard).filter {
-                [nil, $0.record.liveness.rawValue].contains(status)
-                    && [nil, $0.record.membership.rawValue].contains(membership)
+        func isListed(_ view: NodeView) -> Bool {
+            [nil, view.record.liveness.rawValue].contains(status)
+                && [nil, view.record.membership.rawValue].contains(membership)
+        }
+        if call.flag("lag") {
+            return try await Watching.list(call) {
+                NodeView.all($0, HeardGroups($0)).filter(isListed)
             }
+        }
+        return try await Watching.list(call, evidence: .present, onlyIf: NodeFindings.areLikely) {
+            NodeView.all($0, nil).filter(isListed)
         }
     }
 
@@ -66,7 +74,8 @@ enum ListCommands {
             The members of a group are those of its last committed configuration. A voter is \
             healthy if its agent has sent a heartbeat within the lease, the leader is in contact \
             with it, and it has caught up. SPARE is the number of healthy voters that may fail \
-            without the loss of the majority.
+            without the loss of the majority. The table also counts a voter whose server works while \
+            its agent is silent, although no proof relies on such a voter.
             """,
         examples: [
             .init("groups", "list the groups with leaders and healthy voters"),
@@ -88,10 +97,10 @@ enum ListCommands {
         ],
         options: [CommonOptions.cluster, Watching.option], exitCodes: [.notFound],
         result: .list(
-            "changes", of: ChangeView.self, "the changes, by node", name: "node",
+            "changes", of: CurrentChangeView.self, "the changes, by node", name: "node",
             empty: "no changes in progress")
     ) { call in
-        try await Watching.list(call) { $0.changes }
+        try await Watching.list(call) { CurrentChangeView.all($0) }
     }
 
     static let removals = Command(

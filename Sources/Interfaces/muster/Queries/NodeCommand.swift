@@ -32,7 +32,8 @@ enum NodeCommand {
             }
             let snapshot = try await query.snapshot(of: state)
             let found = unreadable + PublisherMistake.all(of: name, in: snapshot)
-            guard let view = NodeView(state, name, HeardGroups(snapshot)) else {
+            let findings = NodeFindings(snapshot, namesCluster: query.namesCluster)
+            guard let view = NodeView(state, name, HeardGroups(snapshot), findings: findings) else {
                 throw explained(Query.unknown(name, in: state), by: found)
             }
             try call.show(
@@ -99,7 +100,9 @@ private struct NodePage: ResultObject {
     }
 
     static let form = ResultForm<NodePage>(
-        NodeView.form.members(without: ["groups", "removal", "problem", "problems"], isWide: true) {
+        NodeView.form.members(
+            without: ["groups", "removal", "removalLabel", "problem", "problems"], isWide: true
+        ) {
             $0.view
         } + [
             .init("silent", "time since the last heartbeat of its agent", title: "silent for") {
@@ -112,6 +115,10 @@ private struct NodePage: ResultObject {
             ) {
                 $0.trusted
             },
+            .init(
+                "findings", "the findings whose cause lies on the node, the most serious first",
+                .blocks(labelledBy: "severity")
+            ) { $0.view.findings },
             .init("problems", "the problems that its agent reports", .table("problems")) {
                 $0.view.record.problems
             },
@@ -131,15 +138,10 @@ private struct NodePage: ResultObject {
                 $0.evidence?.identity == $0.view.node.identity ? $0.evidence?.copies ?? [] : []
             },
             .init("saga", "the change in progress", .facts("change")) {
-                page in
-                let own = page.snapshot.state.change(of: page.view.record.node)
-                // Only the list of all changes knows what their steps wait for.
-                return own.map { own in
-                    page.snapshot.changes.first { $0.record == own.record } ?? own
-                }
+                CurrentChangeView.of($0.view.record.node, in: $0.snapshot)
             },
             .init("removal", "the pending removal of the node", .facts("removal")) {
-                RemovalView($0.snapshot, $0.view.record.node)
+                RemovalView.of($0.view.record.node, in: $0.snapshot)
             },
             .init(
                 "events", "the last events about the node, oldest first",

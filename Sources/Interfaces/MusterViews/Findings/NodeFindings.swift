@@ -1,0 +1,51 @@
+internal import MusterFindings
+package import MusterModel
+internal import MusterState
+
+/// The findings of `status`, for outputs that are about single nodes.
+package struct NodeFindings {
+    private var all: [FindingView] = []
+
+    /// No findings, as for a past state.
+    package init() {}
+
+    /// A snapshot without evidence has no findings.
+    ///
+    /// - Parameter namesCluster: whether suggested commands name the cluster.
+    package init(_ snapshot: ClusterSnapshot, namesCluster: Bool = true) {
+        guard let evidence = snapshot.evidence else { return }
+        let problems = ClusterProblems(
+            of: snapshot.state, evidence, now: snapshot.now, isAlone: !namesCluster)
+        all = problems.findings
+    }
+
+    init(_ problems: ClusterProblems) { all = problems.findings }
+
+    /// The findings whose cause lies on one of these nodes, the worst first.
+    package func about(_ nodes: [NodeID]) -> [FindingView] {
+        all.filter { $0.cause.nodes.contains(where: nodes.contains) }
+    }
+
+    /// Whether the node's server works, although its agent is silent.
+    func isOnlyAgentSilent(on node: NodeID) -> Bool {
+        all.lazy.flatMap(\.symptoms).contains {
+            if case .node(node, .agentSilent) = $0.condition { true } else { false }
+        }
+    }
+
+    /// Whether the journal records anything unusual about a node. Findings need the recent reports of
+    /// all agents, which cost far more to read than the state.
+    package static func areLikely(in state: ClusterState) -> Bool {
+        if !state.changes.isEmpty || !state.seats.all.isEmpty { return true }
+        return state.allNodes.contains { node in
+            guard let known = state.nodes[node] else { return true }
+            guard known.liveness == .up else { return state.isMember(node) }
+            let isDoubted =
+                known.conflict != nil || known.refused != nil || !known.strays.isEmpty
+                || !known.overruledIn.isEmpty || state.refusalIfWrongData(of: node) != nil
+            let lacksData = known.missesLastCopies || state.mustRejoinAsNewMember(known)
+            let isWorkedOn = known.hold != nil || known.leaving || known.drained != nil
+            return isDoubted || lacksData || isWorkedOn || !known.problems.isEmpty
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import MusterCommandLine
+import MusterModel
+import MusterViews
+import Testing
+
+/// `nodes`, `groups`, `removals`, `changes` and dry runs agree with the findings of `status`.
+@Suite struct FindingsInViewsTests {
+    private static let three = "cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 20s\n"
+    private static let four = "cluster n1 n2 n3 n4 groups g1\npolicy join=listed\nwait 20s\n"
+    private let (n3, n4) = (NodeID(unchecked: "n3"), NodeID(unchecked: "n4"))
+
+    private func snapshot(after script: String) throws -> ClusterSnapshot {
+        var runner = ScriptRunner()
+        _ = try runner.run(script)
+        return ClusterSnapshot(runner.world.state, runner.world.evidence, now: runner.world.now)
+    }
+
+    private func lastNode(in snapshot: ClusterSnapshot) throws -> ResultValue {
+        try #require(NodeView.all(snapshot, nil).last?.resultValue)
+    }
+
+    private func dryRun(_ action: Request.Action, after script: String) throws -> RequestOutcome {
+        let snapshot = try snapshot(after: script)
+        let request = Request(
+            id: RequestID(unchecked: "dry"), principal: Principal(unchecked: "ann"), reason: "test",
+            validFor: .seconds(60), onlyAt: nil, overrides: [], action: action)
+        var outcome = RequestOutcome.dryRun(
+            request, snapshot.state, try #require(snapshot.evidence), at: snapshot.now,
+            namesCluster: false)
+        outcome.addFindings(of: snapshot)
+        return outcome
+    }
+
+    @Test(arguments: [false, true])
+    func `a silent node is shown as failed only if its server does not work`(works: Bool) throws {
+        let snapshot = try snapshot(
+            after: Self.three + (works ? "contact n3\n" : "") + "silence n3\nwait 1m")
+        let node = try lastNode(in: snapshot)
+        #expect(NodeFindings.areLikely(in: snapshot.state))
+        #expect(node["status"] == .text("down"))
+        #expect(node["statusLabel"] == .text(works ? "agent silent" : "down"))
+        #expect(node["finding"] == .text(works ? "agentSilent" : "memberDown"))
+        let group = try #require(GroupView.all(snapshot).first?.resultValue)
+        #expect(group["spare"] == .number(0))
+        #expect(group["workingSpare"] == .number(works ? 1 : 0))
+    }
+
+    @Test func `a state without evidence has no findings`() throws {
+        let state = try snapshot(after: Self.three + "silence n3\nwait 1m").state
+        let node = try lastNode(in: ClusterSnapshot(state))
+        #expect(node["finding"] == nil)
+        #expect(node["removalLabel"] == .text("scheduled"))
+    }
+
+    @Test func `the nodes of a calm cluster are listed without evidence`() throws {
+        #expect(!NodeFindings.areLikely(in: try snapshot(after: Self.three).state))
+    }
+
+    @Test func `an announced stop does not read as a scheduled removal`() throws {
+        var snapshot = try snapshot(after: Self.three)
+        snapshot.state.nodes.update(n3) { $0.stopAnnounced = true }
+        #expect(try lastNode(in: snapshot)["removalLabel"] == .text("if it stays away"))
+    }
+
+    @Test func `a removed node shows no groups`() throws {
+        var snapshot = try snapshot(after: Self.four + "request remove n4\nwait 20s")
+        snapshot.state.nodes.update(n4) {
+            $0.sync[GroupID(unchecked: "g1")] = .synced(index: LogIndex(1))
+        }
+        let node = try lastNode(in: snapshot)
+        #expect(node["standing"] == .texts(["g1(synced)"]))
+        #expect(node["groupLabels"] == .array([]))
+    }
+
+    @Test func `a removal whose replica has nowhere to go is blocked`() throws {
+        let script = """
+            cluster n1 n2 n3 n4
+            found g1 n1 n2 n3
+            policy join=open replicas=3
+            wait 20s
+            fail addMember rejected always
+            request remove n3
+            wait 1h
+            """
+        let snapshot = try snapshot(after: script)
+        let rows = [
+            RemovalView.of(n3, in: snapshot)?.resultValue,
+            CurrentChangeView.of(n3, in: snapshot)?.resultValue,
+        ]
+        for row in rows {
+            #expect(row?["phaseLabel"] == .text("blocked"))
+            #expect(row?["finding"] == .text("changeStuck"))
+            #expect(row?["obstacle"] != nil)
+        }
+    }
+
+    @Test func `a removal that has just begun has no obstacle`() throws {
+        let snapshot = try snapshot(after: Self.four + "carry off\nrequest remove n4")
+        let removal = try #require(RemovalView.of(n4, in: snapshot)?.resultValue)
+        #expect(removal["phaseLabel"] == .text("running"))
+        #expect(removal["finding"] == nil)
+    }
+
+    @Test(arguments: [false, true])
+    func `a dry run is possible only if the new server can start`(replaces: Bool) throws {
+        let action: Request.Action =
+            replaces
+            ? .replace(node: n3, with: n4) : .add(node: n4, role: .voter, groups: .all, wipe: nil)
+        let script =
+            Self.three + (replaces ? "silence n3\n" : "") + "up n4 obstacle=hookMissing\nwait 1m\n"
+        let blocked = try dryRun(action, after: script)
+        #expect(blocked.word == .blocked && blocked.exitCode == .conflict)
+        let findings = blocked.resultValue?["findings"]?.elements ?? []
+        #expect(findings.contains { $0["nodes"] == .texts(["n4"]) })
+        #expect(try dryRun(action, after: script + "obstacle n4\nwait 10s").word == .possible)
+    }
+}
