@@ -7,7 +7,8 @@ import Testing
 @Suite struct FindingsInViewsTests {
     private static let three = "cluster n1 n2 n3 groups g1\npolicy join=listed\nwait 20s\n"
     private static let four = "cluster n1 n2 n3 n4 groups g1\npolicy join=listed\nwait 20s\n"
-    private let (n3, n4) = (NodeID(unchecked: "n3"), NodeID(unchecked: "n4"))
+    private let n3 = NodeID(unchecked: "n3")
+    private let n4 = NodeID(unchecked: "n4")
 
     private func snapshot(after script: String) throws -> ClusterSnapshot {
         var runner = ScriptRunner()
@@ -65,7 +66,7 @@ import Testing
     @Test func `a removed node shows no groups`() throws {
         var snapshot = try snapshot(after: Self.four + "request remove n4\nwait 20s")
         snapshot.state.nodes.update(n4) {
-            $0.sync[GroupID(unchecked: "g1")] = .synced(index: LogIndex(1))
+            $0.sync[GroupID(unchecked: "g1")] = .synced(LogIndex(1))
         }
         let node = try lastNode(in: snapshot)
         #expect(node["standing"] == .texts(["g1(synced)"]))

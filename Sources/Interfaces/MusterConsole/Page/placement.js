@@ -20,7 +20,14 @@ export function placement(name) {
   return {
     title: `Replicas of ${name}`, every: 2000, trail: [[name, view(name)], ['replicas', view(name, 'replicas')]],
     isAbout: changed => changed.has(name),
-    async load(signal) { data = await get('placement', {cluster: name}, signal); },
+    async load(signal) {
+      const fresh = await get('placement', {cluster: name}, signal);
+      // Only the list of nodes tells whether the server of a silent agent works.
+      const silent = fresh.nodes.filter(node => node.status !== 'up');
+      const listed = silent.length ? (await get('nodes', {cluster: name}, signal)).nodes : [];
+      for (const node of silent) node.status = listed.find(each => each.node === node.node)?.statusLabel ?? node.status;
+      data = fresh;
+    },
     render() {
       const most = Math.max(1, ...data.nodes.map(node => node.replicas));
       const nodes = data.nodes.toSorted((a, b) => names.compare(a.zone ?? '', b.zone ?? '') || names.compare(a.node, b.node));
@@ -43,10 +50,12 @@ function head(texts) { return h('thead', null, h('tr', null, texts.map(text => h
 
 function summary({nodes, problems}) {
   const range = key => [...new Set([Math.min, Math.max].map(pick => pick(...nodes.map(node => node[key]))))].join(' to ');
-  const away = nodes.filter(node => node.status !== 'up').length;
+  const silent = nodes.filter(node => node.status === 'agent silent').length;
+  const away = nodes.filter(node => node.status !== 'up').length - silent;
   const down = nodes.filter(node => node.isServerDown).length;
   return h('p.chips', null, badge(count(nodes.length, 'node')), nodes.length > 0 && [badge(`${range('replicas')} replicas each`), badge(`${range('leads')} leaders each`)],
     away > 0 && badge(`${away} not up`, 'bad'), down > 0 && badge(`${count(down, 'server')} down`, 'bad'),
+    silent > 0 && badge(`${count(silent, 'agent')} silent`, 'warning'),
     Object.entries(kinds).map(([kind, text]) => {
       const number = problems.filter(each => each.kind === kind).length;
       return number > 0 && badge(`${count(number, 'group')} with ${text}`, kind === 'short' ? 'bad' : 'warning');
@@ -55,11 +64,13 @@ function summary({nodes, problems}) {
 
 function condition(node) { return node.isServerDown ? 'server down' : node.status ?? 'unknown'; }
 
+function toneOfAbsence(node) { return condition(node) === 'agent silent' ? 'warning' : 'bad'; }
+
 /** One square for each node. */
 function map(name, nodes) {
   return h('div.map', null, nodes.map(node => {
     const text = `${node.node}: ${condition(node)}, ${count(node.replicas, 'replica')}, ${node.coming} coming, ${node.going} going`;
-    const tone = condition(node) !== 'up' ? 'bad' : node.use !== 'ready' || node.coming || node.going ? 'warning' : null;
+    const tone = condition(node) !== 'up' ? toneOfAbsence(node) : node.use !== 'ready' || node.coming || node.going ? 'warning' : null;
     return h('a', {href: view(name, 'node', node.node), class: tone, title: text, 'aria-label': text});
   }));
 }
@@ -91,7 +102,7 @@ function problems(all) {
 function row(name, node, most) {
   const isAway = condition(node) !== 'up';
   return h('tr', {'data-key': node.node},
-    h('th', {scope: 'row'}, h('a', {href: view(name, 'node', node.node)}, node.node), ' ', isAway && badge(condition(node), 'bad'), uses[node.use] && badge(uses[node.use], 'warning')),
+    h('th', {scope: 'row'}, h('a', {href: view(name, 'node', node.node)}, node.node), ' ', isAway && badge(condition(node), toneOfAbsence(node)), uses[node.use] && badge(uses[node.use], 'warning')),
     h('td', null, node.zone ?? '–'), h('td.number', null, node.replicas),
     h('td.why', null, h('div.bar.load', {style: {'--part': node.replicas / most}, 'aria-hidden': 'true'})),
     h('td.number', null, node.leads), h('td.number', null, node.coming || '–'), h('td.number', null, node.going || '–'));

@@ -41,7 +41,7 @@ package struct NodeFindings {
             guard let known = state.nodes[node] else { return true }
             guard known.liveness == .up else { return state.isMember(node) }
             let isDoubted =
-                known.conflict != nil || known.refused != nil || !known.strays.isEmpty
+                known.conflict != nil || state.needsRequestToRejoin(node) || !known.strays.isEmpty
                 || !known.overruledIn.isEmpty || state.refusalIfWrongData(of: node) != nil
             let lacksData = known.missesLastCopies || state.mustRejoinAsNewMember(known)
             let isWorkedOn = known.hold != nil || known.leaving || known.drained != nil

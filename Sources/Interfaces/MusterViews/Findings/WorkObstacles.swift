@@ -21,6 +21,8 @@ struct WorkObstacles {
     private let state: ClusterState
     private let verdicts: ClusterVerdicts
     private var byWorkItem: [WorkItem: Obstacle] = [:]
+    /// It stops all work that has begun.
+    private var lateDecisions: Obstacle?
 
     /// Nil for a snapshot without evidence.
     init?(_ snapshot: ClusterSnapshot) {
@@ -28,6 +30,9 @@ struct WorkObstacles {
         (state, verdicts) = (snapshot.state, snapshot.verdicts)
         let found = ClusterProblems(of: state, evidence, now: snapshot.now, isAlone: false)
         for finding in Finding.all(among: found.problems + found.inferred, by: \.symptom) {
+            if finding.cause.symptom.code == .decisionsLate {
+                lateDecisions = Obstacle(finding: .decisionsLate, problem: finding.cause)
+            }
             for problem in [finding.cause] + finding.effects {
                 for item in Self.workItems(of: problem.symptom) where byWorkItem[item] == nil {
                     byWorkItem[item] = Obstacle(
@@ -40,12 +45,13 @@ struct WorkObstacles {
     /// Nil if the removal can go on, or only waits for its deadline.
     func obstacle(ofRemovalOf node: NodeID) -> Obstacle? {
         firstObstacle(of: [.removal(node), .change(node)])
+            ?? (state.changes[node] == nil ? nil : lateDecisions)
     }
 
     /// Nil if the change, move or cleanup can go on.
     func obstacle(of change: ChangeView) -> Obstacle? {
         if state.changes[change.node] == change.record {
-            return firstObstacle(of: [.change(change.node)])
+            return firstObstacle(of: [.change(change.node)]) ?? lateDecisions
         }
         let items = GroupStep.all(of: change).map { step -> WorkItem in
             guard let group = step.group, state.groups[group]?.move?.change == change.record else {
@@ -53,7 +59,7 @@ struct WorkObstacles {
             }
             return .move(group)
         }
-        return firstObstacle(of: items)
+        return firstObstacle(of: items) ?? lateDecisions
     }
 
     private func firstObstacle(of items: [WorkItem]) -> Obstacle? {
