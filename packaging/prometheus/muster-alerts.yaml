@@ -1,6 +1,8 @@
 # Alert rules for the metrics of `muster serve`. The runbook describes each alert and what to do. It is installed beside this
 # file as /usr/share/muster/alerts.md; in the repository it is docs/guides/alerts.md.
 #
+# `muster_findings` has the codes of causes. An alert about something that can be the effect of another cause uses its own gauge.
+#
 # Held nodes raise no alert when they stop. `(ALL - HELD or ALL)` subtracts them, and is ALL where HELD has no series.
 groups:
   - name: muster
@@ -27,6 +29,7 @@ groups:
           severity: critical
         annotations:
           summary: "A setting of Muster's topics puts its records at risk."
+          description: "`muster status` names the cause. See `muster help logSettings`."
           runbook_url: file:///usr/share/muster/alerts.md#musterlogunsafe
       - alert: MusterDecisionsSuspended
         expr: muster_log_suspended == 1
@@ -35,22 +38,25 @@ groups:
           severity: critical
         annotations:
           summary: "Muster decides nothing, because its log is not whole, visible and owned."
+          description: "`muster status` names the cause. See `muster help journalDamaged`, `muster help inputsLost`, `muster help noManager`."
           runbook_url: file:///usr/share/muster/alerts.md#musterdecisionssuspended
       - alert: MusterNoManager
-        expr: muster_managers == 0 or muster_inputs_waiting_seconds > 30
+        expr: sum without (cluster, code, severity) (muster_findings{code=~"noManager|decisionsLate|logFull"}) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "No manager runs or can write to the log, or inputs have waited for more than 30 s."
+          summary: "No manager runs or can write to the log, or decisions are overdue."
+          description: "`muster status` names the cause. See `muster help noManager`, `muster help decisionsLate`, `muster help logFull`."
           runbook_url: file:///usr/share/muster/alerts.md#musternomanager
       - alert: MusterMajorityLost
-        expr: muster_cluster_health == 4
+        expr: sum without (code, severity) (muster_findings{severity="outage"}) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "A group of {{ $labels.cluster }} has no healthy majority."
+          description: "`muster status` names the cause. See `muster help majorityLost`."
           runbook_url: file:///usr/share/muster/alerts.md#mustermajoritylost
       - alert: MusterHealthUnknown
         expr: muster_cluster_health == 5
@@ -59,6 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: "Nobody is heard who could tell whether {{ $labels.cluster }} works."
+          description: "`muster status` names the cause. See `muster help leaderUnknown`."
           runbook_url: file:///usr/share/muster/alerts.md#musterhealthunknown
       - alert: MusterRemovalsFrozen
         expr: muster_cluster_health == 3
@@ -67,6 +74,7 @@ groups:
           severity: warning
         annotations:
           summary: "Removals of {{ $labels.cluster }} are frozen."
+          description: "`muster status` names the cause. See `muster help removalsSuspended`."
           runbook_url: file:///usr/share/muster/alerts.md#musterremovalsfrozen
       - alert: MusterTroubled
         expr: muster_cluster_health == 2
@@ -75,6 +83,7 @@ groups:
           severity: warning
         annotations:
           summary: "`muster status --cluster {{ $labels.cluster }}` lists problems."
+          description: "`muster status` names the cause. `muster help CODE` explains its code."
           runbook_url: file:///usr/share/muster/alerts.md#mustertroubled
       - alert: MusterWritesRefused
         expr: muster_cluster_node_problems{problem=~"noSpace|corrupt"} > 0
@@ -83,6 +92,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.cluster }} has an alarm ({{ $labels.problem }}) and may accept no writes."
+          description: "`muster status` names the cause. See `muster help diskFull`, `muster help dataCorrupt`."
           runbook_url: file:///usr/share/muster/alerts.md#musterwritesrefused
       - alert: MusterServerDown
         expr: >-
@@ -93,6 +103,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} servers of {{ $labels.cluster }} do not answer, but their agents run."
+          description: "`muster status` names the cause. See `muster help serverDown`, `muster help serverSilent`."
           runbook_url: file:///usr/share/muster/alerts.md#musterserverdown
       - alert: MusterNodeProblem
         expr: >-
@@ -103,6 +114,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} nodes of {{ $labels.cluster }} report a problem: {{ $labels.problem }}."
+          description: "`muster status` names the cause. `muster help CODE` explains its code."
           runbook_url: file:///usr/share/muster/alerts.md#musternodeproblem
       - alert: MusterMemberDown
         expr: >-
@@ -113,6 +125,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} members of {{ $labels.cluster }} are down."
+          description: "`muster status` names the cause. See `muster help memberDown`, `muster help agentSilent`."
           runbook_url: file:///usr/share/muster/alerts.md#mustermemberdown
       - alert: MusterGroupsDegraded
         expr: muster_cluster_degraded_groups > 0
@@ -121,6 +134,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} groups of {{ $labels.cluster }} have too few voters."
+          description: "`muster status` names the cause. See `muster help tooFewVoters`."
           runbook_url: file:///usr/share/muster/alerts.md#mustergroupsdegraded
       - alert: MusterRemovalBlocked
         expr: >-
@@ -131,6 +145,7 @@ groups:
           severity: warning
         annotations:
           summary: "A removal in {{ $labels.cluster }} is blocked."
+          description: "`muster status` names the cause. See `muster help removalBlocked`."
           runbook_url: file:///usr/share/muster/alerts.md#musterremovalblocked
       - alert: MusterChangeStalled
         expr: muster_cluster_stalled_changes > 0
@@ -139,6 +154,7 @@ groups:
           severity: warning
         annotations:
           summary: "A change in {{ $labels.cluster }} is stalled."
+          description: "`muster status` names the cause. See `muster help changeStuck`."
           runbook_url: file:///usr/share/muster/alerts.md#musterchangestalled
       - alert: MusterNodeAvoided
         expr: muster_placement_node_failures >= 3
@@ -147,14 +163,16 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} in {{ $labels.cluster }} gets no {{ $labels.kind }}: {{ $labels.reason }}"
+          description: "`muster status` names the cause. See `muster help nodeAvoided`."
           runbook_url: file:///usr/share/muster/alerts.md#musternodeavoided
       - alert: MusterProposalWaiting
-        expr: muster_cluster_proposals > 0
+        expr: sum without (code, severity) (muster_findings{code="approvalWaits"}) > 0
         for: 1h
         labels:
           severity: info
         annotations:
           summary: "Automation has proposed a change of {{ $labels.cluster }}."
+          description: "`muster status` names the cause. See `muster help approvalWaits`."
           runbook_url: file:///usr/share/muster/alerts.md#musterproposalwaiting
       - alert: MusterInputsQuarantined
         expr: increase(muster_quarantined_inputs_total[15m]) > 0

@@ -17,6 +17,7 @@ import threading
 import unittest
 import warnings
 
+import status_answer
 import stoppable
 from neighbours import Neighbours
 from ordinary_stores import PASSWORD, ROOT, Nats, ZooKeeper
@@ -114,9 +115,10 @@ class Servers:
         return subprocess.run([self.hooks / "default"], env=variables, capture_output=True, text=True, timeout=PATIENCE, check=False)
 
     def wait_for_status(self, *texts):
-        """Returns the line of `muster status` that has all these texts."""
+        """Returns the problem or notice of `muster status` that has all these texts."""
         def line():
-            return next((each for each in self.muster("status", code=None).splitlines() if all(text in each for text in texts)), None)
+            sentences = status_answer.sentences(self.muster("status", "-o", "json", code=None))
+            return next((each for each in sentences if all(text in each for text in texts)), None)
         found = wait_for(f"the status says {texts}", line, every=1)
         print(found, file=sys.stderr)
         return found

@@ -66,7 +66,9 @@ class AlertTests(unittest.TestCase):
     def test_each_situation_has_its_alerts_and_no_others(self) -> None:
         for name, (values, problems, expected) in SITUATIONS.items():
             with self.subTest(name):
-                lines = ["muster_log_readable 1", "muster_managers 1", "muster_inputs_waiting_seconds 0"]
+                lines = ["muster_log_readable 1"]
+                if values["health"] == 4:
+                    lines.append('muster_findings{cluster="kv",code="majorityLost",severity="outage"} 1')
                 for key, value in values.items():
                     labels = key.partition("{")[2].strip("}")
                     lines.append(f'muster_cluster_{key.partition("{")[0]}{{{",".join(filter(None, ["cluster=" + chr(34) + "kv" + chr(34), labels]))}}} {value}')

@@ -14,6 +14,7 @@ import tempfile
 import unittest
 import uuid
 
+import status_answer
 import stoppable
 from patience import PATIENCE, wait_for
 
@@ -144,7 +145,8 @@ class Story(Cluster):
     def lose_disk_of_founder(self):
         """The view has no store of a founder, so a person has to act."""
         self.lose_disk("n3")
-        wait_for("the advice", lambda: "run `muster remove n3`, and then `muster add n3`" in self.attempt("status").stdout, every=0.5)
+        steps = {"muster remove n3", "muster add n3"}
+        wait_for("the advice", lambda: steps <= {*status_answer.commands(self.attempt("status", "-o", "json").stdout)}, every=0.5)
         self.request("remove", "n3")
         self.request("add", "n3")
         self.wait_for_voters("n1", "n2", "n3", "n4")

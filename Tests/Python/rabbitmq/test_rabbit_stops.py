@@ -67,7 +67,7 @@ class StopTests(unittest.TestCase):
 
     def is_well(self):
         """Whether RabbitMQ could spare each broker, and Muster has nothing to say about it."""
-        status = self.muster.run("status", check=False)
+        status = self.muster.run("status", "-o", "json", check=False)
         return (status.returncode == 0 and not re.search("no spare member|is held", status.stdout) and self.muster.is_placed(on=self.brokers)
                 and self.are_queues_healthy() and not any(map(objections, self.brokers)))
 

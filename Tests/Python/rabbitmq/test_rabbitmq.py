@@ -15,6 +15,7 @@ import time
 import unittest
 
 import test_etcd
+import status_answer
 from patience import wait_for
 from rabbit_cluster import PATH, PROGRAMS, RabbitCluster, name_in_url
 from test_rabbit_unit import EXAMPLE, may_start
@@ -96,7 +97,8 @@ class Muster(test_etcd.Muster):
         return next(each for each in self.ask("nodes", "--cluster", "mq")["nodes"] if each["node"] == broker.name)
 
     def status(self):
-        return self.run("status", check=False).stdout
+        """The problems and notices, one on each line."""
+        return "\n".join(status_answer.sentences(self.run("status", "-o", "json", check=False).stdout))
 
     def is_placed(self, on, but=None):
         """Whether each group but one has three voters, or those that it asks for, on these brokers, and no replica moves."""

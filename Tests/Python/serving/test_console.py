@@ -47,6 +47,8 @@ class LiveTests(PageCase):
         page.shows("n4")
         world.lose("n3")
         page.until("the removal of n3 is counted down", lambda: page.run("document.querySelector('#removals [data-key=n3] .bar') !== null"))
+        page.until("the finding has its code", lambda: page.run("document.querySelector('.finding[data-key=memberDown]') !== null"))
+        page.shows("Muster acts")
         self.picture("removal")
         self.click("#removals [data-do=cancel][data-node=n3]")
 
@@ -111,6 +113,7 @@ class StoryTests(PageCase):
         self.mention_what_is_in_quarantine(page)
         self.name_who_asked(page)
         self.name_who_remains(page)
+        self.show_findings_as_text(page)
         self.lose_the_log(page)
 
         self.fit_small_screens(page)
@@ -147,6 +150,13 @@ class StoryTests(PageCase):
             names = page.run("import('./parts.js').then(parts => [...parts.proof(" + json.dumps(proof) +
                              ").querySelectorAll('dd:last-child .vote')].map(each => each.textContent))")
             self.assertEqual(names, ["n1", "n3"], change)
+
+    def show_findings_as_text(self, page: Browser) -> None:
+        self.muster("hold", "n2", "--for", "1h", "--reason", f"{STRANGER} `{STRANGER}`")
+        page.open(self.url.split("#")[0] + "#/dev")
+        text = page.until("the hold is a finding", lambda: page.run("document.querySelector('.finding[data-key=held]')?.textContent"))
+        self.assertEqual(text.count(STRANGER), 2)
+        self.muster("release", "n2")
 
     def lose_the_log(self, page: Browser) -> None:
         """While the log does not answer, the page is not called live."""

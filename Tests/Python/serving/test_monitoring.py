@@ -33,8 +33,8 @@ CASES = {
     "MusterDecisionsSuspended": ("muster_log_suspended", "1x300", "0x300"),
     "MusterLogUnsafe": ("muster_log_unsafe_settings", "1x300", "0x300"),
     "MusterCertificateExpiring": ("muster_certificate_expiry_timestamp_seconds", "1800000x300", "1900000x300"),
-    "MusterNoManager": ("muster_managers", "0x300", "1x300"),
-    "MusterMajorityLost": ('muster_cluster_health{cluster="c"}', "4x300", "2x300"),
+    "MusterNoManager": ('muster_findings{code="noManager",severity="problem"}', "1x300", "_x300"),
+    "MusterMajorityLost": ('muster_findings{cluster="c",code="nodesSilent",severity="outage"}', "1x300", "_x300"),
     "MusterHealthUnknown": ('muster_cluster_health{cluster="c"}', "5x300", "2x300"),
     "MusterTroubled": ('muster_cluster_health{cluster="c"}', "2x300", "1x300"),
     "MusterWritesRefused": ('muster_cluster_node_problems{cluster="c",problem="noSpace"}', "1x300", "0x300"),
@@ -46,12 +46,13 @@ CASES = {
     "MusterRemovalBlocked": ('muster_cluster_blocked_removals{cluster="c"}', "1x300", "0x300"),
     "MusterChangeStalled": ('muster_cluster_stalled_changes{cluster="c"}', "1x300", "0x300"),
     "MusterNodeAvoided": ('muster_placement_node_failures{cluster="c",node="n4",kind="replicas",reason="no space"}', "3x300", "2x300"),
-    "MusterProposalWaiting": ('muster_cluster_proposals{cluster="c"}', "1x300", "0x300"),
+    "MusterProposalWaiting": ('muster_findings{cluster="c",code="approvalWaits",severity="notice"}', "1x300", "_x300"),
     "MusterInputsQuarantined": ("muster_quarantined_inputs_total", "0+1x300", "7x300"),
 }
 # Further causes of these alerts.
 MORE_CASES = [
-    ("MusterNoManager", ("muster_inputs_waiting_seconds", "31x300", "30x300")),
+    ("MusterNoManager", ('muster_findings{code="decisionsLate",severity="problem"}', "1x300", "_x300")),
+    ("MusterNoManager", ('muster_findings{code="logFull",severity="problem"}', "1x300", "_x300")),
     ("MusterWritesRefused", ('muster_cluster_node_problems{cluster="c",problem="corrupt"}', "1x300", "0x300")),
     ("MusterServerDown", ('muster_cluster_node_problems{cluster="c",problem="serverSilent"}', "1x300", "0x300")),
 ]
@@ -79,7 +80,7 @@ class RuleTests(unittest.TestCase):
         tests = []
         severities = {rule["alert"]: rule["labels"]["severity"] for rule in rules()}
         for alert, (series, wrong, well) in (*CASES.items(), *MORE_CASES):
-            labels = "".join(f',{each}' for each in re.findall(r'\w+="[^"]*"', series))
+            labels = "".join(f',{each}' for each in re.findall(r'\w+="[^"]*"', series) if not each.startswith(("code=", "severity=")))
             firing = f'ALERTS{{alertname="{alert}",alertstate="firing",severity="{severities[alert]}"{labels}}}'
             # During the problem, no other alert fires.
             for values, names, samples in ((wrong, ".+", [{"labels": firing, "value": 1}]), (well, alert, [])):
@@ -108,6 +109,12 @@ class RuleTests(unittest.TestCase):
             file.write_text(json.dumps({"rule_files": [str(RULES)], "evaluation_interval": "1m", "tests": tests}))
             done = promtool("test", "rules", file)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_the_codes_in_the_alerts_exist(self) -> None:
+        known = set(re.findall(r"(?m)^### (\w+)$", (ROOT / "docs/guides/troubleshooting.md").read_text()))
+        named = re.findall(r'(?:muster help |code=~?")([a-z][\w|]+)', RULES.read_text())
+        self.assertTrue(named)
+        self.assertLessEqual({code for each in named for code in each.split("|")}, known)
 
     def test_each_alert_has_a_runbook(self) -> None:
         page = (ROOT / "docs/guides/alerts.md").read_text()
@@ -147,10 +154,10 @@ class MonitoringTests(unittest.TestCase):
             agent.end()
 
     def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
-        # Problems of nodes have a series only while they last, and a certificate only with HTTPS.
+        # Findings and problems of nodes have a series only while they last, and a certificate only with HTTPS.
         wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {
             "muster_cluster_node_problems", "muster_cluster_held_node_problems", "muster_placement_node_failures",
-            "muster_certificate_expiry_timestamp_seconds"}
+            "muster_certificate_expiry_timestamp_seconds", "muster_findings"}
         self.assertGreater(len(wanted), 5)
         wait_for(f"the console has {sorted(wanted)}",
                  lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))
@@ -201,6 +208,7 @@ class MonitoringTests(unittest.TestCase):
             wait_for("no alert at first", lambda: self.query(port, f"absent({alert})"))
             world.lose("n3")
             wait_for("an alert for the dead node", lambda: self.query(port, alert))
+            wait_for("its finding", lambda: self.query(port, 'muster_findings{cluster="c",code="memberDown",severity="problem"}'))
             # A rate needs two values, and a counter exists only after the first event.
             self.hold_and_release()
             wait_for("the first events are counted", lambda: self.query(port, 'muster_decided_events_total{event="nodeHeld"}'))

@@ -19,6 +19,17 @@ while [ -e {file} ]; do sleep 1; done
 """
 
 
+def advice_in(status: dict) -> tuple[list[str], list[str]]:
+    """The problems and the notices, each on one line with its steps. Older releases have no findings."""
+    if "findings" not in status:
+        return [each["sentence"] for each in status.get("problems", [])], [each["sentence"] for each in status.get("notices", [])]
+    problems, notices = [], []
+    for finding in status["findings"]:
+        line = "; ".join([finding["cause"], *(each["sentence"] for each in finding["effects"] + finding["actions"])])
+        (notices if finding["severity"] == "notice" else problems).append(line)
+    return problems, notices
+
+
 class Person:
     def __init__(self, name: str, installation: Installation, judge: Judge, clients: Clients, chance: random.Random, is_over: threading.Event):
         self.name, self.installation, self.judge, self.clients, self.chance, self.is_over = name, installation, judge, clients, chance, is_over
@@ -165,16 +176,16 @@ class Person:
             machine.shell(f"systemctl start {self.engine.units}")
 
     def follow_advice(self) -> None:
-        status = self.installation.query("status")
+        problems, notices = advice_in(self.installation.query("status"))
         # While faults last, the later advice would be outdated before its turn.
-        for problem in status.get("problems", [])[:None if self.is_over.is_set() else 3]:
-            self.follow(problem["sentence"])
-        for notice in status.get("notices", []):
+        for problem in problems[:None if self.is_over.is_set() else 3]:
+            self.follow(problem)
+        for notice in notices:
             # Data is given up only in the end, when no disk returns any more.
-            if "--risk-group" in notice["sentence"] and status["problems"] and self.is_over.is_set():
-                self.follow(notice["sentence"])
+            if "--risk-group" in notice and problems and self.is_over.is_set():
+                self.follow(notice)
             else:
-                self.use_engine(notice["sentence"])
+                self.use_engine(notice)
 
     def use_engine(self, sentence: str) -> bool:
         with contextlib.suppress(*NO_ANSWER):
@@ -206,8 +217,8 @@ class Person:
                 self.end_drain(line.split()[1])
             return
         # Faults that still last would undo work on a machine.
-        if self.is_over.is_set() and re.search(r"\b(re)?start (it|its|the)\b", sentence):
-            self.work_on_machine(sentence)
+        if self.is_over.is_set() and (step := re.search(r"(?<!do not )\b(re)?start (it|its|the)\b[^;]*", sentence)):
+            self.work_on_machine(sentence, step[0])
 
     def empty_and_delete(self, machine: Machine, names: list[str]) -> None:
         """A store that lacks acknowledged writes stays for the judge."""
@@ -217,9 +228,11 @@ class Person:
                     store.is_given_up |= {*store.keys} <= self.engine.read(machine, name)
                 self.engine.delete(machine, name)
 
-    def work_on_machine(self, sentence: str) -> None:
+    def work_on_machine(self, sentence: str, step: str) -> None:
         named = (self.installation.machine(word) for word in re.findall(r"[\w@-]+", sentence))
         if machine := next(filter(None, named), None):
-            units = "agent" if re.search("agent|process", sentence.rpartition(";")[2]) else self.engine.units
+            units = "agent" if re.search("agent|process|right one", step) else self.engine.units
+            if re.search("agents? and (its )?server", step):
+                units += f" {self.engine.units}"
             self.tell(f"reads: {sentence}; and restarts {units} on {machine}")
             machine.shell(f"systemctl restart {units}")
