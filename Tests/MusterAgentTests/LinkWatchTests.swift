@@ -31,9 +31,10 @@ import Testing
         #expect(reports { $0.problems = [NodeProblem(.serverDown, "stopped")] } == [[], []])
     }
 
-    @Test func `a restarted agent does not withdraw its report`() {
+    @Test func `a restart at either end does not withdraw the report`() {
         var problem = NodeProblem(.other, "its server cannot reach n3")
         problem.unreached = [other]
         #expect(reports { $0.problems = [problem] } == [[other], [other]])
+        #expect(reports { ($0.problems, $0.liveness) = ([problem], .down) } == [[other], [other]])
     }
 }

@@ -26,12 +26,14 @@ package struct LinkWatch: Sendable {
         where other != node && members[other].map(Self.hasWorkingServer) == true {
             failedSince[other] = earlier[other] ?? now
         }
-        // A link that was reported before a restart of the agent stays broken.
-        let reported = own.problems.flatMap(\.unreached)
-        let broken =
-            failedSince
-            .filter { now - $0.value >= Self.failureAgeMin || reported.contains($0.key) }
-            .map(\.key).prefix(Self.membersMax)
+        // A restart at either end does not mend a link, and nothing can show its repair while the other
+        // server is away.
+        let stillBroken = own.problems.flatMap(\.unreached).filter { other in
+            guard let record = members[other], record.membership == .member else { return false }
+            return unreached.contains(other) || !Self.hasWorkingServer(record)
+        }
+        let lasting = failedSince.filter { now - $0.value >= Self.failureAgeMin }.map(\.key)
+        let broken = Set(lasting + stillBroken).sorted().prefix(Self.membersMax)
         if broken.isEmpty { return nil }
         var problem = NodeProblem(
             .other, "its server cannot reach " + broken.map(\.text).joined(separator: " "),
