@@ -74,15 +74,14 @@ struct AnswerTests {
             let first =
                 /^n3 was removed at 20\S+Z by lia: "broken disk"(; its agent still runs)?\n/
             #expect(why.out.contains(first), "\(why.out)")
-            #expect(why.lines.count < 60, "the output is too long: \(why.out)")
-            let newest = try #require(why.out.firstRange(of: "n3 was removed (request)"))
+            #expect(why.lines.count < 20, "the output is too long: \(why.out)")
+            #expect(why.out.contains("n3 was removed from g1"), "\(why.out)")
             #expect(
-                why.out.contains(/\n\d+ older decisions?: `muster why n3 --all`\n$/), "\(why.out)")
+                why.out.contains("`muster why n3 --all`"), "\(why.out)")
             let all = try await scene.muster("why", "n3", "--all").out
             let begin = try #require(all.firstRange(of: "event    n3 is up"), "\(all)")
             let end = try #require(all.firstRange(of: "n3 was removed (request)"))
             #expect(begin.lowerBound < end.lowerBound, "oldest first: \(all)")
-            #expect(!why.out[..<newest.lowerBound].contains("requests: remove n3"), "newest first")
             let json = try await scene.muster("why", "n3", "-o", "json").json()
             #expect((json["answer"] as? String)?.hasPrefix("n3 was removed at ") == true)
             let story = try #require(json["story"] as? [String])

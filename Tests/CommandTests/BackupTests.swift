@@ -306,7 +306,7 @@ struct BackupTests {
     @Test func `a request records who sent it, and that its name is only claimed`() async throws {
         try await Scene.withManager(.file) { scene in
             try await scene.prepare("hold", "n2", "--as", "alice")
-            let why = try await scene.muster("why", "n2").out
+            let why = try await scene.muster("why", "n2", "--all").out
             #expect(why.contains(/sender +\S+ on \S+, which claims the name alice/), "\(why)")
         }
     }

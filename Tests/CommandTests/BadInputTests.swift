@@ -209,7 +209,7 @@ struct BadInputTests {
             }
             let log = try await scene.muster("log").out
             #expect(log.contains("request late-") && log.contains("was refused"), "\(log)")
-            #expect(log.contains("expired: the request was sent "), "\(log)")
+            #expect(log.contains("refused: the request was sent "), "\(log)")
         }
     }
 }

@@ -30,7 +30,7 @@ struct EventSentenceTests {
         let command = CommandID(sequence: SequenceNumber(4), index: 0, prefix: 5)
         let failure = CommandFailure(code: .failed, retryable: true, leaderHint: nil)
         let floor = Refusal(.floor, group: group, nodes: [node], numbers: [2, 3])
-        let why = "floor: without n3, g1 has 2 voters, but it must keep 3"
+        let why = "without n3, g1 has 2 voters, but it must keep 3"
         let events: [(event: Event, sentence: String)] = [
             (.step(.done(node, group, .stop, next: nil)), "n3 in g1: the server is stopped"),
             (
@@ -44,7 +44,7 @@ struct EventSentenceTests {
             ),
             (
                 .node(.joinRefused(node, store: store, Refusal(.notListed, nodes: [node]))),
-                "n3 cannot take part: notListed: n3 is not in the list of nodes that may join; it "
+                "n3 cannot take part: n3 is not in the list of nodes that may join; it "
                     + "joins only by request"
             ),
             (.removal(.blocked(node, floor, proofs: [])), "the removal of n3 is blocked: \(why)"),

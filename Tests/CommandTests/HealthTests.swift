@@ -58,7 +58,7 @@ struct HealthTests {
             try await publishView(scene, [1, 2, 3], index: 7, away: [2, 3])
             try await expect(
                 scene,
-                "changes nothing, because the group has no majority: 1 of 3 voters are healthy, and "
+                "changes nothing, because the group has no majority: 1 of 3 voters is healthy, and "
                     + "2 are needed", spare: -1)
             let lost = try await status(scene)
             #expect(lost.code == 3 && lost.health == "lost", "\(lost.out)")
@@ -121,7 +121,7 @@ struct HealthTests {
     }
 
     private func checkBlindness(_ scene: Scene) async throws {
-        let words = "blind: 5 of the 12 nodes that the manager serves fell silent at once"
+        let words = "5 of the 12 nodes that the manager serves fell silent at once"
         var run = try await scene.muster("status", "-o", "json")
         try await eventually("the manager counts as blind") {
             run = try await scene.muster("status", "-o", "json")

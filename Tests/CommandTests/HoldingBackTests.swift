@@ -57,13 +57,13 @@ struct HoldingBackTests {
         #expect(nodes.withoutTimes.contains(sentence.withoutTimes), "\(nodes)")
         let page = try await scene.muster("node", "n4").out
         let said = page.split(separator: "\n").first { $0.hasPrefix("blocked by ") }
-        #expect(said?.contains("  \(code): ") == true, "\(page)")
+        #expect(said?.contains(words) == true, "\(page)")
     }
 
     /// The rule that `why` shows for this obstacle.
     private func rule(_ scene: Scene, _ code: String) async throws -> String? {
         let story = Chapter(try await scene.muster("why", "n4", "--all").out)
-        return try story.decision("event the removal of n4 is blocked: \(code)").last
+        return story.blocks.last { $0.contains { $0.hasSuffix(" [\(code)]") } }?.last
     }
 
     @Test func `a removal is held back by a hold, a pause, contact and the floor, and then done`()
@@ -122,7 +122,7 @@ struct HoldingBackTests {
         let status = try await scene.muster("status").out
         #expect(status.contains(advice), "\(status)")
         let story = Chapter(try await scene.muster("why", "n4", "--all").out)
-        let held = try story.decision("event the removal of n4 is blocked: floor")
+        let held = try story.decision("event the removal of n4 is blocked: \(words) [floor]")
         let seen =
             "evidence n1 led g1 in term 3, as it reported LENGTH before; entry 100 was committed; "
             + "n4 at entry 100, without contact for LENGTH"
@@ -132,7 +132,7 @@ struct HoldingBackTests {
             held.contains {
                 $0.hasPrefix("proof g1: removeVoter n4, now 3 of 4 healthy (3 needed): n1 n2 n3")
                     && $0.contains("after 3 of 3 (2 needed), at least 4 must remain; refused")
-                    && $0.contains("refused: floor: \(words)")
+                    && $0.contains("refused (floor): \(words)")
             }, "\(held)")
         #expect(
             held.last

@@ -14,7 +14,7 @@ struct HostileTextTests {
         ["status"], ["status", "-o", "wide"], ["nodes"], ["nodes", "-o", "wide"],
         ["groups", "-o", "wide"], ["removals"], ["commands"], ["clusters"], ["log"],
         ["log", "-o", "wide"], ["log", "-o", "yaml"], ["log", "-o", "jsonl"],
-        ["why", "n1", "--all"],
+        ["why", "n1"], ["why", "g1"], ["why", "n1", "--all"],
         ["why", "1"], ["at", "now"], ["node", "n1"], ["diff", "1", "now"], ["proposals", "--all"],
         ["why", "g1", "--all"], ["wait", "--for", "group/g1=leader", "--timeout", "1ms"],
         ["remove", "n2", "--dry-run"], ["nodes", "-o", "json"], ["nodes", "-o", "yaml"],

@@ -92,7 +92,7 @@ struct JoinStoryTests {
             try await catchUp(scene, terminal)
             let level = Scene.event("groupObserved", Scene.report(learners: [4: 100], index: 8))
             _ = try await waitForStep("promote", "ready", scene, telling: [level])
-            try await terminal.until("promoting to voter: waits, damped: n4 has lost contact")
+            try await terminal.until("promoting to voter: waits, n4 has lost contact")
             let page = try await scene.muster("node", "n4").out
             let row =
                 /g1 +promote +ready .* damped: n4 has lost contact too often \(score \d+\); it counts/
@@ -140,10 +140,10 @@ struct JoinStoryTests {
         let refusal = try #require(waits["waitsFor"] as? [String: Any])
         #expect(refusal["code"] as? String == "notCaughtUp")
         let sentence =
-            "notCaughtUp: n4 has entry 40 of g1, and entry 100 is committed; it has kept up for "
+            "n4 has entry 40 of g1, and entry 100 is committed; it has kept up for "
             + "0 ms of 1 s"
         #expect(refusal["sentence"] as? String == sentence)
-        try await terminal.until("catching up: waits, notCaughtUp: n4 has entry 40")
+        try await terminal.until("catching up: waits, n4 has entry 40")
         try await eventually("the page shows how far n4 is behind") {
             try await scene.publish([behind])
             let page = try await scene.muster("node", "n4").out
@@ -205,8 +205,8 @@ struct JoinStoryTests {
         let refused = try story.decision("event n4 cannot take part")
         #expect(
             refused.suffix(2) == [
-                "event n4 cannot take part: notListed: n4 is not in the list of nodes that may "
-                    + "join; it joins only by request",
+                "event n4 cannot take part: n4 is not in the list of nodes that may "
+                    + "join; it joins only by request [notListed]",
                 "rule only listed nodes join automatically (join-policy listed); rule 1.7",
             ], "\(refused)")
         #expect(
@@ -224,8 +224,8 @@ struct JoinStoryTests {
             request.first == "request lia requests: add n4 as voter (requests/P/N)", "\(request)")
         #expect(
             try story.decision("event n4 in g1: the change waits").suffix(2) == [
-                "event n4 in g1: the change waits: notCaughtUp: n4 has entry 40 of g1, and entry "
-                    + "100 is committed; it has kept up for LENGTH of LENGTH",
+                "event n4 in g1: the change waits: n4 has entry 40 of g1, and entry "
+                    + "100 is committed; it has kept up for LENGTH of LENGTH [notCaughtUp]",
                 "rule a learner has caught up if it had the entries of the previous view in every "
                     + "view during this time (stabilization 1 s); rule 4.4",
             ])
@@ -246,7 +246,7 @@ struct JoinStoryTests {
             try await scene.say(
                 "commandFailed", of: command,
                 #","detail":"no space left","code":"rejected","retryable":false"#)
-            let why = "commandRejected: the agent rejected the command removeMember for n3"
+            let why = "the agent rejected the command removeMember for n3"
             // The waiting command ends with the reason at once. The change stays, and is retried
             // later.
             let end = try await terminal.end()
@@ -320,10 +320,10 @@ struct JoinStoryTests {
         #expect((removal["blocked"] as? [String: Any])?["sentence"] as? String == why)
         let page = try await scene.muster("node", "n3").out
         #expect(page.contains(/phase +stalled\n/) && page.contains(/next attempt +in\b/), "\(page)")
-        #expect(page.contains(/trouble +commandRejected: the agent rejected/), "\(page)")
+        #expect(page.contains(/trouble +the agent rejected/), "\(page)")
         #expect(page.contains(/g1 +remove +failed\b/), "\(page)")
         let past = try await scene.muster("at", "now", "--time-format", "iso").out
-        #expect(past.contains(/n3 +remove +- +request +lia +\S+ +stalled +commandRej/), "\(past)")
+        #expect(past.contains(/n3 +remove +- +request +lia +\S+ +stalled +the agent/), "\(past)")
         let chain = Chapter(try await scene.muster("why", id).out)
         #expect(
             try chain.decision("command removeMember").suffix(3) == [
@@ -336,7 +336,7 @@ struct JoinStoryTests {
         let story = Chapter(try await scene.muster("why", "n3", "--all").out)
         let block = try story.decision("event n3: the change is stalled")
         for said in [
-            "event n3: the change is stalled until TIME: \(why)",
+            "event n3: the change is stalled until TIME: \(why) [commandRejected]",
             "rule a stalled change keeps its completed steps; it is tried again when the node "
                 + "restarts, or after this time (stall-retry 10 m)",
         ] {

@@ -125,7 +125,7 @@ struct KeepingTests {
                     + "(join observe)")
             try await expect(scene, ["proposals"], 0, "no proposals")
             try await expect(
-                scene, ["proposals", "--all"], 0, "observing: the policy only observes")
+                scene, ["proposals", "--all"], 0, "the policy only observes")
             // Who switches automation on learns what follows, before and afterwards.
             for more in [["--dry-run"], []] {
                 try await expect(

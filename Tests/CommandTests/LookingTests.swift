@@ -247,10 +247,10 @@ struct LookingTests {
             try await scene.muster("configure", "--voters-min", "3")
             let wish = #"{"cluster":"orders",\#(Scene.identity(3)),"reason":"retired"}"#
             try await scene.publish([Scene.event("nodeLeaving", wish)] + scene.beats)
-            let why = "floor: without n3, g1 has 2 voters, but it must keep 3"
+            let why = "without n3, g1 has 2 voters, but it must keep 3"
             try await eventually("the removal is blocked") {
                 let removals = try await scene.muster("removals").out
-                return removals.contains(/n3 +leave +blocked +- +- .*floor: without n3/)
+                return removals.contains(/n3 +leave +blocked +- +- .*without n3/)
             }
             let status = try await scene.muster("status")
             #expect(status.status == 3, "\(status.out)")
@@ -354,7 +354,7 @@ struct LookingTests {
             try await scene.muster("wait", "--for", "node/g1=up")
             let both = try await scene.muster("why", "g1", "--all")
             #expect(both.status == 64 && both.err.contains("node/g1 or group/g1"), "\(both.err)")
-            #expect(try await scene.muster("why", "node/g1").out.contains("g1 is known and up"))
+            #expect(try await scene.muster("why", "node/g1").out.contains("g1 is not a member"))
         }
     }
 

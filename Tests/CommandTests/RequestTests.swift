@@ -209,16 +209,16 @@ struct RequestTests {
                 }
             }
             let why = try await scene.muster("why", "n3", "--all").out
-            let sentence = "floor: without n3, g1 has 2 voters, but it must keep 3"
+            let sentence = "without n3, g1 has 2 voters, but it must keep 3"
             let block = try Chapter(why).decision("event request ID was refused")
             #expect(block.first == "request lia requests: remove n3 (requests/P/N)", "\(block)")
             #expect(block.contains("evidence n3 was last heard LENGTH before"), "\(block)")
             #expect(
                 block.suffix(3) == [
                     "proof g1: removeVoter n3, now 3 of 3 healthy (2 needed): n1 n2 n3, after 2 of "
-                        + "2 (2 needed), at least 3 must remain; refused: \(sentence); based on "
+                        + "2 (2 needed), at least 3 must remain; refused (floor): \(sentence); based on "
                         + "the view of n1 in term 3, members as of entry 7, LENGTH old",
-                    "event request ID was refused: \(sentence)",
+                    "event request ID was refused: \(sentence) [floor]",
                     "rule a group must keep the minimum number of voters of the policy, and a "
                         + "majority of its target size (voters-min 3); rule 4.3",
                 ], "\(block)")

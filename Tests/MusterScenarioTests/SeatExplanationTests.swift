@@ -1,12 +1,6 @@
 import Foundation
 import MusterCommandLine
-import MusterLog
-import MusterModel
-import MusterSQLite
-import MusterTesting
-import Synchronization
 import Testing
-import muster
 
 /// What commands say about the seats of a group, for the journals of scripts.
 @Suite struct SeatExplanationTests {
@@ -18,44 +12,17 @@ import muster
 
         """
 
-    /// The result of a command on the journal of a script.
-    private func result(_ words: String..., after script: String) async throws -> ResultValue {
-        let folder = FileManager.default.temporaryDirectory.appending(path: "seats-\(UUID())")
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: folder) }  // a leftover does no harm
-        var runner = ScriptRunner()
-        let start = Timestamp(milliseconds: 1_767_600_000_000)
-        runner.world.begin(
-            ScriptWorld().state.id, in: ScriptJournal(version: "seats", at: start), at: start)
-        _ = try runner.run(script)
-        let clock = ManualClock()
-        var options = SQLiteLog.Options()
-        options.clock = { clock.now }
-        let log = try await SQLiteLog.open(path: folder.path + "/log.db", options: options)
-        try await log.createTopics(TopicSettings.standard(partitions: ScriptJournal.partitions))
-        for entry in runner.world.journal?.entries ?? [] {
-            clock.set(entry.appended)
-            _ = try await log.append(entry.record)
-        }
-        await log.close()
-        let results = Mutex<[ResultValue]>([])
-        var context = ProcessContext(words: words)
-        context.environment = ["MUSTER_LOG": "sqlite:\(folder.path)/log.db", "USER": "ann"]
-        context.takeResult = { value in results.withLock { $0.append(value) } }
-        _ = try await Table.program.perform(context)
-        return try #require(results.withLock { $0.first })
-    }
-
     private static let origins: [(String, String, String)] = [
         ("request move g1 n1 n4", "request", "from n1 to n4, because ann asked for it"),
-        ("request drain n1", "move", "from n1 to n4, because n1 is gone, or is to have none"),
+        ("request drain n1", "move", "from n1 to n4, because n1 is gone, leaves or is drained"),
         ("policy replicas=4", "move", "because the group has too few replicas"),
         ("policy placement=observe\nhand add n4 g1", "hand", "changed the group by hand"),
     ]
 
     @Test(arguments: origins)
     func `why explains each member`(script: String, origin: String, words: String) async throws {
-        let page = try await result("why", "g1", after: Self.four + script + "\nwait 1m")
+        let page = try await ScriptedLog.result(
+            "why", "g1", after: Self.four + script + "\nwait 1m")
         let seats = try #require(page["seats"]?.elements)
         let last = try #require(seats.last)
         #expect(seats.dropLast().allSatisfy { $0["origin"] == .text("observed") })
@@ -66,14 +33,16 @@ import muster
     @Test func `why explains members that are older than the newest decisions`() async throws {
         let moves = "request move g1 n2 n4\nwait 1m\nrequest move g1 n4 n2\nwait 1m\n"
         let script = Self.four + String(repeating: moves, count: 4)
-        let seats = try await result("why", "g1", after: script)["seats"]?.elements ?? []
+        let seats =
+            try await ScriptedLog.result("why", "g1", after: script)["seats"]?.elements ?? []
         #expect(
             seats.map { $0["origin"] } == ["observed", "request", "observed"].map { .text($0) })
     }
 
     @Test func `why explains each wanted seat`() async throws {
         let script = Self.four + "lag n4 500\nrequest move g1 n2 n4\nwait 5s"
-        let seats = try await result("why", "g1", after: script)["seats"]?.elements ?? []
+        let seats =
+            try await ScriptedLog.result("why", "g1", after: script)["seats"]?.elements ?? []
         let wanted = seats.filter { $0["want"] != nil }
         #expect(wanted.map { $0["node"] } == [.text("n2"), .text("n4")])
         #expect(wanted.map { $0["want"] } == [.text("out"), .text("voter")])
@@ -89,14 +58,14 @@ import muster
             request add n4
             wait 1m
             """
-        let seat = try await result("why", "g1", after: script)["seats"]?.elements.last
+        let seat = try await ScriptedLog.result("why", "g1", after: script)["seats"]?.elements.last
         #expect(seat?["origin"] == .text("request") && seat?["by"] == .text("ann"))
     }
 
     @Test(arguments: ["proposals", "status"])
     func `a proposal of moves says how to see them`(command: String) async throws {
         let script = Self.four + "policy replicas=4 placement=propose\nwait 5s"
-        let page = String(describing: try await result(command, after: script))
+        let page = String(describing: try await ScriptedLog.result(command, after: script))
         #expect(page.contains("place --dry-run"))
     }
 }

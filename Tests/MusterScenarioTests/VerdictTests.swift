@@ -164,7 +164,7 @@ import Testing
         try run("wait 90s")
         let problem = try #require(problems.first)
         #expect(
-            problem.contains("catchUpTimeout") && problem.contains("check the server of n4"),
+            problem.contains("made no progress") && problem.contains("check the server of n4"),
             "\(problem)")
     }
 
@@ -305,7 +305,7 @@ import Testing
         #expect(state.step(NodeID(unchecked: "n4"), GroupID(unchecked: "g1"))?.name == .learner)
         try run("truncate 1500\nwait 5s\nrequest release n3\nwait 5s")
         #expect(!runner.world.issued.contains { $0.command.action.name == "addMember" })
-        #expect(problems.contains { $0.contains("logCompactedDuringSync") }, "\(problems)")
+        #expect(problems.contains { $0.contains("begins at entry") }, "\(problems)")
     }
 
     @Test mutating func `such a node takes no learner slot either, and joins with a new copy`()
@@ -316,7 +316,7 @@ import Testing
         try run("up n4 role=replica\nwait 1m\nup n5\nwait 1m\ntruncate 2000\nwait 5s")
         try run("request remove n4\nwait 10s")
         #expect(!state.isMember(NodeID(unchecked: "n5")))
-        #expect(problems.contains { $0.contains("logCompactedDuringSync") }, "\(problems)")
+        #expect(problems.contains { $0.contains("begins at entry") }, "\(problems)")
         try run("request retry n5\nwait 1m")
         #expect(problems == [] && state.groups.values.map(\.voters.count) == [4])
     }

@@ -42,7 +42,7 @@ struct Answer {
     /// Members that contain text for people.
     private static let texts: Set = [
         "sentence", "cause", "story", "meaning", "trouble", "oneMoreFailure", "frozen", "summary",
-        "rule", "heard", "outcome", "consequence", "now", "after", "answer", "shown",
+        "rule", "heard", "outcome", "consequence", "now", "after", "answer", "shown", "narrative",
     ]
     /// Members whose values differ in every run.
     private static let measures: Set = ["elapsed", "rate"]

@@ -173,7 +173,7 @@ class StoryTests(PageCase):
     def fit_small_screens(self, page: Browser) -> None:
         page.resize(390, 800, "dark")
         for view, text in (("", "1 cluster"), ("dev", "Nodes and groups"), ("dev/history?at=100&with=60", "What changed"),
-                           ("dev/try?do=remove&node=n2", "can lose none"), ("dev/node/n4", "Identity")):
+                           ("dev/try?do=remove&node=n2", "can lose none"), ("dev/node/n4", "What happened")):
             with self.subTest(view=view):
                 page.open("about:blank")
                 page.open(self.url.split("#")[0] + "#/" + view)

@@ -1,5 +1,7 @@
 // A diagram of the decisions of a cluster. It shows when each node was up, silent or down, and the decisions about it.
-import {h, at, length} from './dom.js';
+// The story of one node tells in words what has led to its state.
+import {h, at, length, prose} from './dom.js';
+import {get} from './api.js';
 import {tone, view} from './parts.js';
 
 const laneHeight = 22;
@@ -77,4 +79,32 @@ function axis(ordered) {
 export function timelineKey() {
   return h('ul.legend', {'aria-hidden': 'true'}, [['up', 'up'], ['suspect', 'silent'], ['down', 'down'], ['mark good', 'improvement'], ['mark warning', 'warning'], ['mark bad', 'problem or rejection']]
     .map(([kind, text]) => h('li', null, h('span.stroke', {class: kind}), text)));
+}
+
+const storyAgeMax = 10_000;
+
+/** The story of a node, as `muster why` tells it. It is read from the journal, so it is loaded less often than the node. */
+export function nodeStory(cluster, node) {
+  let told = null;
+  const line = ({at: time, sentence, decisions, refusal}) => h('li', null,
+    h('span', null, at(time), h('br'), h('a.number', {href: view(cluster, 'history', {at: decisions[0]})}, decisions[0])),
+    h('p', null, prose(sentence), refusal && [' ', h('code.quiet', null, refusal)]));
+  return {
+    /** `events` are the latest events of the node. */
+    async load(events, signal) {
+      const version = events.map(event => event.seq).join();
+      if (told?.version === version && Date.now() - told.loaded < storyAgeMax) return;
+      try {
+        const {summary, episode} = await get(['why', `node/${node}`], {cluster}, signal);
+        told = {summary, episode, version, loaded: Date.now()};
+      } catch (problem) {
+        // A node without decisions has no story.
+        if (problem.status !== 404) throw problem;
+      }
+    },
+    render() {
+      return told && h('section.sheet', null,
+        h('h2', null, 'What happened'), h('p', null, prose(told.summary)), h('ol.feed', null, told.episode.map(line)));
+    },
+  };
 }

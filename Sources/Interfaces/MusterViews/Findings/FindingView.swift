@@ -34,6 +34,9 @@ package struct FindingView: ResultObject {
     /// What is the matter and what to do, on one line.
     package var sentence: String { Wording(headline, remedies).sentence }
 
+    /// What to do, the best first.
+    package var actions: [String] { remedies.map(\.sentence) }
+
     private var problems: [Problem] { [finding.cause] + finding.effects }
 
     /// The sentence of an inferred cause sums up the symptoms from which it was inferred.

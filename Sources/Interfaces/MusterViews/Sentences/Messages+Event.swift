@@ -42,7 +42,8 @@ extension Messages {
         case .blinded(let blindness): "the manager may be cut off: \(words(blindness))"
         case .sighted: "the manager is not cut off; full removal delays start again"
         case .paused(let interval): "automation is paused \(words(interval))"
-        case .resumed(let why): "the pause of automation has ended (\(why.rawValue))"
+        case .resumed(.request): "the pause of automation has ended on request"
+        case .resumed(let why): "the pause of automation has ended: \(words(why))"
         }
     }
 
@@ -108,7 +109,7 @@ extension Messages {
         if let permit { return PermitWords(of: node).sentence(ofEnded: permit, why) }
         return why == .request
             ? "\(node.text) is released from its hold or its drain"
-            : "the hold of \(node.text) has ended (\(why.rawValue))"
+            : "the hold of \(node.text) has ended: \(words(why))"
     }
 
     private static func words(_ matches: [LogMatch], of node: NodeID) -> String {
@@ -206,9 +207,9 @@ extension Messages {
                 ? "\(node.text) will be removed at \(moment(due)) unless it returns"
                 : "\(node.text) is silent, and its removal delay ends at \(moment(due))"
         case .rescheduled(let node, let due, let why):
-            "the removal delay of \(node.text) now ends at \(moment(due)) (\(why.rawValue))"
+            "the removal delay of \(node.text) now ends at \(moment(due)): \(words(why))"
         case .cancelled(let node, let why):
-            "the removal of \(node.text) is cancelled (\(why.rawValue))"
+            "the removal of \(node.text) is cancelled: \(words(why))"
         case .blocked(let node, let refusal, _):
             "the removal of \(node.text) is blocked: \(sentence(refusal))"
         }
@@ -283,6 +284,37 @@ extension Messages {
     private static func words(_ interval: Interval) -> String {
         "until \(moment(interval.until)) by \(interval.principal.text)"
             + (interval.reason.isEmpty ? "" : ": \(interval.reason)")
+    }
+
+    /// Why a hold, a permit or a pause has ended.
+    static func words(_ why: Event.ReleaseReason) -> String {
+        switch why {
+        case .request: "somebody has released it"
+        case .expired: "it has expired"
+        case .back: "the node is back and healthy"
+        case .diskLost: "the node has come back without its data"
+        case .renewed: "its owner has asked again, and gets a new one"
+        }
+    }
+
+    static func words(_ why: RemovalEvent.RescheduleReason) -> String {
+        switch why {
+        case .gap: "Muster had not heard the cluster for a while"
+        case .thaw: "removals had been frozen"
+        case .evidence: "there was a sign of life"
+        case .extended: "somebody asked for more time"
+        case .released: "the delay starts again when Muster may act again"
+        }
+    }
+
+    static func words(_ why: RemovalEvent.CancelReason) -> String {
+        switch why {
+        case .heard: "its agent was heard again"
+        case .contact: "a leader reached it again"
+        case .request: "somebody asked for that"
+        case .removed: "it is no member any more"
+        case .policy: "the policy has changed"
+        }
     }
 
     /// Why the manager may be cut off.

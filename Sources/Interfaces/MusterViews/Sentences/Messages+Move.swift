@@ -25,11 +25,11 @@ extension Messages {
         switch move.why {
         case .missing: "the group has too few replicas"
         case .lost where move.oldNode == move.newNode: "its disk was lost"
-        case .lost: "\(move.oldNode?.text ?? "a node") is gone, or is to have none"
+        case .lost: "\(move.oldNode?.text ?? "a node") is gone, leaves or is drained"
         case .surplus: "the group has too many replicas"
-        case .zones: "the replicas are spread over more zones then"
-        case .load: "the nodes have a more even number of replicas then"
-        case .leaders: "the nodes lead a more even number of groups then"
+        case .zones: "that spreads the replicas over more zones"
+        case .load: "that spreads the replicas more evenly"
+        case .leaders: "that spreads the leaders more evenly"
         case .space: "the disk of \(move.change.node.text) is nearly full"
         case .request: "\(move.change.principal?.text ?? "a person") asked for it"
         }

@@ -238,6 +238,18 @@ extension Messages {
 }
 
 extension Event {
+    /// The refusal that the sentence of the event contains; nil if it has none.
+    package var obstacle: Refusal? {
+        switch self {
+        case .node(.identityConflict(_, let refusal)), .change(.stalled(_, let refusal, _)),
+            .move(.ended(_, let refusal?)), .command(.addressSettled(_, let refusal?)):
+            refusal
+        case .node(.strayObserved(let node, let stray)): stray.refusal(of: node)
+        case .request(.waits(let waiting)): waiting.refusal
+        default: refusal
+        }
+    }
+
     /// The reason why the event refuses, blocks or ends something; nil if it does not.
     package var refusal: Refusal? {
         switch self {

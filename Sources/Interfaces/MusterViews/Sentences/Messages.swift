@@ -7,9 +7,9 @@ package import MusterWire
 /// Texts for the values of `MusterCore`. The names in them are not escaped, so a text must be
 /// escaped before it is printed.
 package enum Messages {
-    /// Returns a refusal with its code: `floor: without n3, …`.
+    /// A refusal without its code, which belongs beside the sentence.
     package static func sentence(_ refusal: Refusal) -> String {
-        refusal.sentenceWithCode
+        refusal.sentence
     }
 
     /// A proof on one line: the healthy voters before and after the change, and the leader whose
@@ -19,7 +19,8 @@ package enum Messages {
         let after = "\(proof.healthyAfter) of \(proof.votersAfter)"
         let names = proof.healthy.map(\.text).joined(separator: " ")
         let allowed = "allowed" + (proof.warning.map { "; " + $0 } ?? "")
-        let verdict = proof.refusal.map { "refused: " + sentence($0) } ?? allowed
+        let verdict =
+            proof.refusal.map { "refused (\($0.code.rawValue)): " + sentence($0) } ?? allowed
         return "\(proof.group.text): \(proof.change.rawValue) \(proof.node.text), now \(now) "
             + "healthy (\(proof.needed) needed)" + (names.isEmpty ? "" : ": \(names)")
             + ", after \(after) (\(proof.neededAfter) needed), at least \(proof.floor) must remain; "
@@ -75,6 +76,37 @@ package enum Messages {
         }
     }
 
+    /// A change with its nodes: `the replacement of n3 by n4`.
+    static func name(_ change: Change) -> String {
+        if change.kind == .transfer { return "the transfer of the leadership to \(change.node)" }
+        if change.newcomer?.node == change.node {
+            return "the replacement of the disk of \(change.node)"
+        }
+        return "the \(noun(change.kind)) of \(change.node)"
+            + (change.newcomer.map { " by \($0.node)" } ?? "")
+    }
+
+    /// Why a change was started, after "because".
+    static func reason(_ change: Change) -> String {
+        switch change.reason {
+        case .request: "\(change.principal?.text ?? "a person") asked for it"
+        case .policy where change.kind == .join: "the policy lets it join"
+        case .policy where change.newcomer?.node == change.node: "its data was lost"
+        case .policy: "a rule of Muster decided it"
+        case .silence: "\(change.node) stayed silent"
+        case .leave: "\(change.node) asked to be removed"
+        case .replaced: "\(change.node) was replaced"
+        }
+    }
+
+    /// `g1`, `g1 and g2`, or `g1, g2, g3 and 7 more groups`.
+    static func names(_ groups: [GroupID]) -> String {
+        var words = groups.map(\.text)
+        if words.count > 4 { words = words.prefix(3) + [counted(words.count - 3, "more group")] }
+        guard let last = words.popLast() else { return "no group" }
+        return words.isEmpty ? last : words.joined(separator: ", ") + " and " + last
+    }
+
     /// Returns the reason with which an agent reports a failed command.
     package static func words(_ failure: CommandFailure) -> String {
         let why =
@@ -124,8 +156,9 @@ package enum Messages {
         if voters == 0 { return "no voter is known" }
         switch health.toleratedFailures {
         case ..<0:
-            return "changes nothing, because the group has no majority: \(healthy) of \(voters) "
-                + "voters are healthy, and \(health.majoritySize) are needed"
+            return "changes nothing, because the group has no majority: \(healthy) of "
+                + "\(counted(voters, "voter")) \(healthy == 1 ? "is" : "are") healthy, and "
+                + "\(health.majoritySize) \(health.majoritySize == 1 ? "is" : "are") needed"
         case 0 where voters == 1: return "stops the group, because it has only one voter"
         case 0:
             return "stops the group: it needs each of "

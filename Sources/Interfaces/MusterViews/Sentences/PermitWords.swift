@@ -52,15 +52,7 @@ package struct PermitWords {
     }
 
     func sentence(ofEnded permit: RequestID, _ why: Event.ReleaseReason) -> String {
-        let cause =
-            switch why {
-            case .request: "somebody has released it"
-            case .expired: "it has expired"
-            case .back: "the node is back and healthy"
-            case .diskLost: "the node has come back without its data"
-            case .renewed: "its owner has asked again, and gets a new one"
-            }
-        return "the permit \(permit.text) of \(node.text) has ended: \(cause)"
+        "the permit \(permit.text) of \(node.text) has ended: \(Messages.words(why))"
     }
 
     /// Whose a standing permit is, and what it waits for.

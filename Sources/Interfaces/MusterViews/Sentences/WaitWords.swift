@@ -65,6 +65,15 @@ package struct WaitWords {
         }
     }
 
+    /// The same for the members of results in which programs expect the code of a refusal first.
+    func sentenceWithCode(_ wait: Wait, in group: GroupID?) -> String {
+        switch wait.reason {
+        case .refusal(let refusal), .stalled(let refusal):
+            "\(refusal.code.rawValue): \(sentence(wait, in: group))"
+        default: sentence(wait, in: group)
+        }
+    }
+
     /// How often something has begun, and why it last failed.
     func failures(_ series: AttemptSeries, in group: GroupID?) -> String {
         let count = "it has begun \(series.count) times since \(Messages.moment(series.since))"

@@ -6,7 +6,7 @@ extension AvoidedNode.Kind: ResultConvertible {}
 
 extension AvoidedNode: ResultObject {
     /// Why its last attempt failed, with the words of its engine.
-    package var reason: String { Messages.sentence(distrust.refusal) }
+    package var reason: String { distrust.refusal.sentenceWithCode }
 
     var sentence: String {
         let what = kind == .replicas ? "get a replica" : "keep a leadership"

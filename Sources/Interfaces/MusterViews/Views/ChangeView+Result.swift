@@ -61,7 +61,7 @@ package struct GroupStep: ResultObject {
 
     /// Without the evidence, the step itself tells as much as it can.
     fileprivate var reason: String? {
-        wait ?? obstacle.map(Messages.sentence)
+        wait ?? obstacle.map(\.sentenceWithCode)
             ?? step.outstanding.map(AwaitedMessage(state: nil).sentence)
     }
 
@@ -92,7 +92,7 @@ extension ClusterSnapshot {
                 let own = state.seats.of(each.group).filter { change.record.joins($0.node) }
                 let seat = own.first { $0.step.name == each.step.name }
                 let wait = seat.flatMap(verdicts.wait(of:)).map {
-                    words.sentence($0, in: each.group)
+                    words.sentenceWithCode($0, in: each.group)
                 }
                 if let group = each.group {
                     change.waitDescriptions[group] = wait
@@ -104,7 +104,7 @@ extension ClusterSnapshot {
             if let wait = verdicts[.change(change.node)].wait, wait.refusal?.code == .copiesPending
             {
                 change.nodeLevelStep = Step(name: .catchUp, since: change.record.began)
-                change.nodeLevelWaitDescription = words.sentence(wait, in: nil)
+                change.nodeLevelWaitDescription = words.sentenceWithCode(wait, in: nil)
             }
             return change
         }

@@ -40,6 +40,9 @@ package struct LogRow: ResultObject {
         .init("sentence", "the description of the event", title: "description") { row in
             row.event.map(Messages.sentence) ?? row.cause.sentence
         },
+        .init("refusal", "the code of the reason in the description; absent: none", .wide) {
+            $0.event?.obstacle?.code
+        },
         .init("correlation", "an id that all consequences of one input share", .wide) {
             $0.entry.decision.correlation.unlessEmpty
         },

@@ -74,8 +74,10 @@ package struct NodeView: ResultObject {
         },
         .init("reason", "the reason why the node may not join, or why its removal is blocked") {
             view in
-            view.removal?.blocked.map(Messages.sentence)
-                ?? view.record.refusal.map { Messages.explained($0, view.state) }
+            view.removal?.blocked.map(\.sentenceWithCode)
+                ?? view.record.refusal.map {
+                    "\($0.code.rawValue): " + Messages.explained($0, view.state)
+                }
         },
         .init("refusal", "the reason why the node may not join", .hidden) { $0.record.refusal },
         .init("store", "the identity of the node's disk", .wide, title: "disk") {

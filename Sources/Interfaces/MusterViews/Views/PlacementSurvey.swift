@@ -83,12 +83,15 @@ package struct PlacementSurvey {
             return nil
         }
         if case .command = wait.reason { return nil }
-        return sentence(wait, in: group)
+        return explained(wait, words.sentenceWithCode(wait, in: group))
     }
 
     /// The reason of a wait of placement, with the request that ends it.
     func sentence(_ wait: Wait, in group: GroupID? = nil) -> String {
-        let reason = words.sentence(wait, in: group)
+        explained(wait, words.sentence(wait, in: group))
+    }
+
+    private func explained(_ wait: Wait, _ reason: String) -> String {
         switch wait.refusal?.code {
         case .frozen, .blind: return "no move starts while removals are suspended: \(reason)"
         case .paused: return "\(reason); `\(CommandText(.resume, of: named))` ends the pause"

@@ -82,7 +82,7 @@ private struct StateProperties {
         if isBrief { return }
         for change in state.nodeChangeViews { add(change) }
         for proposal in state.proposals {
-            let withheld = proposal.withheld.map { ", not done: \(Messages.sentence($0))" } ?? ""
+            let withheld = proposal.withheld.map { ", not done: \($0.sentenceWithCode)" } ?? ""
             add(
                 .proposal, "\(proposal.id)", proposal.rule.rawValue,
                 Messages.asked(proposal.action) + withheld)
@@ -118,7 +118,7 @@ private struct StateProperties {
             add(.node, name, "zone", record.zone)
             add(.node, name, "stop", node.stopAnnounced ? "announced" : nil)
             add(.node, name, "leave", node.leaving ? "asked for" : nil)
-            add(.node, name, "refused", record.refusal.map(Messages.sentence))
+            add(.node, name, "refused", record.refusal.map(\.sentenceWithCode))
             for entry in record.groups {
                 let group = entry.group.text
                 add(.node, name, "in \(group)", entry.role?.rawValue)
@@ -130,9 +130,9 @@ private struct StateProperties {
             add(.node, name, "damped", node.flaps.isFlapping ? "yes" : nil)
         }
         add(.node, name, "hold", node.hold.map(Self.text))
-        add(.node, name, "conflict", node.conflict.map(Messages.sentence))
+        add(.node, name, "conflict", node.conflict.map(\.sentenceWithCode))
         add(.node, name, "removal", record.removalDue.map(Messages.moment))
-        add(.node, name, "held back", node.removal?.blocked.map(Messages.sentence))
+        add(.node, name, "held back", node.removal?.blocked.map(\.sentenceWithCode))
     }
 
     private mutating func add(_ name: String, _ group: GroupState, isBrief: Bool) {
@@ -170,7 +170,7 @@ private struct StateProperties {
         if let outstanding = step.outstanding {
             text += ", \(outstanding.command.action.name) \(outstanding.id)"
         }
-        if let blocked = step.blocked { text += ", waits: \(Messages.sentence(blocked))" }
+        if let blocked = step.blocked { text += ", waits: \(blocked.sentenceWithCode)" }
         return text
     }
 }

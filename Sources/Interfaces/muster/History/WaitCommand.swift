@@ -255,7 +255,7 @@ struct WaitCondition {
             return (group.leader != nil, [group.leader?.text ?? "no leader is known"])
         }
         if let refusal = health.refusalIfReportIsUnusable {
-            return (false, [Messages.sentence(refusal)])
+            return (false, [refusal.sentenceWithCode])
         }
         let (healthy, voters) = (health.healthy.count, health.voters.count)
         let coming = snapshot.state.seatsOfJoiningNodes.filter { $0.group == id }.map(\.node)
@@ -278,8 +278,8 @@ struct WaitCondition {
         case nil: (false, ["no decision yet"])
         case .accepted: (word == "answered", ["accepted"])
         case .completed: (true, ["done"])
-        case .rejected(let refusal): (true, ["refused", Messages.sentence(refusal)])
-        case .failed(let refusal): (true, ["failed", Messages.sentence(refusal)])
+        case .rejected(let refusal): (true, ["refused", refusal.sentenceWithCode])
+        case .failed(let refusal): (true, ["failed", refusal.sentenceWithCode])
         }
     }
 

@@ -11,6 +11,8 @@ import MusterWire
 /// The decisions that explain the current state of something.
 struct WhyChain {
     let decisions: [WhyDecision]
+    /// Everything that was read to find them, oldest first.
+    let read: [HistoryEntry]
     /// A note about omitted decisions.
     var rest: String?
 
@@ -64,7 +66,7 @@ private struct WhySearch {
             decisions: kept.map {
                 WhyDecision(
                     $0, about: node, policy: policy($0.sequence), later, inputs)
-            })
+            }, read: all)
     }
 
     /// The policy at the time of a decision; nil if there was none, or if it is unknown.

@@ -1,5 +1,6 @@
 import MusterCommandLine
 import MusterCore
+import MusterFindings
 import MusterJournal
 import MusterLog
 import MusterModel
@@ -14,17 +15,18 @@ enum WhyCommand {
     static let command = Command(
         "why", "explain the state of a node or group, or a decision, a command or a request",
         discussion: """
-            The first line is the answer. The decisions that led to it follow. For each decision, \
-            the command shows the fact or request that caused it, the evidence, the rule with the \
-            values of the policy at that time, the proof, the events, and the commands with their \
-            outcomes. Refusals are decisions, too.
+            For a node or a group, the first line has the state and its cause. The story follows: what \
+            has led to that state, oldest first, with the numbers of the decisions. It begins when the \
+            node or group was last at rest. If `muster status` has a finding about it, the command \
+            ends with that finding and with what to do.
 
             For a group, one sentence explains each member, and each node that is to become one. For \
             a protected group, such as a stream, the command tells who has given up its last copy.
 
-            For a node or a group, the newest decisions come first. With --all, the command shows \
-            all decisions, oldest first. For a decision or a command, it shows the start of the \
-            change, the decision itself and the outcomes of its commands.
+            With --all, the command shows every decision in full: the fact or request that caused it, \
+            the evidence, the rule with the values of the policy at that time, the proof, the events, \
+            and the commands with their outcomes. For a decision or a command, it shows in that form \
+            the start of the change, the decision itself and the outcomes of its commands.
             """,
         examples: [
             .init("why n3", "explain the state of n3"),
@@ -61,6 +63,13 @@ enum WhyCommand {
             }
             if case .group(let group) = subject {
                 page.seats = try await seats(of: group, chain, query, state, evidence)
+            }
+            if let told = subject.ofStory {
+                page.episode = CausalStory(of: told, in: state, from: chain.read)
+                page.findings = evidence.map {
+                    ClusterProblems(of: state, $0, now: query.now, isAlone: named == nil)
+                        .findings.filter(told.isConcerned)
+                }
             }
             try call.show(page)
             return .ok
@@ -108,6 +117,10 @@ private struct WhyPage: ResultObject {
     var loss: String?
     /// The members and wanted seats of a group; nil for other subjects.
     var seats: [SeatView]?
+    /// Nil unless the subject is a node or a group.
+    var episode: CausalStory?
+    /// Nil for other subjects, and if the heartbeats were not read.
+    var findings: [FindingView]?
 
     static let form = ResultForm<WhyPage>([
         .init("cluster", "the cluster's name", .hidden) { $0.state.id },
@@ -115,7 +128,15 @@ private struct WhyPage: ResultObject {
         .init("name", "the name, number or id of the subject", .hidden) { $0.subject.name },
         .init("answer", "the answer in one sentence", .hidden) { $0.answer },
         .init("seats", "the members of a group, and those that are wanted", .hidden) { $0.seats },
-        .init("shown", "the answer and the newest decisions, for people", .lines) { $0.shown },
+        .init("summary", "the state and its cause, without advice", .hidden) { $0.summary },
+        .init("episode", "what has led to the state of a node or group, oldest first", .hidden) {
+            $0.episode?.lines
+        },
+        .init("findings", "the findings of `status` about the node or group", .hidden) {
+            $0.findings
+        },
+        .init("shown", "the answer and the newest decisions, for people", .hidden) { $0.shown },
+        .init("narrative", "what the command prints for people", .lines) { $0.narrative },
         .init("story", "all decisions as text, for people", .hidden) { $0.story },
         .init("decisions", "the decisions, oldest first", .hidden) { $0.chain.decisions },
     ])
@@ -126,9 +147,32 @@ private struct WhyPage: ResultObject {
 
     private var answer: String {
         guard case .node(let node) = subject else { return headline }
+        return fate(of: node, unlessRemoved: headline)
+    }
+
+    private var summary: String {
+        guard case .node(let node) = subject else { return headline }
+        return fate(of: node, unlessRemoved: NodeSummary(of: node, in: state)?.sentence ?? headline)
+    }
+
+    private func fate(of node: NodeID, unlessRemoved condition: String) -> String {
         let entries = chain.decisions.map(\.entry)
-        let fate = WhyRemoved(node: node, state: state, entries: entries).sentence ?? headline
+        let fate = WhyRemoved(node: node, state: state, entries: entries).sentence ?? condition
         return ([fate] + (state.nodes[node].map(CopyWords.history) ?? [])).joined(separator: "; ")
+    }
+
+    private var narrative: [String] {
+        guard let episode, !isWhole else { return shown }
+        let all = CommandText("why", subject.argument(in: state), options: ["--all"], of: cluster)
+        let limit = chain.rest == nil ? "" : "only the newest decisions were read; "
+        var lines = [summary] + head.dropFirst() + [""]
+        lines += episode.text
+        lines.append("\(limit)`\(all)` shows all decisions in full")
+        for finding in findings ?? [] {
+            lines += ["", "now:    \(finding.headline)  [\(finding.cause.code.rawValue)]"]
+            lines += finding.actions.map { "to do:  \($0)" }
+        }
+        return lines
     }
 
     /// A decision is added as long as the page has fewer lines.
@@ -246,6 +290,23 @@ enum WhySubject {
             entry.decision.events.contains { $0.request?.text == name.text }
         }
         return answer.map { .decision($0.sequence) } ?? self
+    }
+
+    /// Nil for the subjects that are explained by single decisions.
+    var ofStory: CausalStory.Subject? {
+        switch self {
+        case .node(let node): .node(node)
+        case .group(let group): .group(group)
+        case .protected, .decision, .command: nil
+        }
+    }
+
+    /// How a command line names a node or group, whose name may also mean something else.
+    func argument(in state: ClusterState) -> String {
+        let isBoth =
+            state.nodes[NodeID(unchecked: name)] != nil
+            && state.groups[GroupID(unchecked: name)] != nil
+        return isBoth || name.first?.isNumber == true ? "\(kind.rawValue)/\(name)" : name
     }
 
     var kind: Kind {

@@ -107,12 +107,15 @@ private struct WhyEvent: ResultObject {
     /// The event as a sentence, without the parts that the label and the proofs already contain.
     var happening: String {
         if case .command(.issued(let command, _)) = event { return Messages.action(command) }
-        return sentence
+        return sentence + (event.obstacle.map { " [\($0.code.rawValue)]" } ?? "")
     }
 
     static let form = ResultForm<WhyEvent>([
         .init("event", "the kind of event") { "\($0.event.kind)" },
         .init("sentence", "the description of the event") { $0.sentence },
+        .init("refusal", "the code of the reason in the description; absent: none") {
+            $0.event.obstacle?.code
+        },
         .init("rule", "the rule that led to the event, with the values of the policy at that time")
         {
             $0.rule

@@ -1,0 +1,90 @@
+internal import MusterFindings
+package import MusterJournal
+package import MusterModel
+internal import MusterVerdicts
+
+/// Answers the question: which decisions have caused the present state of a node or a group?
+///
+/// A removal leaves dozens of decisions in the journal. Its story has a few lines:
+///
+///     10:13:18  n4 was last heard
+///     10:13:20  n4 counted as down; its removal delay was to end at 10:13:23
+///     10:13:23  the removal of n4 waited 3 s: too few voters of g1 answer its leader n1; n3 was stopped
+///     10:13:26  the removal of n4 began, because n4 stayed silent
+///     10:13:26  n4 was removed from g1 and g2
+///
+/// `StoryScope` selects the events that concern the subject. `Narrator` words them, and leaves out
+/// the mechanics. `Episode` keeps only what has happened since the subject was last at rest, measures
+/// the waits, and folds repetitions.
+///
+/// Each line rests on the decisions that it names. The story reads no journal itself, and concludes
+/// nothing from decisions that it was not given.
+package struct CausalStory {
+    /// What a story is about.
+    package enum Subject: Equatable {
+        case node(NodeID)
+        case group(GroupID)
+
+        /// Whether the cause or an effect of the finding lies on the subject, or holds up its change.
+        package func isConcerned(by finding: FindingView) -> Bool {
+            finding.symptoms.contains { symptom in
+                switch self {
+                case .node(let node):
+                    symptom.nodes.contains(node)
+                        || symptom.workItems.contains { Self.node(of: $0) == node }
+                case .group(let group): symptom.groups.contains(group)
+                }
+            }
+        }
+
+        private static func node(of work: WorkItem) -> NodeID? {
+            switch work {
+            case .removal(let node), .proposals(let node), .change(let node), .seat(let node, _),
+                .drain(let node), .hold(let node):
+                node
+            case .liveness, .dispute, .move, .replicas, .placement, .request: nil
+            }
+        }
+    }
+
+    /// Oldest first.
+    package let lines: [CausalLine]
+
+    /// - Parameter entries: decisions of the cluster, oldest first. They may have gaps.
+    package init(of subject: Subject, in state: ClusterState, from entries: [HistoryEntry]) {
+        var scope = StoryScope(subject, present: state)
+        var episode = Episode()
+        for entry in entries {
+            scope.begin(entry)
+            var happenings: [Happening] = []
+            for event in entry.decision.events {
+                if scope.includes(event, of: entry.decision) {
+                    let narrator = Narrator(
+                        decision: entry.decision, scope: scope, open: episode.open)
+                    happenings += narrator.happenings(event)
+                }
+                scope.note(event)
+            }
+            episode.add(happenings, of: entry)
+        }
+        lines = episode.lines(endingIn: state)
+    }
+
+    /// The lines for a terminal. Each day has a heading, so that the lines need only the time of day.
+    package var text: [String] {
+        var result: [String] = []
+        var heading: Substring = ""
+        for line in lines {
+            let moment = Messages.moment(line.at)
+            let day = moment.prefix { $0 != "T" }
+            if day != heading { result.append("\(day) (UTC)") }
+            heading = day
+            let whole = "\(moment)  \(line.sentence)  [\(line.label)]"
+            result.append(
+                whole.replacing(/(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)\.\d+Z/) {
+                    $0.1 == day ? $0.2 : $0.0
+                })
+        }
+        return result
+    }
+}

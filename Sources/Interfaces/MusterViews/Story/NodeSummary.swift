@@ -1,0 +1,83 @@
+package import MusterModel
+internal import MusterState
+internal import MusterWire
+
+/// The first line of a node's story: its state, and the recorded cause. It gives no advice.
+package struct NodeSummary {
+    private let name: NodeID
+    private let state: ClusterState
+    private let view: NodeView
+
+    /// Nil if the cluster does not know the node.
+    package init?(of name: NodeID, in state: ClusterState) {
+        guard let view = NodeView(state, name) else { return nil }
+        self.name = name
+        self.state = state
+        self.view = view
+    }
+
+    package var sentence: String {
+        let problems = view.record.problems.present.filter(\.code.isTrouble).prefix(1).map {
+            "its agent reports: \($0.sentence)"
+        }
+        let causes = [change ?? removal, refusal, hold, drain].compactMap { $0 }
+        return (["\(name) is \(roles), and \(liveness)"] + causes + problems).joined(
+            separator: "; ")
+    }
+
+    private var roles: String {
+        let roles = [MemberRole.voter, .learner].compactMap { role -> String? in
+            let groups = view.record.groups.filter { $0.role == role }.map(\.group)
+            return groups.isEmpty ? nil : "a \(role.rawValue) of \(Messages.names(groups))"
+        }
+        if !roles.isEmpty { return roles.joined(separator: " and ") }
+        return state.isMember(name) ? "a member without replicas" : "not a member"
+    }
+
+    private var liveness: String {
+        let since = Messages.moment(view.record.livenessSince)
+        let cause =
+            state.nodes[name]?.stopAnnounced == true ? "it was stopped" : "its agent is silent"
+        return switch view.record.liveness {
+        case .unknown: "its agent was never heard"
+        case .up: "has counted as up since \(since)"
+        case .suspect: "has been suspected to be down since \(since)"
+        case .down: "has counted as down since \(since), because \(cause)"
+        }
+    }
+
+    private var change: String? {
+        let change = state.changes[name] ?? state.changes.values.first { $0.newcomer?.node == name }
+        guard let change else { return nil }
+        if case .stalled(let refusal, let retry) = change.phase {
+            return
+                "\(Messages.name(change)) is stalled until \(Messages.moment(retry)): \(refusal.sentence)"
+        }
+        return "\(Messages.name(change)) is in progress, because \(Messages.reason(change))"
+    }
+
+    private var removal: String? {
+        if let blocked = view.removal?.blocked {
+            return "its removal is blocked: \(blocked.sentence)"
+        }
+        if view.removal?.phase == .observed { return "the policy does not let Muster remove it" }
+        if view.removal?.phase == .proposed { return "its removal waits for an approval" }
+        if state.nodes[name]?.staysByRequest == true { return "somebody has cancelled its removal" }
+        return view.record.removalDue.map { "its removal is due at \(Messages.moment($0))" }
+    }
+
+    private var refusal: String? {
+        guard change == nil, view.record.refusal != view.removal?.blocked else { return nil }
+        return view.record.refusal?.sentence
+    }
+
+    private var hold: String? {
+        guard let known = state.nodes[name], let hold = known.hold else { return nil }
+        let deed = hold == known.ordinaryHold ? "holds it" : "has a permit to stop it"
+        return "\(hold.principal.text) \(deed) until \(Messages.moment(hold.until))"
+    }
+
+    private var drain: String? {
+        state.nodes[name]?.drained.map { "it has been drained since \(Messages.moment($0))" }
+    }
+}
