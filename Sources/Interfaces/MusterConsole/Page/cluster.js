@@ -3,6 +3,7 @@ import {h, ago, at, count, prose, until} from './dom.js';
 import {get} from './api.js';
 import {findings} from './findings.js';
 import {badge, changes, decisions, feed, health, matrix, refusal, removals, view} from './parts.js';
+import {nodeStory} from './timeline.js';
 
 /** The heading of every view of a cluster, with links to the other views. */
 export function heading(name, here, title, ...facts) {
@@ -64,11 +65,15 @@ const removedBecause = {
 };
 
 export function node(name, id) {
+  const story = nodeStory(name, id);
   let data = null;
   return {
     title: `${id} of ${name}`, every: 2000, trail: [[name, view(name)], [id, view(name, 'node', id)]],
     isAbout: changed => changed.has(name),
-    async load(signal) { data = await get(['node', id], {cluster: name}, signal); },
+    async load(signal) {
+      data = await get(['node', id], {cluster: name}, signal);
+      await story.load(data.events, signal);
+    },
     render() {
       const facts = [
         ['Status', [data.statusLabel, data.statusSince && [' since ', at(data.statusSince)]]], ['Role', data.role],
@@ -91,6 +96,7 @@ export function node(name, id) {
                 h('td', null, group.server ?? '–'), h('td', null, group.healthy === undefined ? '–' : group.healthy ? 'yes' : 'no'),
                 h('td', null, group.lag === undefined ? '–' : count(group.lag, 'entry').replace('entrys', 'entries')), h('td', null, group.syncError ?? group.sync ?? '–')))))) : h('p.empty', null, 'This node is in no group.'))),
           h('div', null,
+            story.render(),
             data.removal && h('section.sheet', null, h('h2', null, 'Removal'), removals(name, [data.removal])),
             data.saga && h('section.sheet', null, h('h2', null, 'Change under way'), changes(name, [data.saga])),
             h('section.sheet', null, h('h2', null, 'Latest events'), feed(decisions(data.events.map(event => ({...event, cluster: name, time: event.at}))))))),

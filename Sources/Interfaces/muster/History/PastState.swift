@@ -59,19 +59,24 @@ private struct PastCluster: ResultObject {
         },
         .init("pausedUntil", "the end of the pause of automation") { $0.state.pause?.until },
         .init("hash", "the hash of the decision's record", .wide) { $0.state.head.hash },
-        .init("nodes", "the nodes, by name", .table("nodes", empty: "no nodes")) {
+        .init(
+            "nodes", "the nodes, by name", .table("nodes", empty: "no nodes", without: ["finding"])
+        ) {
             NodeView.all($0.state)
         },
         .init(
             "groups", "the groups, by name",
             .table(
                 "groups", empty: "no groups",
-                without: ["healthy", "spare", "observed", "unusable.code"])
+                without: ["working", "workingSpare", "observed", "unusable.code"])
         ) { GroupView.all($0.snapshot) },
         .init("changes", "the changes in progress, by node", .table("changes")) {
             $0.state.nodeChangeViews
         },
-        .init("removals", "the removals, by node", .table("removals", without: ["unreached"])) {
+        .init(
+            "removals", "the removals, by node",
+            .table("removals", without: ["unreached", "finding"])
+        ) {
             RemovalView.all($0.snapshot)
         },
     ])
