@@ -34,15 +34,25 @@ extension ClusterState {
 
     /// A server on a new disk is started when its first replica comes. Nobody should start it before.
     func waitsForFirstReplica(_ node: NodeID) -> Bool {
+        guard allocation.movesReplicasIndividually, let known = nodes[node], known.blank
+        else { return false }
         let hasFailedToStart = seats.all.contains {
             $0.node == node && $0.step.name == .start && $0.step.attempt > 1
         }
-        guard allocation.movesReplicasIndividually, let known = nodes[node], known.blank,
-            !hasFailedToStart
-        else { return false }
+        if hasFailedToStart { return false }
         return !groups(of: node).contains { group in
             isVoter(node, in: group)
                 && groups[group]?.member(node)?.isOn(known.identity.store) == true
+        }
+    }
+
+    /// Whether the node replaces its earlier disk, and Muster is about to start its server.
+    func waitsToRejoin(_ node: NodeID) -> Bool {
+        guard let change = changes[node], change.kind == .replace, change.isInPlace,
+            !change.isStalled, nodes[node]?.blank == true
+        else { return false }
+        return seats.of(.change(node)).contains {
+            [.seed, .start, .learner].contains($0.step.name) && $0.step.attempt == 1
         }
     }
 

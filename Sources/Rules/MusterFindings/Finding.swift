@@ -1,16 +1,16 @@
-internal import MusterModel
-internal import MusterState
-internal import MusterVerdicts
+package import MusterModel
 
 /// One cause with everything that follows from it.
 ///
 /// Symptoms are taken in the order of their codes. One that earlier symptoms explain becomes their
-/// effect, and any other begins a finding. `FindingCode.Role` says what explains what. No symptom is
+/// effect, and any other begins a finding. `KnownCauses` says what explains what. No symptom is
 /// dropped, and each belongs to one finding.
 ///
 /// An item is a symptom, or a value that carries one, such as the symptom with its sentences.
 package struct Finding<Item> {
     package let cause: Item
+    /// The nodes of the cause, without those that other findings explain.
+    package private(set) var nodes: [NodeID]
     /// The worst comes first.
     package private(set) var effects: [Item] = []
     /// The worst severity of the cause and its effects.
@@ -25,19 +25,34 @@ package struct Finding<Item> {
         }
         for (item, _) in ordered {
             let symptom = symptomOf(item)
-            guard let index = causes.finding(explaining: symptom) else {
-                causes.note(symptom, inFinding: findings.count)
+            let explanation = causes.explanation(of: symptom)
+            // An inferred cause also counts if it is only one of the reasons for a symptom.
+            for index in explanation.contributors where !symptom.isInferred {
+                findings[index].severity = min(
+                    findings[index].severity,
+                    max(symptom.severity, symptomOf(findings[index].cause).severity))
+            }
+            guard let index = explanation.finding else {
+                let nodes = explanation.unexplainedNodes
+                causes.note(symptom, on: nodes, inFinding: findings.count)
                 findings.append(
-                    Finding(cause: item, severity: symptom.isInferred ? .notice : symptom.severity))
+                    Finding(
+                        cause: item, nodes: nodes,
+                        severity: symptom.isInferred ? .notice : symptom.severity))
                 continue
             }
             // A cause that somebody reports is better than an inferred one.
             if symptom.isInferred { continue }
-            causes.note(symptom, inFinding: index)
+            causes.note(
+                symptom, on: explanation.explainedNodes + explanation.unexplainedNodes,
+                inFinding: index)
+            findings[index].nodes += explanation.unexplainedNodes
             findings[index].effects.append(item)
             findings[index].severity = min(findings[index].severity, symptom.severity)
         }
-        findings.removeAll { symptomOf($0.cause).isInferred && $0.effects.isEmpty }
+        findings.removeAll {
+            symptomOf($0.cause).isInferred && $0.effects.isEmpty && $0.severity == .notice
+        }
         for index in findings.indices {
             findings[index].effects.sort { symptomOf($0).severity < symptomOf($1).severity }
         }
@@ -46,59 +61,12 @@ package struct Finding<Item> {
 }
 
 extension Symptom {
-    /// An inferred cause comes before the reported symptoms with its code.
+    /// An inferred cause comes before the reported symptoms with its code. Symptoms of single nodes come
+    /// before those that they explain together.
     fileprivate var rank: (Int, Int) {
-        (FindingCode.allCases.firstIndex(of: code) ?? 0, isInferred ? 0 : 1)
-    }
-}
-
-/// For each impaired node and group, the index of the finding that explains it.
-private struct KnownCauses {
-    private struct OfCluster: Hashable {
-        var nodes = SortedMap<NodeID, Int>()
-        var groups = SortedMap<GroupID, Int>()
-        var holds = SortedMap<NodeID, Int>()
-    }
-
-    private var outageOfManagers: Int?
-    private var clusters = SortedMap<ClusterID, OfCluster>()
-
-    func finding(explaining symptom: Symptom) -> Int? {
-        let known = symptom.cluster.flatMap { clusters[$0] } ?? OfCluster()
-        let ofNodes = symptom.nodes.compactMap { known.nodes[$0] }
-        var ofGroup: Int? { symptom.groups.lazy.compactMap { known.groups[$0] }.first }
-        if symptom.severity == .planned, let hold = symptom.nodes.first.flatMap({ known.holds[$0] })
-        {
-            return hold
-        }
-        // Holds come first among the findings. What is not planned belongs to the fault that came on top.
-        let ofNode = ofNodes.first { !known.holds.values.contains($0) } ?? ofNodes.first
-        return switch symptom.code.role {
-        case .outageOfManagers: outageOfManagers
-        case .fault where symptom.nodes.isEmpty: ofGroup
-        case .fault: ofNodes.count == symptom.nodes.count ? ofNode : nil
-        case .blockedWork: ofNode ?? (symptom.refusal?.code.remedy == .evidence ? ofGroup : nil)
-        case .hold, .independent: nil
-        }
-    }
-
-    mutating func note(_ symptom: Symptom, inFinding index: Int) {
-        let role = symptom.code.role
-        if symptom.severity == .notice, role != .hold { return }
-        if role == .outageOfManagers { outageOfManagers = index }
-        guard let cluster = symptom.cluster else { return }
-        clusters.update(cluster, default: OfCluster()) { known in
-            switch role {
-            case .hold: for node in symptom.nodes { known.holds[node] = index }
-            case .fault, .blockedWork:
-                for node in symptom.nodes where known.nodes[node] == nil {
-                    known.nodes[node] = index
-                }
-                for group in symptom.groups where known.groups[group] == nil {
-                    known.groups[group] = index
-                }
-            case .outageOfManagers, .independent: break
-            }
-        }
+        (
+            FindingCode.allCases.firstIndex(of: code) ?? 0,
+            isInferred ? -1 : nodes.isEmpty ? .max : nodes.count
+        )
     }
 }

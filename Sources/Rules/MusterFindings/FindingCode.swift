@@ -4,8 +4,8 @@
 /// `FindingGuide` in `MusterViews` explains each code to operators.
 package enum FindingCode: String, CaseIterable, Sendable {
     // Muster's own log and managers
-    case journalDamaged, inputsLost, logFull, noManager, decisionsLate
-    case clockBehind, decisionTooLarge, logSettings, managerWarning
+    case journalDamaged, inputsLost, logFull, clockBehind, noManager, decisionsLate
+    case decisionTooLarge, logSettings, managerWarning
     // What operators have asked for
     case held, paused, approvalWaits
     // The identity and the data of a node
@@ -17,18 +17,20 @@ package enum FindingCode: String, CaseIterable, Sendable {
         engineAlarm
     case reportContradicted
     // Groups
-    case majorityLost, leaderUnknown, voterUnhealthy, copiesMissing
+    case groupGone, majorityLost, leaderUnknown, voterUnhealthy, copiesMissing
     // Muster's work
     case removalsSuspended, removalBlocked, changeStuck, nodeAvoided
     // Facts that are worth knowing
-    case tooFewVoters, fragileGroup, weakerProof, nodeWarning, nodeOutside, groupGone, noServer
+    case tooFewVoters, fragileGroup, weakerProof, nodeWarning, nodeOutside, noServer
 
     /// How symptoms with this code relate to others.
     enum Role {
-        /// It stops all decisions.
+        /// It stops the decisions for its cluster, or for all clusters.
         case outageOfManagers
         /// It allows work on a node, and explains what that work causes.
         case hold
+        /// It explains why nobody reports on its group.
+        case deletion
         /// It impairs its nodes and groups. It follows from earlier symptoms only if they explain all
         /// its nodes, so that no second cause is hidden.
         case fault
@@ -39,8 +41,10 @@ package enum FindingCode: String, CaseIterable, Sendable {
 
     var role: Role {
         switch self {
-        case .logFull, .noManager, .decisionsLate: .outageOfManagers
+        case .journalDamaged, .inputsLost, .logFull, .clockBehind, .noManager, .decisionsLate:
+            .outageOfManagers
         case .held: .hold
+        case .groupGone: .deletion
         case .duplicateNode, .separateGroup, .foreignData, .lastCopyMissing, .diskLost,
             .wrongServer,
             .serverUnobserved, .nodesSilent, .memberDown, .agentSilent, .dataCorrupt, .diskFull,
@@ -49,11 +53,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
             .majorityLost, .leaderUnknown, .voterUnhealthy, .copiesMissing:
             .fault
         case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided: .blockedWork
-        case .journalDamaged, .inputsLost, .clockBehind, .decisionTooLarge, .logSettings,
-            .managerWarning,
-            .paused, .approvalWaits, .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning,
-            .nodeOutside,
-            .groupGone, .noServer:
+        case .decisionTooLarge, .logSettings, .managerWarning, .paused, .approvalWaits,
+            .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning, .nodeOutside, .noServer:
             .independent
         }
     }

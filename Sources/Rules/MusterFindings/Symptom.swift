@@ -12,6 +12,9 @@ package struct Symptom: Sendable {
     package internal(set) var cluster: ClusterID?
     /// The nodes that are at fault, or that work waits for.
     package internal(set) var nodes: [NodeID]
+    /// The nodes on which this work fails; empty if that is not known. Faults of its other nodes are only
+    /// the reason why it has begun.
+    private(set) var failingNodes: [NodeID] = []
     /// The affected groups. The condition describes the first one.
     package internal(set) var groups: [GroupID]
     /// When it began; nil if that is not recorded.
@@ -82,6 +85,12 @@ package struct Symptom: Sendable {
     func asking(for handwork: [Handwork]) -> Symptom {
         var symptom = self
         symptom.handwork = handwork
+        return symptom
+    }
+
+    func failing(on nodes: [NodeID]) -> Symptom {
+        var symptom = self
+        symptom.failingNodes = nodes
         return symptom
     }
 

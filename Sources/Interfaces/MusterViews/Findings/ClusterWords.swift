@@ -70,7 +70,7 @@ struct ClusterWords {
                     isBeingRepaired
                         ? "wait, and do not start its server by hand: Muster is giving it the data of the others"
                         : "if its disk is only not mounted, stop its server and its agent, mount the disk, and start both"
-                ])
+                ] + context.requests)
         }
     }
 

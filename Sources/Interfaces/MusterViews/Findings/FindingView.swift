@@ -1,6 +1,6 @@
 internal import MusterCommandLine
 package import MusterFindings
-internal import MusterModel
+package import MusterModel
 
 /// A finding as people and programs see it.
 package struct FindingView: ResultObject {
@@ -18,6 +18,8 @@ package struct FindingView: ResultObject {
 
     /// The symptom from which the others follow.
     package var cause: Symptom { finding.cause.symptom }
+    /// The nodes on which the cause lies.
+    package var nodes: [NodeID] { finding.nodes }
     /// The cause and its effects.
     package var symptoms: [Symptom] { problems.map(\.symptom) }
 
@@ -44,8 +46,12 @@ package struct FindingView: ResultObject {
 
     /// The steps against the cause, and then the other ways out of its effects.
     private var remedies: [Remedy] {
-        let ofEffects = finding.effects.filter { $0.weight == .trouble }.flatMap(\.wording.steps)
-            .filter { !$0.isGuess }
+        let ownNodes = Set(nodes)
+        let ofEffects = finding.effects.filter { $0.weight == .trouble }.flatMap { effect in
+            // A forced recovery can lose writes, so the return of the other voters has to stand before it.
+            let needsOtherNodes = effect.isLoss && !ownNodes.isSuperset(of: effect.symptom.nodes)
+            return effect.wording.steps.filter { needsOtherNodes || !$0.isGuess }
+        }
         var seen = Set<String>()
         return (finding.cause.wording.steps + ofEffects).filter {
             seen.insert($0.command ?? $0.sentence).inserted
@@ -76,7 +82,7 @@ package struct FindingView: ResultObject {
         .init("cluster", "the affected cluster; absent: the whole log", .hidden) {
             $0.cause.cluster
         },
-        .init("nodes", "the nodes on which the cause lies", .hidden) { $0.cause.nodes },
+        .init("nodes", "the nodes on which the cause lies", .hidden) { $0.nodes },
         .init("groups", "the affected groups", .hidden) {
             Set($0.symptoms.flatMap(\.groups)).sorted()
         },

@@ -48,6 +48,9 @@ struct WorkWords {
         switch (work.kind, work.workItem) {
         case (_, .dispute): ["restart the server of its leader"]
         case (.fails, .seat): [.guess("remove the cause")] + context.serverChecks
+        case (.needsPerson, .replicas)
+        where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:
+            ["start a new node, which can take the replicas"]
         default: context.serverChecks
         }
     }

@@ -225,6 +225,7 @@ struct GroupSymptoms {
         return batches.map { batch in
             var first = batch[0]
             first.groups = batch.flatMap(\.groups)
+            if batch.count > 1 { first.nodes = batch.flatMap(\.nodes).distinct }
             first.handwork += batch.dropFirst().flatMap(\.handwork).filter {
                 !batch[0].handwork.contains($0)
             }

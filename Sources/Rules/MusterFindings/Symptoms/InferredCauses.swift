@@ -46,27 +46,28 @@ struct InferredCauses {
     }
 
     private var partition: Symptom? {
-        var links: [InferredCause.Link] = []
-        var impaired: [NodeID] = []
-        func add(_ node: NodeID, _ other: NodeID) {
-            let link = InferredCause.Link(ends: [node, other].sorted())
-            if node != other, !links.contains(link) { links.append(link) }
-            impaired.append(node)
-        }
+        var broken = BrokenLinks()
         for node in state.nodes.keys {
-            for other in examined.unreachedMembers(of: node) { add(node, other) }
+            for other in examined.unreachedMembers(of: node) { broken.add(between: node, other) }
         }
         for (group, health) in examined.health where health.condition == .works {
             guard let leader = state.groups[group]?.leader else { continue }
             for voter in health.runningVoters where !health.participatingVoters.contains(voter) {
-                if examined.inspection.isCutOff(voter, in: group) { add(voter, leader) }
+                // A leader that is cut off may not learn that it was replaced.
+                let isDeposed =
+                    voter != leader
+                    && examined.evidence.groups[group]?.members[voter]?.own?.state == .leader
+                if isDeposed || examined.inspection.isCutOff(voter, in: group) {
+                    broken.add(voter, cutOffFrom: leader)
+                }
             }
         }
+        let (links, nodes) = (broken.links, broken.isolatedNodes)
         if links.isEmpty { return nil }
-        let nodes = impaired.distinct
-        let reports = nodes.flatMap { state.nodes[$0]?.problems ?? [] }.filter {
-            !$0.unreached.isEmpty
-        }
+        let reports = links.flatMap(\.ends).distinct.flatMap { state.nodes[$0]?.problems ?? [] }
+            .filter {
+                !$0.unreached.isEmpty
+            }
         return Symptom(
             .networkPartition, .inferred(.partition(links: links)),
             examined.severity(ofOutageOf: nodes),
@@ -76,7 +77,8 @@ struct InferredCauses {
     /// Where a person has to act on a lost disk, `NodeSymptoms` has a better symptom.
     private var lostData: [Symptom] {
         state.nodes.compactMap { node, known in
-            guard known.liveness == .up, state.mustRejoinAsNewMember(known),
+            guard known.liveness == .up,
+                state.mustRejoinAsNewMember(known) || state.waitsToRejoin(node),
                 state.refusalIfWrongData(of: node) == nil,
                 examined.advice(on: .disk(node)).isEmpty
             else { return nil }
@@ -85,7 +87,19 @@ struct InferredCauses {
             }
             return Symptom(
                 .diskLost, .inferred(.lostData(isBeingRepaired: isBeingRepaired)), nodes: [node],
-                since: known.started)
+                since: known.started
+            ).advising(isBeingRepaired ? [] : repair(of: node))
         }
+    }
+
+    /// The request that goes on without the lost data; empty if none would be accepted.
+    private func repair(of node: NodeID) -> [Advice] {
+        guard state.changes[node] == nil, state.nodes[node]?.drained == nil else { return [] }
+        let request =
+            state.allocation.movesReplicasIndividually
+            ? Advice(
+                .drain(node: node), to: "move its replicas to other nodes if that data is gone")
+            : Advice(.replace(node: node, with: node), to: "let it join again if that data is gone")
+        return [request].filter(examined.wouldBeAccepted)
     }
 }

@@ -11,19 +11,18 @@ struct ReportedSymptoms {
     /// The most important problem comes first.
     var all: [Symptom] {
         var found: [(problem: NodeProblem, nodes: [NodeID])] = []
+        var indexOfLikeness = SortedMap<String, Int>()
         for (node, known) in state.nodes {
             for var problem in known.problems where matters(problem, on: node) {
                 // The start of a server without its data repairs nothing, and can lose writes.
-                if problem.code == .serverDown,
-                    state.mustRejoinAsNewMember(known) || known.missesLastCopies
-                {
-                    problem.advice = ""
-                }
-                if let index = found.firstIndex(where: { Self.areAlike($0.problem, problem) }) {
+                if problem.code == .serverDown, lacksItsData(known) { problem.advice = "" }
+                let key = likeness(of: problem, on: node)
+                if let index = indexOfLikeness[key] {
                     found[index].nodes.append(node)
                     found[index].problem.since = [found[index].problem.since, problem.since]
                         .compactMap(\.self).min()
                 } else {
+                    indexOfLikeness[key] = found.count
                     found.append((problem, [node]))
                 }
             }
@@ -67,12 +66,33 @@ struct ReportedSymptoms {
         }
     }
 
+    private func lacksItsData(_ known: NodeState) -> Bool {
+        let node = known.identity.node
+        return state.mustRejoinAsNewMember(known) || state.waitsToRejoin(node)
+            || known.missesLastCopies
+            || state.groupWithUnknownMemberDisk(of: node) != nil
+            || !examined.advice(on: .disk(node)).isEmpty
+    }
+
+    /// A key that is equal for the problems that share a symptom.
+    ///
     /// Measured values may differ between nodes. But the digits in a hook's own sentence may be part of a
-    /// path or a name, which would be wrong for the other node.
-    private static func areAlike(_ first: NodeProblem, _ second: NodeProblem) -> Bool {
-        let isFreeText = first.code == .other || first.code == .alarm
-        return first.isSame(as: second) && first.advice.isEmpty == second.advice.isEmpty
-            && (!isFreeText || first.sentence == second.sentence)
+    /// path or a name, which would be wrong for the other node. And nobody should be told to start a held server
+    /// together with one that has failed.
+    private func likeness(of problem: NodeProblem, on node: NodeID) -> String {
+        let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
+        let isPlanned =
+            [.serverDown, .serverSilent].contains(problem.code)
+            && state.isHeld(node, at: examined.now)
+        let flags = [
+            problem.preventsStart, problem.followsRemoval, problem.advice.isEmpty, isPlanned,
+        ]
+        let parts: [String] = [
+            problem.code.rawValue, problem.group?.text ?? "", problem.addressChange?.rawValue ?? "",
+            isFreeText ? problem.sentence : problem.text.filter { !$0.isNumber },
+        ]
+        return (parts + flags.map(\.description) + problem.unreached.map(\.text)).joined(
+            separator: "\n")
     }
 
     /// A node that was removed may be in any condition. But its agent may have something to say that is

@@ -52,16 +52,14 @@ struct WorkSymptoms {
         switch change.phase {
         case .stalled(let refusal, _):
             let attempts = state.nodes[change.node]?.repetition.flatMap { $0.isLong ? $0 : nil }
+            let servers = refusal.code.isCausedByNewServer ? [change.joiningNode.node] : []
             found.append(
                 Symptom(
                     .changeStuck, .work(.stalled(change, refusal, attempts: attempts)),
                     nodes: nodes, since: change.began
                 )
                 .advising(examined.advice(on: .change(change.node)))
-                .asking(
-                    for: refusal.code.isCausedByNewServer
-                        ? [.checkServer(change.joiningNode.node)] : []
-                )
+                .asking(for: servers.map(Handwork.checkServer)).failing(on: servers)
                 .blocking([.change(change.node)], by: refusal))
         case .old(let phase):
             found.append(Symptom(.changeStuck, .work(.oldPhase(change, phase)), nodes: nodes))
@@ -92,6 +90,17 @@ struct WorkSymptoms {
             since: beginning(of: work)
         ).advising(examined.advice(on: .stuckItem(work.workItem))).asking(for: handwork)
             .blocking(alike.map(\.workItem), by: work.wait?.refusal)
+            .failing(on: (servers + [failingTarget(of: work)].compactMap(\.self)).distinct)
+    }
+
+    /// The node to which the copies for this work have failed; nil if there is none.
+    private func failingTarget(of work: StuckWork) -> NodeID? {
+        if case .targetHasFailures(let node, _)? = work.wait?.reason { return node }
+        guard case .repeats = work.kind,
+            let setback = work.workItem.group.flatMap({ state.groups[$0]?.setback }),
+            state.nodes[setback.node]?.failedCopies != nil
+        else { return nil }
+        return setback.node
     }
 
     private func nodes(of work: StuckWork) -> [NodeID] {

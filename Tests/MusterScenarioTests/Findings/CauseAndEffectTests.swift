@@ -1,0 +1,138 @@
+import MusterFindings
+import MusterModel
+import MusterViews
+import Testing
+
+/// What belongs into one finding, and which steps it has.
+@Suite struct CauseAndEffectTests {
+    private let fullDisk = NodeProblem(.diskFull, "its disk is full", advice: "free some space")
+
+    private func scene(_ beginning: String = IncidentScene.fiveVoters, after steps: IncidentStep...)
+        throws -> IncidentScene
+    {
+        var scene = IncidentScene()
+        try scene.play(["\(beginning)"] + steps + ["wait 40s"])
+        return scene
+    }
+
+    @Test func `a dead machine and a stopped server are two findings`() throws {
+        let scene = try scene(after: "silence n4", .stopServer(of: "n5"))
+        #expect(scene.problems == ["memberDown n4", "serverDown n5"])
+    }
+
+    @Test func `a hold does not explain a full disk`() throws {
+        let scene = try scene(
+            after: "request hold n5; wait 5s", .report(fullDisk, on: "n5"), "silence n5")
+        #expect(scene.problems == ["diskFull n5"])
+    }
+
+    @Test func `nobody is told to start a held server`() throws {
+        let scene = try scene(
+            after: "request hold n5; wait 5s", .stopServer(of: "n5"), .stopServer(of: "n4"))
+        #expect(scene.problems == ["serverDown n4"])
+        #expect(!scene.text.contains("n5: its server"))
+    }
+
+    @Test func `a silent agent does not explain a full disk`() throws {
+        let scene = try scene(after: .report(fullDisk, on: "n5"), "silence n5; contact n5")
+        #expect(scene.problems == ["agentSilent n5", "diskFull n5"])
+    }
+
+    @Test func `an alarm of all nodes does not explain why one server has stopped`() throws {
+        let alarm = NodeProblem(.noSpace, "the quota is used up")
+        let scene = try scene(
+            IncidentScene.threeVoters, after: .report(alarm, on: "n1", "n2"), "server n3 off",
+            .report(alarm, NodeProblem(.serverDown, "it does not run"), on: "n3"))
+        #expect(scene.problems == ["diskFull n1 n2 n3", "serverDown n3"])
+    }
+
+    @Test func `a full disk explains why its own server has stopped`() throws {
+        let stopped = NodeProblem(.serverDown, "it does not run", advice: "start it")
+        let scene = try scene(after: "server n5 off", .report(fullDisk, stopped, on: "n5"))
+        #expect(scene.problems == ["diskFull n5"])
+        #expect(scene.text.contains("free some space; start it"))
+    }
+
+    @Test func `a partition does not explain why a bystander lags`() throws {
+        let scene = try scene(
+            after: .cut("n5", from: "n1", "n2", "n3", "n4"), "lag n5 100000; lag n2 100000")
+        #expect(scene.problems == ["networkPartition n5", "voterUnhealthy n2"])
+    }
+
+    @Test func `the start of a voter is advised before a forced recovery`() throws {
+        let scene = try scene(IncidentScene.threeVoters, after: "silence n2 n3; wait 15s; disk n2")
+        #expect(scene.problems == ["diskLost n2", "memberDown n3"])
+        let worst = try #require(scene.findings.first).sentence
+        #expect(
+            worst.contains(/start n3 again.*recover the group/) && !worst.contains("start n2"),
+            "\(worst)")
+    }
+
+    @Test func `nobody is told to add a node during a replacement`() throws {
+        var scene = try scene(
+            "engine addNeedsAllVoters; " + IncidentScene.threeVoters, after: "silence n3; wait 1m")
+        try scene.play(["up n4"])
+        var wasTooSmall = false
+        for _ in 0..<40 {
+            try scene.play(["wait 1s"])
+            if scene.findings.contains(where: { $0.cause.code == .tooFewVoters }) {
+                wasTooSmall = true
+            }
+            #expect(!scene.text.contains("add a node"))
+        }
+        #expect(wasTooSmall && scene.findings.isEmpty, "\(scene.text)")
+    }
+
+    @Test(arguments: [IncidentScene.threeVoters, IncidentScene.placed], ["observe", "propose"])
+    func `a lost disk needs a request, and nobody is told to start its server`(
+        beginning: String, mode: String
+    ) throws {
+        let scene = try scene(
+            beginning,
+            after: "policy replacement=\(mode) placement=\(mode); silence n3; wait 15s; disk n3",
+            .stopServer(of: "n3"))
+        #expect(scene.problems == ["diskLost n3"])
+        #expect(
+            !scene.text.contains(/start (it|n3)\b/) && scene.text.contains("`muster "),
+            "\(scene.text)")
+    }
+
+    @Test func `nobody is told to start a server that Muster is about to start`() throws {
+        var scene = try scene(IncidentScene.threeVoters, after: "silence n3")
+        try scene.play(["holdup n3; disk n3", .stopServer(of: "n3"), "wait 6s"])
+        #expect(scene.world.replicas(on: NodeID(unchecked: "n3")) == [])
+        #expect(scene.problems == ["diskLost n3"])
+        #expect(!scene.text.contains("; start it"))
+    }
+
+    @Test func `the restore of all nodes is one finding`() throws {
+        var scene = try scene(IncidentScene.threeVoters, after: "restore new")
+        #expect(scene.problems == ["foreignData n1 n2 n3"])
+        try scene.play([.followAdvice, "wait 20s"])
+        #expect(scene.problems == [])
+    }
+
+    @Test func `a dead node does not explain why its successor rejects replicas`() throws {
+        let scene = try scene(
+            IncidentScene.placed, after: "up n4; defect n4 rejects; silence n3; wait 5m")
+        #expect(scene.problems == ["changeStuck n4", "memberDown n3"])
+    }
+
+    @Test func `a new node is advised before replicas are given up`() throws {
+        let text = try scene(IncidentScene.placed, after: "silence n3; wait 2m").text
+        #expect(text.contains(/start a new node.*--below-floor/), "\(text)")
+    }
+
+    @Test func `thousands of faulty nodes have a finding each`() {
+        let cluster = ClusterID(unchecked: "c")
+        let symptoms = (10_000..<15_000).flatMap { number in
+            [FindingCode.voterUnhealthy, .serverDown].map {
+                Symptom($0, .foundInLog, in: cluster, nodes: [NodeID(unchecked: "n\(number)")])
+            }
+        }
+        let findings = Finding.all(among: symptoms) { $0 }
+        #expect(
+            findings.count { $0.cause.code == .serverDown && $0.effects.map(\.nodes) == [$0.nodes] }
+                == 5000)
+    }
+}

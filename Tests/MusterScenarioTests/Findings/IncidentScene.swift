@@ -1,0 +1,116 @@
+import MusterCore
+import MusterFindings
+import MusterModel
+import MusterTesting
+import MusterViews
+import Testing
+
+/// A scripted cluster, with the findings that `muster status` has about it.
+struct IncidentScene {
+    static let threeVoters =
+        "data ours; cluster n1 n2 n3 groups g1 g2; policy join=open removalDelay=1m; wait 10s"
+    static let fiveVoters =
+        "data ours; cluster n1 n2 n3 n4 n5 groups g1; policy join=open; wait 10s"
+    static let placed = """
+        engine startsAfterAdd; cluster n1 n2 n3; found g1 n1 n2 n3; found g2 n2 n3 n1; found g3 n3 n1 n2; \
+        wait 22s; policy join=open replicas=3 removalDelay=1m; wait 10s
+        """
+
+    var runner = ScriptRunner()
+    var world: ScriptWorld { runner.world }
+
+    var findings: [FindingView] {
+        ClusterProblems(of: world.state, world.evidence, now: world.now, isAlone: true).findings
+    }
+
+    /// The findings that are no notices, each as its code and its nodes.
+    var problems: [String] {
+        findings.filter { $0.severity != .notice }.map(\.codeAndNodes).sorted()
+    }
+
+    /// All causes and steps.
+    var text: String { findings.map(\.sentence).joined(separator: "\n") }
+
+    mutating func play(_ steps: [IncidentStep]) throws {
+        for step in steps { try step.perform(&self) }
+    }
+
+    /// Publishes a report of the node's agent.
+    fileprivate mutating func publish(as node: String, _ fill: (inout GroupsReport) -> Void) throws
+    {
+        let known = try #require(world.nodes[NodeID(unchecked: node)])
+        var report = GroupsReport(observer: known.identity, groups: [])
+        fill(&report)
+        runner.world.take(.fact(.groupObserved(report)))
+    }
+}
+
+/// Something that happens in a scene. A string has the commands of a script, separated by semicolons.
+struct IncidentStep: ExpressibleByStringInterpolation {
+    let perform: (inout IncidentScene) throws -> Void
+
+    init(_ perform: @escaping (inout IncidentScene) throws -> Void) { self.perform = perform }
+
+    init(stringLiteral script: String) {
+        perform = { scene in
+            _ = try scene.runner.run(script.split(separator: "; ").joined(separator: "\n"))
+            #expect(scene.world.problems == [])
+        }
+    }
+
+    /// The agents of the nodes report these problems, and no others.
+    static func report(_ problems: NodeProblem..., on nodes: String...) -> Self {
+        Self { scene in
+            for node in nodes { try scene.publish(as: node) { $0.problems = problems } }
+        }
+    }
+
+    /// The server of the node stops, and its agent says so.
+    static func stopServer(of node: String) -> Self {
+        let problem = NodeProblem(.serverDown, "its server does not run", advice: "start it")
+        return Self { try $0.play(["server \(node) off", .report(problem, on: node)]) }
+    }
+
+    /// Both ends report each broken link.
+    static func cut(_ node: String, from others: String...) -> Self {
+        func missing(_ nodes: [String]) -> NodeProblem {
+            var problem = NodeProblem(
+                .other, "its server cannot reach " + nodes.joined(separator: " "))
+            problem.unreached = nodes.map { NodeID(unchecked: $0) }
+            return problem
+        }
+        return Self {
+            try $0.play(
+                [.report(missing(others), on: node)]
+                    + others.map { .report(missing([node]), on: $0) })
+        }
+    }
+
+    /// The nodes report that they have the copies of a stream.
+    static func stream(on nodes: String..., wanted: UInt32? = nil, isProved: Bool = true) -> Self {
+        var stream = ProtectedGroups("invoices", copies: nodes.map { NodeID(unchecked: $0) })
+        (stream.kind, stream.storage, stream.wanted, stream.isProved) = (
+            "stream", .disk, wanted, isProved
+        )
+        var inventory = Inventory()
+        inventory.protected = [stream]
+        return Self { scene in
+            for node in nodes { try scene.publish(as: node) { $0.inventory = inventory } }
+        }
+    }
+
+    /// Sends the first request that the worst finding advises.
+    static var followAdvice: Self {
+        Self { scene in
+            let advice = try #require(
+                scene.findings.first?.symptoms.flatMap(\.advice).first, "\(scene.text)")
+            var request = Request.ofOperator("advised", advice.action, overrides: advice.overrides)
+            request.riskedGroups = advice.riskedGroups
+            scene.runner.world.take(.request(request))
+        }
+    }
+}
+
+extension FindingView {
+    var codeAndNodes: String { ([cause.code.rawValue] + nodes.map(\.text)).joined(separator: " ") }
+}
