@@ -82,6 +82,10 @@ package enum Promise: String, CaseIterable, Sendable {
     case wellMeansWell = "WellMeansWell"
     /// `muster status` prints no problem that the world does not have, also after agents and managers have restarted.
     case problemsHaveCauses = "ProblemsHaveCauses"
+    /// After one lasting fault, `muster status` has one finding that is a problem, and it names the faulty node.
+    case oneFaultIsOneFinding = "OneFaultIsOneFinding"
+    /// When automation ends a change, a move or a proposal, it records a cause that is true.
+    case endingsHaveTrueCauses = "EndingsHaveTrueCauses"
     /// What `muster status` tells a person to do costs no group its majority.
     case adviceHarmsNothing = "AdviceHarmsNothing"
     /// A dead node's replicas are elsewhere within a bound, if each group has one good target.

@@ -13,6 +13,8 @@ package struct WorldCoverage: Sendable {
     package var commands: [String: Int] = [:]
     /// How often each refusal code occurred.
     package var refusals: [String: Int] = [:]
+    /// How often each `EndingCause` was recorded.
+    package var endings: [String: Int] = [:]
     /// How often each branch of `decide` was reached: by event and the words that a rule chose (see
     /// `Event.branch`), and by event and refusal code, such as "stepBlocked floor".
     package var branches: [String: Int] = [:]
@@ -39,6 +41,7 @@ package struct WorldCoverage: Sendable {
                 refusals[code, default: 0] += 1
                 branches["\(name) \(code)", default: 0] += 1
             }
+            if let cause = event.refusal?.endingCause { endings["\(cause)", default: 0] += 1 }
             for fault in Set(active) { pairs["\(fault.rawValue) × \(name)", default: 0] += 1 }
         }
     }
@@ -58,6 +61,7 @@ package struct WorldCoverage: Sendable {
     package mutating func add(_ other: WorldCoverage) {
         let counts: [WritableKeyPath<Self, [String: Int]>] = [
             \.faults, \.events, \.pairs, \.commands, \.refusals, \.branches, \.persons, \.met,
+            \.endings,
         ]
         for count in counts {
             self[keyPath: count].merge(other[keyPath: count], uniquingKeysWith: +)

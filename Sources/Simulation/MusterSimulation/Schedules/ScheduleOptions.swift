@@ -65,6 +65,8 @@ package struct ScheduleOptions: Sendable {
     var liars: Liars?
     /// Whether servers fail on a disk that was set back.
     var failsOnShortLog = false
+    /// Whether agents report a stopped server, and the members that their server does not reach.
+    var agentsReportProblems = false
 
     init(_ dice: inout SeededGenerator) {
         managers = dice.one(of: [1, 2, 2, 3])

@@ -46,6 +46,9 @@ extension World: SimulatedEngine {
     ) -> Result? {
         let before = running(group)
         var disks = before
+        if let members = groups[group]?.members, pastMembers[group]?.last != members {
+            pastMembers.update(group, default: []) { $0.append(members) }
+        }
         let result = groups.update(group) { body(&$0, &disks) }
         let commit = groups[group]?.commit ?? 0
         committed.update(group, default: commit) { $0 = max($0, commit) }
@@ -104,7 +107,18 @@ extension World: SimulatedEngine {
         addSpace(of: index, to: &seen)
         seen.protected = protectedGroups(of: nodes[index].identity.node)
         addBrokenServers(of: index, to: &seen)
+        if options.agentsReportProblems { addProblems(of: nodes[index], to: &seen) }
         return seen
+    }
+
+    private func addProblems(of machine: SimulatedMachine, to seen: inout NodeObservation) {
+        guard machine.stopped.isEmpty else {
+            return seen.problems.append(
+                NodeProblem(.serverDown, "its server does not run", advice: "start it"))
+        }
+        seen.unreached = nodes.filter {
+            !$0.isUp || !$0.stopped.isEmpty || $0.sides & machine.sides == 0
+        }.map(\.identity.node)
     }
 
     /// The report of the node's server, with the incarnation if agents state it.

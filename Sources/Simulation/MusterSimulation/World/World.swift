@@ -70,6 +70,8 @@ package struct World {
     /// The nodes whose announcement reached the log late, after it had seemed lost.
     var announcedLate: Set<NodeIdentity> = []
     var histories = WorldHistories()
+    /// The members that each group has really had, the oldest first.
+    var pastMembers = SortedMap<GroupID, [SortedMap<NodeID, SimulatedGroup.Seat>]>()
     var committed = SortedMap<GroupID, UInt64>()
     /// Whether a group lost acknowledged writes by the vote of a short log, or a disk that it needs.
     var hasLostWrites = false
@@ -202,6 +204,19 @@ package struct World {
     ///
     /// - Throws: `Violation`.
     package mutating func run() async throws {
+        planFirstEvents()
+        try await advance(until: nil)
+        try compareStates()
+        try await compareLoads()
+        // A schedule that people have to finish ends while inputs may still arrive.
+        let isQuiet =
+            settledSince != nil && managers.allSatisfy { $0.loop?.busyClusters.isEmpty ?? true }
+        try demand(
+            reference.skipped(isQuiet: isQuiet) ?? neighbour?.skipped(isQuiet: isQuiet)
+                ?? unanswered)
+    }
+
+    mutating func planFirstEvents() {
         for index in managers.indices { add(.beginManager(index), in: dice.time(0, 500)) }
         for index in nodes.indices {
             nodes[index].isUp = true
@@ -223,7 +238,11 @@ package struct World {
         beginJudgingRepair()
         if options.liars != nil { add(.lies, in: .seconds(2)) }
         add(.calm, in: options.calmAfter)
-        while !isOver, let (at, event) = queue.next() {
+    }
+
+    /// - Parameter end: nil for the end of the schedule.
+    mutating func advance(until end: Timestamp?) async throws {
+        while !isOver, end.map({ now < $0 }) ?? true, let (at, event) = queue.next() {
             now = max(now, at)
             if isStale(event) { continue }
             step += 1
@@ -235,14 +254,6 @@ package struct World {
                 try demand(deadlock)
             }
         }
-        try compareStates()
-        try await compareLoads()
-        // A schedule that people have to finish ends while inputs may still arrive.
-        let isQuiet =
-            settledSince != nil && managers.allSatisfy { $0.loop?.busyClusters.isEmpty ?? true }
-        try demand(
-            reference.skipped(isQuiet: isQuiet) ?? neighbour?.skipped(isQuiet: isQuiet)
-                ?? unanswered)
     }
 
     /// Whether the check was replaced by a later one.
@@ -322,7 +333,9 @@ package struct World {
     private mutating func judgeNewestDecision() {
         let judge = BeliefJudge(world: self)
         if judge.isRealGroupGivenUp { hasLostWrites = true }
-        if let breach = judge.breach { reference.failNewest(breach.promise, breach.text) }
+        if let breach = judge.breach ?? EndingJudge(world: self).breach {
+            reference.failNewest(breach.promise, breach.text)
+        }
     }
 
     private mutating func wakeReaders(of record: LogRecord) {
