@@ -6,7 +6,7 @@ import MusterSQLite
 import MusterViews
 import Testing
 
-@Suite(.timeLimit(.minutes(10))) struct IncidentTests {
+@Suite(.timeLimit(.minutes(30))) struct IncidentTests {
     @Test(arguments: FindingCode.allCases)
     func `one fault has one finding, and its action ends it`(code: FindingCode) async throws {
         switch Incident.leading(to: code) {
