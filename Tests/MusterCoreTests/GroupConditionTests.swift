@@ -143,8 +143,8 @@ struct GroupConditionTests {
             var state = group.state
             state.nodes.update(VotingGroup.name(1)) { $0.address = "10.0.0.1:1" }
             state.nodes.update(outsider) { $0.address = address }
-            let ways = state.requestsLeading(
-                to: add, evidence: group.evidence, at: VotingGroup.now)
+            let ways = state.requestOrRemedies(
+                for: add, evidence: group.evidence, at: VotingGroup.now)
             #expect(ways == (isPossible ? [add] : []), "\(address)")
         }
     }

@@ -28,7 +28,7 @@ extension ClusterState {
     }
 
     /// The protected groups of users that lose a copy when the node is removed.
-    package func copiesLeaving(with node: NodeID) -> [ProtectedGroups] {
+    package func userGroupsLosingCopy(ifRemoving node: NodeID) -> [ProtectedGroups] {
         protectedGroups(on: node).filter { !$0.outlivesRemoval && !$0.belongsToEngine }
     }
 

@@ -27,7 +27,7 @@ struct ExaminedCluster {
     }
 
     func wouldBeAccepted(_ request: Advice) -> Bool {
-        state.requestsLeading(to: request, evidence: evidence, at: healthTime) == [request]
+        state.requestOrRemedies(for: request, evidence: evidence, at: healthTime) == [request]
     }
 
     /// Whether the node has sent a heartbeat within the last lease.

@@ -67,7 +67,7 @@ actor StopJudge {
         let before = try await proof(by: container)
         if before.isOut(pod) { return nil }
         // A permit that is not used would keep the other pods waiting.
-        let shortage = shortage(without: pod, before)
+        let shortage = reasonIfTooFewAreReady(without: pod, before)
         var (refusal, isAnswered): (String?, Bool) = (nil, true)
         do {
             refusal = try await permits.ask(
@@ -89,7 +89,7 @@ actor StopJudge {
     }
 
     /// A pod that does not serve takes nothing from those that do.
-    private func shortage(without pod: Pod, _ proof: ProbeProof) -> String? {
+    private func reasonIfTooFewAreReady(without pod: Pod, _ proof: ProbeProof) -> String? {
         pod.serves(in: proof.container) ? proof.refusal(toStop: pod, besides: leaving) : nil
     }
 

@@ -53,7 +53,7 @@ struct ClusterWords {
         switch cause {
         case .manySilent(let members):
             Wording(
-                "the agents of \(nodes.count == members ? "all" : "\(nodes.count) of") \(members) members are silent: "
+                "the agents of \(nodes.count == members ? "all" : "\(nodes.count) of \(members)") members are silent: "
                     + Messages.brief(nodes.map(\.text)),
                 [
                     "check these machines, and start the agents and servers that do not run",

@@ -23,7 +23,7 @@ package struct NodeFindings {
 
     /// The findings whose cause lies on one of these nodes, the worst first.
     package func about(_ nodes: [NodeID]) -> [FindingView] {
-        all.filter { $0.cause.nodes.contains(where: nodes.contains) }
+        all.filter { $0.nodes.contains(where: nodes.contains) }
     }
 
     /// Whether the node's server works, although its agent is silent.

@@ -116,7 +116,8 @@ struct NodeWords {
     }
 
     private func wording(
-        _ stray: Stray, _ acceptance: NodeCondition.StrayAcceptance, _ disk: DiskClearance
+        _ stray: Stray, _ acceptance: NodeCondition.ConditionForAcceptingStrayView,
+        _ disk: DiskClearance
     ) -> Wording {
         let outlook =
             switch acceptance {

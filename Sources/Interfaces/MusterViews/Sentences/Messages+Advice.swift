@@ -64,7 +64,7 @@ extension Messages {
         }
         guard let leaving, let known = state.nodes[leaving] else { return nil }
         var said = known.problems.filter { $0.followsRemoval || $0.code == .other }.map(\.sentence)
-        if case let copies = state.copiesLeaving(with: leaving), !copies.isEmpty {
+        if case let copies = state.userGroupsLosingCopy(ifRemoving: leaving), !copies.isEmpty {
             said.append(Self.leaving(copies))
         }
         return said.isEmpty ? nil : "\(leaving.text): " + said.joined(separator: "; ")

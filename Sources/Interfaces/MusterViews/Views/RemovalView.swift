@@ -226,6 +226,6 @@ package enum AnnouncedStop {
         return "\(node.text) may be removed from \(Messages.moment(moment + length(policy))) on, "
             + "unless it returns before"
             + Messages.help(
-                state.requestsLeading(to: hold, evidence: evidence, at: moment), in: state.id)
+                state.requestOrRemedies(for: hold, evidence: evidence, at: moment), in: state.id)
     }
 }

@@ -43,8 +43,8 @@ extension ClusterState {
 
     /// The request itself if a manager would accept it now, otherwise the requests that help with
     /// its refusal.
-    package func requestsLeading(
-        to wantedRequest: Advice, evidence: Evidence, at moment: Timestamp
+    package func requestOrRemedies(
+        for wantedRequest: Advice, evidence: Evidence, at moment: Timestamp
     ) -> [Advice] {
         let adviser = Adviser(self, evidence, at: moment)
         guard let refusal = adviser.refusal(of: wantedRequest) else { return [wantedRequest] }

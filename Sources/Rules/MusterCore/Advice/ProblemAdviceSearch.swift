@@ -80,7 +80,7 @@ struct ProblemAdviceSearch {
     ) -> [Advice] {
         let node = nodeState.identity.node
         if cluster.groupWithUnknownMemberDisk(of: node) != nil {
-            return requestsLeading(to: Advice(.remove(node: node), to: "remove \(node.text)"))
+            return requestOrRemedies(for: Advice(.remove(node: node), to: "remove \(node.text)"))
         }
         guard
             isVoterWithoutData(nodeState, at: adviser.now)
@@ -148,10 +148,10 @@ struct ProblemAdviceSearch {
         }
         // Suggest clearing the disk first, because damaged data may be why the server fails.
         let inPlace = cluster.adviceToReplaceDisk(of: node)
-        return requestsLeading(to: inPlace).filter {
+        return requestOrRemedies(for: inPlace).filter {
             $0.action == inPlace.action && $0.overrides.isEmpty
         }
-            + requestsLeading(to: asked)
+            + requestOrRemedies(for: asked)
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {
@@ -171,7 +171,7 @@ struct ProblemAdviceSearch {
             : Advice(.remove(node: node), to: "remove \(node.text)")
     }
 
-    private func requestsLeading(to request: Advice) -> [Advice] {
-        cluster.requestsLeading(to: request, evidence: evidence, at: moment)
+    private func requestOrRemedies(for request: Advice) -> [Advice] {
+        cluster.requestOrRemedies(for: request, evidence: evidence, at: moment)
     }
 }

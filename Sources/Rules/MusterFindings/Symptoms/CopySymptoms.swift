@@ -117,7 +117,7 @@ struct CopySymptoms {
     private func leavingCopies(of known: NodeState) -> Symptom? {
         let node = known.identity.node
         guard state.tombstones[known.identity.store] == nil, state.isBeingRemoved(node),
-            case let copies = state.copiesLeaving(with: node), !copies.isEmpty
+            case let copies = state.userGroupsLosingCopy(ifRemoving: node), !copies.isEmpty
         else { return nil }
         return Symptom(
             .copiesMissing, .copies(.leaveWithNode(node, copies)), .notice, nodes: [node])

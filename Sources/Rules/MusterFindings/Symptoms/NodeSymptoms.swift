@@ -18,7 +18,7 @@ package enum NodeCondition: Sendable {
     case identityConflict(Refusal)
     /// An agent uses the node's name with this disk, while the known disk is down.
     case agentOnOtherDisk(StoreID)
-    case leadsSeparateGroup(Stray, acceptance: StrayAcceptance, DiskClearance)
+    case leadsSeparateGroup(Stray, acceptance: ConditionForAcceptingStrayView, DiskClearance)
     case foreignData(Refusal, isMember: Bool, DiskClearance)
     case otherDisk(Refusal)
     case emptyDiskAwaitsRequest
@@ -43,7 +43,7 @@ package enum NodeCondition: Sendable {
     }
 
     /// What would make Muster take a separate group for the real one.
-    package enum StrayAcceptance: Sendable {
+    package enum ConditionForAcceptingStrayView: Sendable {
         case request, namedByMember, earlierVotersWithoutLeader
     }
 }
@@ -144,7 +144,7 @@ struct NodeSymptoms {
         let node = known.identity.node
         return known.strays.map { stray in
             let disk = DiskClearance(of: node, in: state, examined.evidence)
-            let acceptance: NodeCondition.StrayAcceptance =
+            let acceptance: NodeCondition.ConditionForAcceptingStrayView =
                 if !state.mayHaveEvolved(into: stray, of: node) {
                     .request
                 } else if state.isOutsider(node, to: stray.group) {

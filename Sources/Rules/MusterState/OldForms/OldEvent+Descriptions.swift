@@ -6,10 +6,10 @@ extension OldEvent {
     package var sentence: String {
         switch self {
         case .sagaRollingBack(let node, let refusal):
-            "\(node.text): the change is rolled back: \(refusal.sentenceWithCode)"
+            "\(node.text): the change is rolled back: \(refusal.sentence)"
         case .sagaResumed(let node): "\(node.text): the change continues"
         case .moveRollingBack(let group, let refusal):
-            "\(group.text): the move is taken back: \(refusal.sentenceWithCode)"
+            "\(group.text): the move is taken back: \(refusal.sentence)"
         case .seatsDerived: "the changes that an earlier version has begun continue"
         }
     }
@@ -52,8 +52,8 @@ extension OldPhase {
     package static let outputName = "rollingBack"
 
     /// The description of this phase in a progress line.
-    package var progressText: String { "rolling back (\(refusal.sentenceWithCode))" }
+    package var progressText: String { "rolling back (\(refusal.sentence))" }
 
     /// Describes the rollback, to complete a sentence that begins with "the change".
-    package var problemText: String { "is rolled back: \(refusal.sentenceWithCode)" }
+    package var problemText: String { "is rolled back: \(refusal.sentence)" }
 }

@@ -28,13 +28,15 @@ struct CopyJudge {
         guard command.action == .removeMember else { return nil }
         let node = command.node
         for stream in scene.streams
-        where stream.holders.contains(node) && stream.copies[node]?.store == command.store {
+        where stream.nodesWithCurrentCopy.contains(node)
+            && stream.copies[node]?.store == command.store
+        {
             if command.risks.covers(Harm(.loss, kind: "stream", names: [stream.name])) { continue }
             // Muster cannot know of a stream that neither a report nor the engine's check names.
             let isKnown =
                 reported.contains(stream.name)
                 || scene.options.hasNewStreams && stream.copies.count == 1
-            if stream.holders == [node], isKnown, !givenUp.contains(stream.name) {
+            if stream.nodesWithCurrentCopy == [node], isKnown, !givenUp.contains(stream.name) {
                 return Breach(
                     .lastCopiesStay, "\(node) leaves with the last copy of \(stream.name)")
             }
@@ -70,7 +72,8 @@ struct CopyJudge {
     private func longFilledCopy(
         of stream: SimulatedStreams.Stream, besides node: NodeID, in scene: Scene
     ) -> NodeID? {
-        guard scene.options.hasOnlyRecentReports, stream.holders.count < stream.wanted else {
+        guard scene.options.hasOnlyRecentReports, stream.nodesWithCurrentCopy.count < stream.wanted
+        else {
             return nil
         }
         return stream.copies.first { target, copy in

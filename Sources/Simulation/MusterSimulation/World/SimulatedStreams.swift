@@ -13,7 +13,7 @@ struct SimulatedStreams {
         var copies = SortedMap<NodeID, Copy>()
 
         /// The nodes whose disks have all its data, whether they run or not.
-        var holders: [NodeID] { copies.filter { $0.value.lag == .zero }.map(\.key) }
+        var nodesWithCurrentCopy: [NodeID] { copies.filter { $0.value.lag == .zero }.map(\.key) }
     }
 
     /// The copy on one disk.
@@ -58,7 +58,9 @@ struct SimulatedStreams {
         var hasMoved = false
         for index in all.indices where all[index].copies[node] != nil && !others.isEmpty {
             let stream = all[index]
-            if let (target, store) = others.first(where: { !stream.holders.contains($0.key) }) {
+            if let (target, store) = others.first(where: {
+                !stream.nodesWithCurrentCopy.contains($0.key)
+            }) {
                 all[index].copies[target] = Copy(store: store, since: .zero, lag: .zero)
             }
             all[index].copies[node] = nil
@@ -92,8 +94,8 @@ struct SimulatedStreams {
                 stream.copies[node] = Copy(store: store, since: now, lag: dice.time(2000, 18_000))
             }
             // Without any complete copy, the engine goes on with what it has.
-            let isBegunAnew = stream.holders.isEmpty
-            let hasSource = stream.holders.contains(where: running.contains)
+            let isBegunAnew = stream.nodesWithCurrentCopy.isEmpty
+            let hasSource = stream.nodesWithCurrentCopy.contains(where: running.contains)
             for (node, copy) in stream.copies
             where isBegunAnew || hasSource && running.contains(node) {
                 stream.copies[node]?.lag = isBegunAnew ? .zero : max(.zero, copy.lag - elapsed)
@@ -105,7 +107,7 @@ struct SimulatedStreams {
     /// What the agent of a running member reports.
     func report(of node: NodeID, running: [NodeID]) -> [ProtectedGroups] {
         all.filter { $0.copies[node] != nil }.map { stream in
-            let working = stream.holders.filter(running.contains)
+            let working = stream.nodesWithCurrentCopy.filter(running.contains)
             var groups = ProtectedGroups(
                 stream.name, copies: working,
                 behind: stream.copies.keys.filter { !working.contains($0) },
