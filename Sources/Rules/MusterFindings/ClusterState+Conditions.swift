@@ -4,11 +4,11 @@ package import MusterState
 // Conditions that both the searches for symptoms and the tables of nodes and groups need.
 
 extension ClusterState {
-    /// Whether the node's agent is heard, and reports that its server does not answer. A removed
-    /// node needs no server.
+    /// Whether the node's agent is up and reports that its server does not answer. False for a
+    /// removed node, which needs no server.
     package func isServerDown(on node: NodeID) -> Bool {
-        guard let known = nodes[node], known.liveness == .up else { return false }
-        return known.problems.present.contains {
+        guard let nodeState = nodes[node], nodeState.liveness == .up else { return false }
+        return nodeState.problems.present.contains {
             $0.code == .serverDown || $0.code == .serverSilent
         }
             && membership(of: node) != .removed
@@ -21,7 +21,7 @@ extension ClusterState {
         return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
     }
 
-    /// Whether nodes are known, but no group with a server.
+    /// Whether the cluster has nodes, but all their disks are empty and no group has been observed.
     package var hasNoServer: Bool {
         !nodes.isEmpty && groups.values.allSatisfy { $0.configuration == nil && $0.leader == nil }
             && nodes.values.allSatisfy(\.blank)
@@ -32,9 +32,10 @@ extension ClusterState {
         protectedGroups(on: node).filter { !$0.outlivesRemoval && !$0.belongsToEngine }
     }
 
-    /// A server on a new disk is started when its first replica comes. Nobody should start it before.
+    /// Whether the node's server is stopped on purpose: on a new disk, Muster starts the server
+    /// only when the node gets its first replica.
     func waitsForFirstReplica(_ node: NodeID) -> Bool {
-        guard allocation.movesReplicasIndividually, let known = nodes[node], known.blank
+        guard allocation.movesReplicasIndividually, let nodeState = nodes[node], nodeState.blank
         else { return false }
         let hasFailedToStart = seats.all.contains {
             $0.node == node && $0.step.name == .start && $0.step.attempt > 1
@@ -42,7 +43,7 @@ extension ClusterState {
         if hasFailedToStart { return false }
         return !groups(of: node).contains { group in
             isVoter(node, in: group)
-                && groups[group]?.member(node)?.isOn(known.identity.store) == true
+                && groups[group]?.member(node)?.isOn(nodeState.identity.store) == true
         }
     }
 
@@ -70,7 +71,8 @@ extension GroupHealth {
         guard condition == .works, code != .foreign else { return nil }
         var health = self
         health.healthy = participatingVoters
-        // The view is only a little too old for a proof.
+        // These refusals mean that the report is too old for a safety proof. The report is still
+        // recent enough to show that the group works.
         if code == .stale || code == .noLeader { health.refusalIfReportIsUnusable = nil }
         return health
     }

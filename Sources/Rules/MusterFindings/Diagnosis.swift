@@ -17,27 +17,27 @@ internal import MusterState
 /// ```
 package struct Diagnosis: Sendable {
     package let symptoms: [Symptom]
-    /// Whether nobody is heard who could tell whether a group works.
+    /// Whether the health of some group is unknown, because no agent reports on that group.
     package let isHealthUnknown: Bool
 
     /// - Parameters:
     ///   - now: the current time of the log.
-    ///   - healthTime: the moment as of which reports are judged. A reader is always slightly late.
+    ///   - healthTime: the moment as of which reports are judged. It can be before `now`,
+    ///     because a reader of the log has not seen the newest heartbeats yet.
     package init(_ state: ClusterState, _ evidence: Evidence, now: Timestamp, healthTime: Timestamp)
     {
         let examined = ExaminedCluster(state, evidence, now: now, healthTime: healthTime)
-        let (groups, whole) = (
-            GroupSymptoms(examined: examined), ClusterSymptoms(examined: examined)
-        )
-        var found = groups.outages
+        let groups = GroupSymptoms(examined: examined)
+        let cluster = ClusterSymptoms(examined: examined)
+        var found = groups.symptomsOfOutages
         found += ReportedSymptoms(examined: examined).all
-        found += whole.suspensions
+        found += cluster.symptomsOfSuspendedRemovals
         found += NodeSymptoms(examined: examined).all
-        found += groups.weaknesses
+        found += groups.symptomsOfWeaknesses
         found += CopySymptoms(examined: examined).all
         found += WorkSymptoms(examined: examined).all(besides: found.flatMap(\.workItems))
-        found += whole.others
-        if found.allSatisfy({ $0.severity > .trouble }), let silence = whole.totalSilence {
+        found += cluster.symptomsOfAutomationAndAddresses
+        if found.allSatisfy({ $0.severity > .trouble }), let silence = cluster.symptomIfNoNodeIsUp {
             found.append(silence)
         }
         found += InferredCauses(examined: examined).all

@@ -1,7 +1,8 @@
 package import MusterModel
 internal import MusterState
 
-/// May a person empty the disk of this node? That cannot be undone, so no source may speak against it.
+/// May a person empty the disk of this node? Emptying cannot be undone, so it is allowed only if
+/// neither the journal nor a leader's report shows that a group needs the disk.
 package enum DiskClearance: Sendable {
     case mayBeEmptied
     /// These groups would lose their majority.
@@ -35,9 +36,9 @@ package enum DiskClearance: Sendable {
     private static func groupsReportingDisk(
         of node: NodeID, _ state: ClusterState, _ evidence: Evidence?
     ) -> [GroupID] {
-        guard let known = state.nodes[node], known.strays.isEmpty else { return [] }
+        guard let nodeState = state.nodes[node], nodeState.strays.isEmpty else { return [] }
         func isPresentDisk(_ member: Member) -> Bool {
-            member.node == node && member.store == known.identity.store
+            member.node == node && member.store == nodeState.identity.store
         }
         return state.groups(of: node).filter { group in
             let reported = evidence?.groups[group]?.view?.view.members.map(\.member) ?? []

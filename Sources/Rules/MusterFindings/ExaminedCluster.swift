@@ -3,7 +3,8 @@ internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-/// What the searches for symptoms look at. The expensive parts are computed once.
+/// The cluster as the searches for symptoms see it. Verdicts, group health and advice are
+/// expensive, so they are computed once for all searches.
 struct ExaminedCluster {
     let state: ClusterState
     let evidence: Evidence
@@ -45,7 +46,7 @@ struct ExaminedCluster {
         return reported.filter { isRunningMember($0) && isRunningMember(node) }
     }
 
-    /// The severity of an outage of these nodes. It is planned if all of them are held.
+    /// `planned` if all these nodes are held, and `trouble` otherwise.
     func severity(ofOutageOf nodes: [NodeID]) -> Symptom.Severity {
         nodes.allSatisfy { state.isHeld($0, at: now) } ? .planned : .trouble
     }

@@ -2,16 +2,19 @@ package import MusterModel
 
 /// One cause with everything that follows from it.
 ///
-/// Symptoms are taken in the order of their codes. One that earlier symptoms explain becomes their
-/// effect, and any other begins a finding. `KnownCauses` says what explains what. No symptom is
-/// dropped, and each belongs to one finding.
+/// Symptoms are taken in the order of their codes, so causes come before their effects. A symptom that
+/// an earlier finding explains becomes an effect in that finding. Any other symptom begins a finding.
+/// `KnownCauses` has the table of what explains what, and an example.
+///
+/// Each symptom belongs to exactly one finding. Only an inferred cause can be dropped: if it explains
+/// nothing, or if an earlier finding explains it.
 ///
 /// An item is a symptom, or a value that carries one, such as the symptom with its sentences.
 package struct Finding<Item> {
     package let cause: Item
     /// The nodes of the cause, without those that other findings explain.
     package private(set) var nodes: [NodeID]
-    /// The worst comes first.
+    /// The symptoms that follow from the cause, the worst first.
     package private(set) var effects: [Item] = []
     /// The worst severity of the cause and its effects.
     package private(set) var severity: Symptom.Severity
@@ -20,53 +23,76 @@ package struct Finding<Item> {
     package static func all(among items: [Item], by symptomOf: (Item) -> Symptom) -> [Finding] {
         var findings: [Finding] = []
         var causes = KnownCauses()
-        let ordered = items.map { (item: $0, rank: symptomOf($0).rank) }.sorted {
-            $0.rank < $1.rank
-        }
-        for (item, _) in ordered {
-            let symptom = symptomOf(item)
+        for (item, symptom) in sortedWithCausesFirst(items, by: symptomOf) {
             let explanation = causes.explanation(of: symptom)
-            // An inferred cause also counts if it is only one of the reasons for a symptom.
-            for index in explanation.contributors where !symptom.isInferred {
-                findings[index].severity = min(
-                    findings[index].severity,
-                    max(symptom.severity, symptomOf(findings[index].cause).severity))
+            for index in explanation.contributingFindings where !symptom.isInferred {
+                let cause = symptomOf(findings[index].cause)
+                findings[index].raiseSeverity(because: cause, contributesTo: symptom)
             }
             guard let index = explanation.finding else {
                 let nodes = explanation.unexplainedNodes
-                causes.note(symptom, on: nodes, inFinding: findings.count)
-                findings.append(
-                    Finding(
-                        cause: item, nodes: nodes,
-                        severity: symptom.isInferred ? .notice : symptom.severity))
+                causes.record(symptom, on: nodes, inFinding: findings.count)
+                findings.append(Finding(cause: item, symptom, on: nodes))
                 continue
             }
-            // A cause that somebody reports is better than an inferred one.
+            // An inferred cause tells the operator nothing new if an earlier finding explains it.
             if symptom.isInferred { continue }
-            causes.note(
-                symptom, on: explanation.explainedNodes + explanation.unexplainedNodes,
-                inFinding: index)
-            findings[index].nodes += explanation.unexplainedNodes
-            findings[index].effects.append(item)
-            findings[index].severity = min(findings[index].severity, symptom.severity)
+            let nodes = explanation.explainedNodes + explanation.unexplainedNodes
+            causes.record(symptom, on: nodes, inFinding: index)
+            findings[index].addEffect(item, symptom, newNodes: explanation.unexplainedNodes)
         }
-        findings.removeAll {
-            symptomOf($0.cause).isInferred && $0.effects.isEmpty && $0.severity == .notice
+        findings.removeAll { symptomOf($0.cause).isInferred && $0.isNoticeWithoutEffects }
+        return sortedWithWorstFirst(findings, by: symptomOf)
+    }
+
+    /// An inferred cause begins as a notice, and gets its severity from the symptoms that it explains.
+    private init(cause: Item, _ symptom: Symptom, on nodes: [NodeID]) {
+        self.cause = cause
+        self.nodes = nodes
+        severity = symptom.isInferred ? .notice : symptom.severity
+    }
+
+    private var isNoticeWithoutEffects: Bool { effects.isEmpty && severity == .notice }
+
+    private mutating func addEffect(_ item: Item, _ symptom: Symptom, newNodes: [NodeID]) {
+        nodes += newNodes
+        effects.append(item)
+        severity = min(severity, symptom.severity)
+    }
+
+    /// Keeps an inferred cause visible if it explains only some nodes of a symptom, which may then be
+    /// listed in another finding.
+    private mutating func raiseSeverity(because cause: Symptom, contributesTo effect: Symptom) {
+        let milderSeverity = max(cause.severity, effect.severity)
+        severity = min(severity, milderSeverity)
+    }
+
+    private static func sortedWithCausesFirst(_ items: [Item], by symptomOf: (Item) -> Symptom)
+        -> [(Item, Symptom)]
+    {
+        items.map { (item: $0, order: symptomOf($0).causalOrder) }
+            .sorted { $0.order < $1.order }
+            .map { ($0.item, symptomOf($0.item)) }
+    }
+
+    /// Sorts the findings, and the effects within each finding.
+    private static func sortedWithWorstFirst(_ findings: [Finding], by symptomOf: (Item) -> Symptom)
+        -> [Finding]
+    {
+        var sorted = findings.sorted { $0.severity < $1.severity }
+        for index in sorted.indices {
+            sorted[index].effects.sort { symptomOf($0).severity < symptomOf($1).severity }
         }
-        for index in findings.indices {
-            findings[index].effects.sort { symptomOf($0).severity < symptomOf($1).severity }
-        }
-        return findings.sorted { $0.severity < $1.severity }
+        return sorted
     }
 }
 
 extension Symptom {
-    /// An inferred cause comes before the reported symptoms with its code. Symptoms of single nodes come
-    /// before those that they explain together.
-    fileprivate var rank: (Int, Int) {
-        (
-            FindingCode.allCases.firstIndex(of: code) ?? 0,
-            isInferred ? -1 : nodes.isEmpty ? .max : nodes.count
-        )
+    /// A sort key that puts causes before their effects. Within one code, an inferred cause comes first.
+    /// Symptoms with few nodes come next, because together they can explain a symptom with more nodes.
+    fileprivate var causalOrder: (ofCode: Int, withinCode: Int) {
+        let position = FindingCode.allCases.firstIndex(of: code) ?? 0
+        if isInferred { return (position, -1) }
+        return (position, nodes.isEmpty ? .max : nodes.count)
     }
 }

@@ -1,7 +1,7 @@
 /// The kind of a finding. Programs and alerts rely on these words, so they never change.
 ///
-/// The order is that of causes and effects: a symptom can follow only from one that stands before it.
-/// `FindingGuide` in `MusterViews` explains each code to operators.
+/// Causes are declared before their effects: a symptom is never the effect of one with a later
+/// code. `FindingGuide` in `MusterViews` explains each code to operators.
 package enum FindingCode: String, CaseIterable, Sendable {
     // Muster's own log and managers
     case journalDamaged, inputsLost, logFull, clockBehind, noManager, decisionsLate
@@ -23,23 +23,23 @@ package enum FindingCode: String, CaseIterable, Sendable {
     // Facts that are worth knowing
     case tooFewVoters, fragileGroup, weakerProof, nodeWarning, nodeOutside, noServer
 
-    /// How symptoms with this code relate to others.
-    enum Role {
-        /// It stops the decisions for its cluster, or for all clusters.
+    /// What a symptom can cause, and what it can follow from. `KnownCauses` has the rules.
+    enum CausalRole {
+        /// Managers cannot decide, for one cluster or for all clusters.
         case outageOfManagers
-        /// It allows work on a node, and explains what that work causes.
+        /// An operator has announced work on a node, so outages of that node are planned.
         case hold
-        /// It explains why nobody reports on its group.
+        /// A group was deleted, which explains why no agent reports on the group.
         case deletion
-        /// It impairs its nodes and groups. It follows from earlier symptoms only if they explain all
-        /// its nodes, so that no second cause is hidden.
+        /// Something is broken on the symptom's nodes or in its groups.
         case fault
-        /// Work that waits for its nodes or groups. It follows from a fault of any of them.
+        /// Muster's own work waits for the symptom's nodes or groups.
         case blockedWork
+        /// The symptom causes nothing, and follows from no fault.
         case independent
     }
 
-    var role: Role {
+    var causalRole: CausalRole {
         switch self {
         case .journalDamaged, .inputsLost, .logFull, .clockBehind, .noManager, .decisionsLate:
             .outageOfManagers

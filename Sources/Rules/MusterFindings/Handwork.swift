@@ -1,7 +1,7 @@
 package import MusterModel
 
-/// What `muster status` tells a person to do on a machine, because no request helps. The simulated person
-/// does nothing else there.
+/// What `muster status` tells a person to do on a machine, because no request helps. In the
+/// simulator, these are the only actions that the operator takes on a machine.
 package enum Handwork: Hashable, Sendable {
     /// Start the agent of the node, or restart it.
     case startAgent(NodeID)

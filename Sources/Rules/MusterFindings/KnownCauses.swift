@@ -2,22 +2,48 @@ internal import MusterModel
 internal import MusterState
 internal import MusterVerdicts
 
-/// Which of the findings so far explains this symptom?
+/// Which of the findings collected so far explains this symptom?
 ///
 /// An earlier symptom explains a later one if both are about the same node or group, and if a fault of its
 /// kind can have such an effect. So a stopped server explains why its voter is unhealthy, but a silent
 /// agent does not explain why the disk of its node is full.
+///
+/// The first row that applies decides:
+///
+/// | symptom                     | is explained by                                            |
+/// |-----------------------------|------------------------------------------------------------|
+/// | late decisions, silence     | an outage of the log or the managers that has this effect  |
+/// | a planned outage            | the hold of one of its nodes                               |
+/// | foreign data                | data of the same foreign cluster on another node           |
+/// | any symptom of groups       | the deletion of all these groups                           |
+/// | a fault that names no node  | faults of all its groups                                   |
+/// | a broken link               | an unplanned fault at either end, preferably a partition   |
+/// | any other fault             | faults of all its nodes                                    |
+/// | blocked work                | an unplanned fault of any of its nodes                     |
+/// | work that lacks evidence    | a fault of any of its groups                               |
+///
+/// For example, the server of n2 is stopped, and n3 lags in g2 for an unknown reason:
+///
+/// 1. Nothing explains `serverDown` of n2. It begins finding 0, and is recorded as a cause on n2.
+/// 2. `voterUnhealthy` of n2 in g1 has a cause on its only node. It becomes an effect in finding 0.
+/// 3. `voterUnhealthy` of n2 and n3 in g2 has no cause on n3. It begins finding 1, which names only n3.
 struct KnownCauses {
-    /// Findings are given by their indexes.
+    /// How far earlier findings explain a symptom. A finding is identified by its index.
     struct Explanation {
         /// The finding of which the symptom is an effect; nil if the symptom begins a finding.
         var finding: Int?
         /// The findings that explain at least one node of the symptom.
-        var contributors: [Int] = []
+        var contributingFindings: [Int] = []
         /// The nodes that `finding` explains.
         var explainedNodes: [NodeID] = []
         /// The nodes on which the symptom is the cause itself.
         var unexplainedNodes: [NodeID] = []
+
+        /// The finding explains all nodes of the symptom. If the finding is nil, no node is explained.
+        fileprivate static func attributing(_ symptom: Symptom, to finding: Int?) -> Explanation {
+            guard let finding else { return Explanation(unexplainedNodes: symptom.nodesToExplain) }
+            return Explanation(finding: finding, explainedNodes: symptom.nodesToExplain)
+        }
     }
 
     private struct Cause: Hashable {
@@ -25,78 +51,41 @@ struct KnownCauses {
         let code: FindingCode
         let isPlanned: Bool
         /// How many nodes report this alarm; 0 if the cause is no alarm.
-        let alarmedNodes: Int
+        let alarmedNodeCount: Int
     }
 
-    private struct OfCluster {
-        var nodes = SortedMap<NodeID, [Cause]>()
-        var groups = SortedMap<GroupID, Int>()
-        var holds = SortedMap<NodeID, Int>()
-        var goneGroups = SortedMap<GroupID, Int>()
-        /// By the id of the foreign cluster.
-        var foreignData = SortedMap<String, Int>()
+    private struct ClusterCauses {
+        var causesByNode = SortedMap<NodeID, [Cause]>()
+        var findingByImpairedGroup = SortedMap<GroupID, Int>()
+        var findingByHeldNode = SortedMap<NodeID, Int>()
+        var findingByDeletedGroup = SortedMap<GroupID, Int>()
+        var findingByForeignCluster = SortedMap<String, Int>()
         var outages: [Cause] = []
     }
 
     private var outagesOfLog: [Cause] = []
-    private var clusters = SortedMap<ClusterID, OfCluster>()
+    private var clusters = SortedMap<ClusterID, ClusterCauses>()
 
     func explanation(of symptom: Symptom) -> Explanation {
-        let known = symptom.cluster.flatMap { clusters[$0] } ?? OfCluster()
-        let nodes = symptom.failingNodes.isEmpty ? symptom.nodes : symptom.failingNodes
-        let involved = nodes + symptom.unreachedNodes
-        func whole(by finding: Int?) -> Explanation {
-            finding == nil
-                ? Explanation(unexplainedNodes: nodes)
-                : Explanation(finding: finding, explainedNodes: nodes)
-        }
-        func unplannedCauses() -> [Cause] {
-            involved.compactMap { Self.best(of: known.nodes[$0], for: symptom) }.filter {
-                !$0.isPlanned
-            }
-        }
-
-        if let outage = (outagesOfLog + known.outages).first(where: {
-            symptom.code.follows(fromOutage: $0.code)
-        }) {
-            return whole(by: outage.finding)
-        }
-        if symptom.severity == .planned, let hold = involved.compactMap({ known.holds[$0] }).first {
-            return whole(by: hold)
-        }
-        // One restore gives the same foreign data to several nodes.
-        if let restore = symptom.foreignCluster.flatMap({ known.foreignData[$0] }) {
-            return Explanation(finding: restore, unexplainedNodes: nodes)
-        }
-        let deletions = symptom.groups.compactMap { known.goneGroups[$0] }
-        if let deletion = deletions.first, deletions.count == symptom.groups.count {
-            return Explanation(finding: deletion)
-        }
-        let ofGroups = symptom.groups.compactMap { known.groups[$0] }
-        switch symptom.code.role {
-        case .fault where symptom.nodes.isEmpty:
-            return whole(by: ofGroups.count == symptom.groups.count ? ofGroups.first : nil)
-        // A fault at either end explains a broken link. It says nothing about the node that reports it.
-        case .fault where !symptom.unreachedNodes.isEmpty:
-            let causes = unplannedCauses()
-            let cause = causes.first { $0.code == .networkPartition } ?? causes.first
-            return cause.map { Explanation(finding: $0.finding) } ?? whole(by: nil)
-        case .fault: return Self.explanation(ofFault: symptom, known)
-        case .blockedWork:
-            let ofGroup = symptom.refusal?.code.remedy == .evidence ? ofGroups.first : nil
-            return whole(by: unplannedCauses().first?.finding ?? ofGroup)
-        case .outageOfManagers, .hold, .deletion, .independent: return whole(by: nil)
-        }
+        let recorded = symptom.cluster.flatMap { clusters[$0] } ?? ClusterCauses()
+        return explanationByOutage(of: symptom, recorded)
+            ?? Self.explanationByHold(of: symptom, recorded)
+            ?? Self.explanationBySameForeignData(of: symptom, recorded)
+            ?? Self.explanationByDeletedGroups(of: symptom, recorded)
+            ?? Self.explanationByFaults(of: symptom, recorded)
     }
 
+    /// Remembers the symptom as a possible cause of later symptoms.
+    ///
     /// - Parameter nodes: those nodes of the symptom for which the finding is responsible.
-    mutating func note(_ symptom: Symptom, on nodes: [NodeID], inFinding index: Int) {
-        let role = symptom.code.role
+    mutating func record(_ symptom: Symptom, on nodes: [NodeID], inFinding index: Int) {
+        let role = symptom.code.causalRole
         if symptom.severity == .notice, role != .hold, role != .deletion { return }
         let cause = Cause(
             finding: index, code: symptom.code, isPlanned: symptom.severity == .planned,
-            alarmedNodes: symptom.code.isAlarm ? symptom.nodes.count : 0)
-        // All clusters share the managers and the clock.
+            alarmedNodeCount: symptom.code.isAlarm ? symptom.nodes.count : 0)
+        // All clusters share the managers and the clock, so late decisions or a slow clock in one
+        // cluster count as an outage of the whole log.
         guard let cluster = symptom.cluster, ![.decisionsLate, .clockBehind].contains(symptom.code)
         else {
             if role == .outageOfManagers, !outagesOfLog.contains(where: { $0.code == cause.code }) {
@@ -104,61 +93,151 @@ struct KnownCauses {
             }
             return
         }
-        clusters.update(cluster, default: OfCluster()) { known in
+        clusters.update(cluster, default: ClusterCauses()) { recorded in
             switch role {
-            case .hold: for node in nodes { known.holds[node] = index }
-            case .deletion: for group in symptom.groups { known.goneGroups[group] = index }
+            case .hold: for node in nodes { recorded.findingByHeldNode[node] = index }
+            case .deletion:
+                for group in symptom.groups { recorded.findingByDeletedGroup[group] = index }
             case .fault, .blockedWork:
-                if let foreign = symptom.foreignCluster { known.foreignData[foreign] = index }
+                if let foreign = symptom.foreignCluster {
+                    recorded.findingByForeignCluster[foreign] = index
+                }
                 for node in nodes {
-                    known.nodes.update(node, default: []) { causes in
+                    recorded.causesByNode.update(node, default: []) { causes in
                         if !causes.contains(cause) { causes.append(cause) }
                     }
                 }
-                for group in symptom.groups where !cause.isPlanned && known.groups[group] == nil {
-                    known.groups[group] = index
+                for group in symptom.groups
+                where !cause.isPlanned && recorded.findingByImpairedGroup[group] == nil {
+                    recorded.findingByImpairedGroup[group] = index
                 }
-            case .outageOfManagers: known.outages.append(cause)
+            case .outageOfManagers: recorded.outages.append(cause)
             case .independent: break
             }
         }
     }
 
-    /// A fault is an effect only if all its nodes are explained. A hold alone explains no problem, because
-    /// its finding says that nothing has to be done.
-    private static func explanation(ofFault symptom: Symptom, _ known: OfCluster) -> Explanation {
-        let causes = symptom.nodes.map {
-            (node: $0, cause: best(of: known.nodes[$0], for: symptom))
+    // MARK: The rows of the table
+
+    private func explanationByOutage(of symptom: Symptom, _ recorded: ClusterCauses) -> Explanation?
+    {
+        let outages = outagesOfLog + recorded.outages
+        let outage = outages.first { symptom.code.follows(fromOutage: $0.code) }
+        return outage.map { .attributing(symptom, to: $0.finding) }
+    }
+
+    private static func explanationByHold(of symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation?
+    {
+        guard symptom.severity == .planned else { return nil }
+        let holds = symptom.involvedNodes.compactMap { recorded.findingByHeldNode[$0] }
+        return holds.first.map { .attributing(symptom, to: $0) }
+    }
+
+    /// Restoring one wrong backup gives several nodes the same foreign data. They share a finding, which
+    /// names each of them as a cause.
+    private static func explanationBySameForeignData(of symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation?
+    {
+        let finding = symptom.foreignCluster.flatMap { recorded.findingByForeignCluster[$0] }
+        return finding.map { Explanation(finding: $0, unexplainedNodes: symptom.nodesToExplain) }
+    }
+
+    private static func explanationByDeletedGroups(of symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation?
+    {
+        let deletions = symptom.groups.compactMap { recorded.findingByDeletedGroup[$0] }
+        guard deletions.count == symptom.groups.count else { return nil }
+        return deletions.first.map { Explanation(finding: $0) }
+    }
+
+    private static func explanationByFaults(of symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation
+    {
+        switch symptom.code.causalRole {
+        case .fault where symptom.nodes.isEmpty: explanation(ofGroupFault: symptom, recorded)
+        case .fault where !symptom.unreachedNodes.isEmpty:
+            explanation(ofBrokenLink: symptom, recorded)
+        case .fault: explanation(ofNodeFault: symptom, recorded)
+        case .blockedWork: explanation(ofBlockedWork: symptom, recorded)
+        case .outageOfManagers, .hold, .deletion, .independent: .attributing(symptom, to: nil)
         }
-        let contributors = causes.compactMap(\.cause).filter {
+    }
+
+    private static func explanation(ofGroupFault symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation
+    {
+        let findings = symptom.groups.compactMap { recorded.findingByImpairedGroup[$0] }
+        let isEveryGroupExplained = findings.count == symptom.groups.count
+        return .attributing(symptom, to: isEveryGroupExplained ? findings.first : nil)
+    }
+
+    /// An explained link names no node: the node that reports the link may be healthy, so the link must
+    /// not explain later symptoms of that node.
+    private static func explanation(ofBrokenLink symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation
+    {
+        let causes = unplannedCauses(of: symptom, recorded)
+        let cause = causes.first { $0.code == .networkPartition } ?? causes.first
+        return cause.map { Explanation(finding: $0.finding) } ?? .attributing(symptom, to: nil)
+    }
+
+    /// A fault is an effect only if all its nodes are explained, so that no second cause is hidden.
+    /// Trouble is never listed under a planned outage, whose finding says that nobody has to act.
+    private static func explanation(ofNodeFault symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation
+    {
+        let causes = symptom.nodes.map {
+            (node: $0, cause: likeliestCause(among: recorded.causesByNode[$0], for: symptom))
+        }
+        let contributingFindings = causes.compactMap(\.cause).filter {
             !$0.isPlanned || symptom.severity > .trouble
         }.map(\.finding)
         let unexplained = causes.filter { $0.cause == nil }.map(\.node)
-        guard unexplained.isEmpty, let finding = contributors.first else {
+        guard unexplained.isEmpty, let finding = contributingFindings.first else {
             return Explanation(
-                contributors: contributors,
+                contributingFindings: contributingFindings,
                 unexplainedNodes: unexplained.isEmpty ? symptom.nodes : unexplained)
         }
         return Explanation(
-            finding: finding, contributors: contributors,
+            finding: finding, contributingFindings: contributingFindings,
             explainedNodes: causes.filter { $0.cause?.finding == finding }.map(\.node))
     }
 
+    private static func explanation(ofBlockedWork symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation
+    {
+        if let cause = unplannedCauses(of: symptom, recorded).first {
+            return .attributing(symptom, to: cause.finding)
+        }
+        let lacksEvidence = symptom.refusal?.code.remedy == .evidence
+        let findings = symptom.groups.compactMap { recorded.findingByImpairedGroup[$0] }
+        return .attributing(symptom, to: lacksEvidence ? findings.first : nil)
+    }
+
+    // MARK: Causes on a node
+
+    private static func unplannedCauses(of symptom: Symptom, _ recorded: ClusterCauses) -> [Cause] {
+        symptom.involvedNodes
+            .compactMap { likeliestCause(among: recorded.causesByNode[$0], for: symptom) }
+            .filter { !$0.isPlanned }
+    }
+
     /// The likeliest cause of the symptom among those on one node; nil if none can have this effect.
-    private static func best(of causes: [Cause]?, for symptom: Symptom) -> Cause? {
+    private static func likeliestCause(among causes: [Cause]?, for symptom: Symptom) -> Cause? {
         let possible = (causes ?? []).filter { canFollow(symptom, from: $0) }
         let unplanned = possible.filter { !$0.isPlanned }
-        return unplanned.first { $0.alarmedNodes == 0 } ?? unplanned.first ?? possible.first
+        return unplanned.first { $0.alarmedNodeCount == 0 } ?? unplanned.first ?? possible.first
     }
 
     private static func canFollow(_ symptom: Symptom, from cause: Cause) -> Bool {
         if cause.code.isAboutIdentityOrData { return symptom.code != .diskFull }
-        if symptom.code.role == .blockedWork {
+        if symptom.code.causalRole == .blockedWork {
             return !cause.code.isAlarm || symptom.refusal?.code != .floor
         }
         if cause.code == symptom.code { return symptom.code != .engineAlarm }
         // An alarm of many nodes does not explain why only some of them fail.
-        if cause.alarmedNodes > symptom.nodes.count, symptom.severity != .loss { return false }
+        if cause.alarmedNodeCount > symptom.nodes.count, symptom.severity != .loss { return false }
         return switch symptom.code {
         case .dataCorrupt, .diskFull: false
         case .addressWrong: cause.code == .wrongServer
@@ -176,10 +255,11 @@ extension FindingCode {
         [.duplicateNode, .separateGroup, .foreignData, .lastCopyMissing, .diskLost].contains(self)
     }
 
-    /// Whether servers can report it while they still vote.
+    /// Whether a server can have this problem and still vote.
     fileprivate var isAlarm: Bool { self == .diskFull || self == .engineAlarm }
 
-    /// Without space or with a slow clock, the log has no recent records, so everybody seems silent.
+    /// Whether the outage causes symptoms with this code. A log that is full, or whose clock is
+    /// behind, has no recent records, so all managers and agents seem silent.
     fileprivate func follows(fromOutage outage: FindingCode) -> Bool {
         switch self {
         case .decisionsLate: true
@@ -192,6 +272,11 @@ extension FindingCode {
 }
 
 extension Symptom {
+    fileprivate var nodesToExplain: [NodeID] { failingNodes.isEmpty ? nodes : failingNodes }
+
+    /// The nodes on which the cause of this symptom can lie.
+    fileprivate var involvedNodes: [NodeID] { nodesToExplain + unreachedNodes }
+
     fileprivate var reportedProblem: NodeProblem? {
         if case .node(_, .reported(let problem)) = condition { problem } else { nil }
     }

@@ -8,23 +8,23 @@ package struct Symptom: Sendable {
     package let code: FindingCode
     package let condition: Condition
     package internal(set) var severity: Severity
-    /// Nil if it is about the whole log.
+    /// Nil if the symptom concerns the whole log.
     package internal(set) var cluster: ClusterID?
     /// The nodes that are at fault, or that work waits for.
     package internal(set) var nodes: [NodeID]
-    /// The nodes on which this work fails; empty if that is not known. Faults of its other nodes are only
-    /// the reason why it has begun.
+    /// For blocked work, the nodes on which the work fails; empty if they are not known. Only their
+    /// faults explain the failure: a dead node is why its replacement began, not why it is stuck.
     private(set) var failingNodes: [NodeID] = []
     /// The affected groups. The condition describes the first one.
     package internal(set) var groups: [GroupID]
-    /// When it began; nil if that is not recorded.
+    /// When the symptom began; nil if that is not recorded.
     package internal(set) var since: Timestamp?
     /// The requests that help, the best first. A manager would accept each of them now.
     package internal(set) var advice: [Advice] = []
     package internal(set) var handwork: [Handwork] = []
-    /// The waiting work that it describes.
+    /// The waiting work that this symptom describes. That work gets no second symptom.
     package internal(set) var workItems: [WorkItem] = []
-    /// The rule that blocks this work; nil if there is none.
+    /// The refusal that blocks work because of this symptom; nil if there is none.
     package internal(set) var refusal: Refusal?
 
     /// How serious a symptom is. The worst comes first.
@@ -33,21 +33,22 @@ package struct Symptom: Sendable {
         case loss
         /// Somebody should act.
         case trouble
-        /// It would be trouble, but somebody works on a held node.
+        /// The outage is expected, because an operator has put its nodes on hold.
         case planned
         case notice
     }
 
-    /// What exactly is the matter, with the values for its sentence.
+    /// The details of a symptom, from which `MusterViews` builds its sentences.
     package enum Condition: Sendable {
         case node(NodeID, NodeCondition)
         case group(GroupID, GroupCondition)
         case copies(CopyCondition)
         case work(WorkCondition)
         case cluster(ClusterCondition)
-        /// A cause that nobody reports. It counts only if other symptoms follow from it.
+        /// A cause that no agent reports. It becomes a finding only if it explains another symptom.
         case inferred(InferredCause)
-        /// Something that only a reader of the log can find. That reader has the details.
+        /// A problem of the log or its managers. The caller that has read the log keeps the
+        /// details.
         case foundInLog
     }
 

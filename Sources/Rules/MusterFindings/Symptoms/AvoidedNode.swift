@@ -2,9 +2,9 @@ package import MusterAllocator
 package import MusterModel
 internal import MusterState
 
-/// A node that gets no replicas or no leaderships at present, because it has failed with them.
+/// A node that gets no new replicas or leaderships at present, because earlier moves to it failed.
 package struct AvoidedNode: Sendable {
-    /// What it does not get.
+    /// What placement withholds from the node.
     package enum Kind: String, CaseIterable, Sendable {
         case replicas, leaderships
     }
@@ -14,7 +14,7 @@ package struct AvoidedNode: Sendable {
     package let distrust: PlacementFailures
     package let isOnTrial: Bool
 
-    /// Those of a cluster, by name.
+    /// The avoided nodes of a cluster, in the order of their names.
     package static func all(_ state: ClusterState, _ placement: Placement) -> [AvoidedNode] {
         guard state.allocation.movesReplicasIndividually else { return [] }
         return placement.hosts.filter(\.value.mayKeepReplicas).flatMap { node, host in

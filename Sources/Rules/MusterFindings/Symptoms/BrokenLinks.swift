@@ -4,33 +4,35 @@ internal import MusterModel
 ///
 /// Both ends report a broken link. If n3 is cut off, then n1 and n2 miss one node each, and n3 misses two.
 struct BrokenLinks {
-    private var unreached = SortedMap<NodeID, SortedMap<NodeID, Bool>>()
+    private var unreachedByNode = SortedMap<NodeID, SortedMap<NodeID, Bool>>()
     /// The voters that the leader of a working group does not reach.
-    private var outsideOfMajority = SortedMap<NodeID, Bool>()
+    private var votersCutOffFromLeader = SortedMap<NodeID, Bool>()
 
     mutating func add(between node: NodeID, _ other: NodeID) {
         if node == other { return }
-        unreached.update(node, default: SortedMap()) { $0[other] = true }
-        unreached.update(other, default: SortedMap()) { $0[node] = true }
+        unreachedByNode.update(node, default: SortedMap()) { $0[other] = true }
+        unreachedByNode.update(other, default: SortedMap()) { $0[node] = true }
     }
 
     mutating func add(_ voter: NodeID, cutOffFrom leader: NodeID) {
         add(between: voter, leader)
-        outsideOfMajority[voter] = true
+        votersCutOffFromLeader[voter] = true
     }
 
     var links: [InferredCause.Link] {
-        unreached.flatMap { node, others in
+        unreachedByNode.flatMap { node, others in
             others.keys.filter { node < $0 }.map { InferredCause.Link(ends: [node, $0]) }
         }
     }
 
-    /// The more isolated end of each link, or both ends if nothing tells them apart.
+    /// The end of each link that is cut off: a voter that its leader does not reach, or else the
+    /// node with more broken links. If both ends have equally many, both are listed.
     var isolatedNodes: [NodeID] {
-        unreached.filter { node, others in
-            outsideOfMajority[node] != nil
+        unreachedByNode.filter { node, others in
+            votersCutOffFromLeader[node] != nil
                 || others.keys.contains { other in
-                    outsideOfMajority[other] == nil && others.count >= unreached[other]?.count ?? 0
+                    votersCutOffFromLeader[other] == nil
+                        && others.count >= unreachedByNode[other]?.count ?? 0
                 }
         }.map(\.key)
     }

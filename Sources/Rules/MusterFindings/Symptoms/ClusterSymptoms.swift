@@ -6,20 +6,22 @@ internal import MusterVerdicts
 
 /// What can be the matter with a cluster as a whole.
 package enum ClusterCondition: Sendable {
+    /// Removals are suspended, because too many nodes are silent.
     case frozen(Refusal)
+    /// Removals are suspended, because the manager itself may be cut off.
     case blind(Refusal)
     case noNodeIsUp
     case noServer
     case paused(Interval)
     case proposals(first: Proposal, others: Int)
-    /// A manager would have recorded this event at least so long ago.
+    /// A working manager would have recorded this event at least `by` ago.
     case decisionOverdue(Event, by: Duration)
     case sharedAddress(String)
     case avoided(AvoidedNode)
     case diskNearlyFull(NodeID, DiskSpace)
 }
 
-/// Finds what concerns automation, placement, and several nodes at once.
+/// Finds the symptoms of automation and placement, and those that concern several nodes at once.
 struct ClusterSymptoms {
     let examined: ExaminedCluster
 
@@ -28,7 +30,7 @@ struct ClusterSymptoms {
     /// A manager decides within seconds. If a decision is due for longer, no manager works.
     private static let decisionDelayMax: Duration = .seconds(20)
 
-    var suspensions: [Symptom] {
+    var symptomsOfSuspendedRemovals: [Symptom] {
         var found: [Symptom] = []
         if let freeze = state.freeze, let refusal = state.refusalIfTooManyAreSilent {
             found.append(
@@ -47,14 +49,17 @@ struct ClusterSymptoms {
         return found
     }
 
-    var others: [Symptom] {
+    var symptomsOfAutomationAndAddresses: [Symptom] {
         let noServer = state.hasNoServer ? Symptom(.noServer, .cluster(.noServer), .notice) : nil
-        return hosts + [pause, noServer ?? proposals, overdueDecision].compactMap(\.self)
-            + sharedAddresses
+        return symptomsOfPlacement
+            + [symptomOfPause, noServer ?? symptomOfWaitingProposals, symptomOfOverdueDecision]
+            .compactMap(\.self)
+            + symptomsOfSharedAddresses
     }
 
-    /// A cluster without any node that is up is not well, even if it has no member that is missing.
-    var totalSilence: Symptom? {
+    /// Covers a cluster whose silent nodes have no symptoms of their own, for example because none
+    /// of them is a member yet.
+    var symptomIfNoNodeIsUp: Symptom? {
         let nodes = state.nodes.keys.filter { state.membership(of: $0) != .removed }
         guard !nodes.isEmpty, nodes.allSatisfy({ state.nodes[$0]?.liveness != .up }) else {
             return nil
@@ -62,8 +67,9 @@ struct ClusterSymptoms {
         return Symptom(.nodesSilent, .cluster(.noNodeIsUp), nodes: nodes)
     }
 
-    /// Nodes that placement avoids. If a group needs one of them, that is stuck work too.
-    private var hosts: [Symptom] {
+    /// The nodes that placement avoids, and the nearly full disks. These are only notices: if a
+    /// group needs such a node, `WorkSymptoms` reports the stuck work.
+    private var symptomsOfPlacement: [Symptom] {
         guard state.allocation.movesReplicasIndividually else { return [] }
         let placement = state.placement(at: examined.now)
         let avoided = AvoidedNode.all(state, placement).map {
@@ -75,14 +81,14 @@ struct ClusterSymptoms {
             }
     }
 
-    private var pause: Symptom? {
+    private var symptomOfPause: Symptom? {
         guard let pause = state.pause, examined.now < pause.until else { return nil }
         return Symptom(.paused, .cluster(.paused(pause)), .notice).advising([
             Advice(.resume, to: "end the pause")
         ])
     }
 
-    private var proposals: Symptom? {
+    private var symptomOfWaitingProposals: Symptom? {
         let waiting = state.proposals.filter { $0.withheld == nil }
         return waiting.first.map {
             Symptom(
@@ -91,7 +97,7 @@ struct ClusterSymptoms {
         }
     }
 
-    private var overdueDecision: Symptom? {
+    private var symptomOfOverdueDecision: Symptom? {
         let moment = examined.now - Self.decisionDelayMax
         guard moment > state.at else { return nil }
         let input = Input(
@@ -107,11 +113,12 @@ struct ClusterSymptoms {
         }
     }
 
-    /// Several nodes announce the same address, so at least one is wrong.
-    private var sharedAddresses: [Symptom] {
+    /// One symptom for each address that several nodes announce. At most one of them can be right.
+    private var symptomsOfSharedAddresses: [Symptom] {
         var nodesByAddress = SortedMap<String, [NodeID]>()
-        for (node, known) in state.nodes where !known.address.isEmpty && known.liveness == .up {
-            nodesByAddress.update(known.address, default: []) { $0.append(node) }
+        for (node, nodeState) in state.nodes
+        where !nodeState.address.isEmpty && nodeState.liveness == .up {
+            nodesByAddress.update(nodeState.address, default: []) { $0.append(node) }
         }
         return nodesByAddress.filter { $0.value.count > 1 }.map { address, nodes in
             Symptom(.addressWrong, .cluster(.sharedAddress(address)), .notice, nodes: nodes)

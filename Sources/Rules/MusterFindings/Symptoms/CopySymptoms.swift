@@ -20,11 +20,11 @@ package enum CopyCondition: Sendable {
 struct CopySymptoms {
     private let examined: ExaminedCluster
     /// The groups with the data of users, as the nodes that are up report them.
-    private let reported: [ProtectedGroups]
+    private let userGroups: [ProtectedGroups]
 
     init(examined: ExaminedCluster) {
         self.examined = examined
-        reported = examined.state.nodes.values
+        userGroups = examined.state.nodes.values
             .filter { $0.liveness == .up && examined.state.tombstones[$0.identity.store] == nil }
             .flatMap { $0.inventory?.protected ?? [] }.filter { !$0.belongsToEngine }
     }
@@ -32,11 +32,16 @@ struct CopySymptoms {
     private var state: ClusterState { examined.state }
 
     var all: [Symptom] {
-        let ofNodes = state.nodes.values.flatMap {
-            [lastCopies(of: $0), unstartedServer(of: $0), leavingCopies(of: $0)]
+        let symptomsOfNodes = state.nodes.values.flatMap {
+            [
+                symptomOfMissingLastCopies(of: $0), symptomOfUnstartedServer(of: $0),
+                symptomOfCopiesLostByRemoval(of: $0),
+            ]
         }
-        return (EngineGroupHealth.all(in: state).map(symptom) + shortages + ofNodes).compactMap(
-            \.self)
+        return
+            (EngineGroupHealth.all(in: state).map(symptom) + symptomsOfUserGroups + symptomsOfNodes)
+            .compactMap(
+                \.self)
     }
 
     /// Nil if the group can spare a member.
@@ -53,16 +58,18 @@ struct CopySymptoms {
         .asking(for: severity == .planned ? [] : group.missing.map(Handwork.checkServer))
     }
 
-    private var shortages: [Symptom?] {
-        let lacking = reported.filter(\.lacksCopies)
+    private var symptomsOfUserGroups: [Symptom?] {
+        let lacking = userGroups.filter(\.lacksCopies)
         let unplaced = lacking.filter { $0.copies.count + $0.behind.count < $0.wanted ?? 0 }
-        let stopped = reported.filter { $0.copies.count < $0.needed }
+        let withoutMajority = userGroups.filter { $0.copies.count < $0.needed }
         let behind = lacking.filter { !$0.behind.isEmpty && $0.copies.count >= $0.needed }
-        // A single copy is the group's data by definition.
-        let unproved = reported.filter { !$0.isProved && $0.copies.count + $0.behind.count > 1 }
+        // A group with a single copy needs no proof, because that copy cannot lag behind another.
+        let unproved = userGroups.filter { !$0.isProved && $0.copies.count + $0.behind.count > 1 }
         // While a node comes or goes, the engine may be about to place copies.
         let isChanging = state.changes.hasValue { !$0.isStalled }
-        func lag(_ groups: [ProtectedGroups], _ condition: CopyCondition) -> Symptom? {
+        func symptomOfLaggingCopies(_ groups: [ProtectedGroups], _ condition: CopyCondition)
+            -> Symptom?
+        {
             groups.isEmpty
                 ? nil
                 : Symptom(
@@ -74,33 +81,34 @@ struct CopySymptoms {
                 ? nil
                 : Symptom(
                     .copiesMissing, .copies(.unplaced(unplaced)), isChanging ? .notice : .trouble),
-            lag(stopped, .tooFewKeepUp(stopped)), lag(behind, .behind(behind)),
+            symptomOfLaggingCopies(withoutMajority, .tooFewKeepUp(withoutMajority)),
+            symptomOfLaggingCopies(behind, .behind(behind)),
             unproved.isEmpty ? nil : Symptom(.weakerProof, .copies(.unproved(unproved)), .notice),
         ]
     }
 
-    private func lastCopies(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    private func symptomOfMissingLastCopies(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         return state.refusalIfLastCopiesAreMissing(on: node).map { refusal in
             let condition = CopyCondition.lastCopyOnEarlierDisk(
-                refusal, hasRunOnNewDisk: !known.blank)
+                refusal, hasRunOnNewDisk: !nodeState.blank)
             return Symptom(
-                .lastCopyMissing, .copies(condition), nodes: [node], since: known.started
+                .lastCopyMissing, .copies(condition), nodes: [node], since: nodeState.started
             )
             .advising(examined.advice(on: .lastCopies(node))).blocking([.change(node)], by: refusal)
         }
     }
 
-    /// Muster starts a server on a new disk with its first replica. As long as placement gives it none,
-    /// the protected groups of its earlier disk lack a copy.
-    private func unstartedServer(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    /// Muster starts the server on a new disk only when the node gets its first replica. Until
+    /// then, the protected groups that had a copy on the node's earlier disk lack that copy.
+    private func symptomOfUnstartedServer(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         guard state.isServerDown(on: node), state.waitsForFirstReplica(node),
-            !known.missesLastCopies,
+            !nodeState.missesLastCopies,
             !state.isHeld(node, at: examined.now), state.changes[node] == nil,
             state.groups(of: node).isEmpty,
             !state.seats.all.contains(where: { $0.node == node }),
-            case let waiting = reported.filter({ $0.behind.contains(node) }), !waiting.isEmpty
+            case let waiting = userGroups.filter({ $0.behind.contains(node) }), !waiting.isEmpty
         else { return nil }
         var requests = [Advice(.remove(node: node), to: "go on without \(node.text)")]
         if let group = state.groups.keys.first, let source = state.groups[group]?.voters.first {
@@ -109,14 +117,14 @@ struct CopySymptoms {
         }
         return Symptom(
             .diskLost, .copies(.awaitUnstartedServer(node, waiting)), nodes: [node],
-            since: known.started
+            since: nodeState.started
         )
         .advising(requests.filter(examined.wouldBeAccepted))
     }
 
-    private func leavingCopies(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
-        guard state.tombstones[known.identity.store] == nil, state.isBeingRemoved(node),
+    private func symptomOfCopiesLostByRemoval(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard state.tombstones[nodeState.identity.store] == nil, state.isBeingRemoved(node),
             case let copies = state.userGroupsLosingCopy(ifRemoving: node), !copies.isEmpty
         else { return nil }
         return Symptom(

@@ -3,9 +3,10 @@ internal import MusterState
 
 /// The health of a group that the engine needs for itself, such as RabbitMQ's metadata store.
 ///
-/// Every agent reports the group as its server sees it. As in the proof, the worst report counts. But a
-/// server that is cut off sees all others as missing, so a report without a majority counts only if no
-/// report has one. The last reports of stopped servers count only if no server runs.
+/// Every agent reports the group as its server sees it. The worst report counts, as it does when
+/// Muster proves that a removal is safe. But a server that is cut off sees all others as missing,
+/// so a report without a majority counts only if no report has a majority. The last reports of
+/// stopped servers count only if no server runs.
 package struct EngineGroupHealth: Sendable {
     package let name: String
     package let needed: Int
@@ -17,12 +18,17 @@ package struct EngineGroupHealth: Sendable {
 
     /// The groups that the agents of a cluster report, each once.
     static func all(in state: ClusterState) -> [EngineGroupHealth] {
-        let present = state.nodes.filter { state.tombstones[$0.value.identity.store] == nil }
-        let stopped = present.filter { $0.value.hasStoppedServer }.map(\.key)
-        let current = present.filter { $0.value.isObserved && !stopped.contains($0.key) }
-        let reports = (current.isEmpty ? present : current).flatMap { _, node in
-            node.inventory?.protected.filter(\.belongsToEngine) ?? []
+        let nodesNotRemoved = state.nodes.filter {
+            state.tombstones[$0.value.identity.store] == nil
         }
+        let stopped = nodesNotRemoved.filter { $0.value.hasStoppedServer }.map(\.key)
+        let nodesWithRunningServer = nodesNotRemoved.filter {
+            $0.value.isObserved && !stopped.contains($0.key)
+        }
+        let reports = (nodesWithRunningServer.isEmpty ? nodesNotRemoved : nodesWithRunningServer)
+            .flatMap { _, node in
+                node.inventory?.protected.filter(\.belongsToEngine) ?? []
+            }
         var viewsByName = SortedMap<String, [EngineGroupHealth]>()
         for view in reports.map({ EngineGroupHealth($0, without: stopped) }) {
             viewsByName.update(view.name, default: []) { $0.append(view) }
@@ -44,13 +50,13 @@ package struct EngineGroupHealth: Sendable {
 }
 
 extension NodeState {
-    /// Whether its agent runs and can ask its server.
+    /// Whether the node's agent runs and can query its server.
     fileprivate var isObserved: Bool {
         liveness == .up
             && !problems.contains { $0.code == .unobserved || $0.code == .accessRefused }
     }
 
-    /// Whether its agent says that its server does not work.
+    /// Whether the node's agent reports that the whole server does not work.
     fileprivate var hasStoppedServer: Bool {
         problems.contains { $0.code.meansServerFailure && $0.group == nil }
     }

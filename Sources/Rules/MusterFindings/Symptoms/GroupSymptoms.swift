@@ -8,7 +8,8 @@ package enum GroupCondition: Equatable, Sendable {
     case tooFewRunning(running: [NodeID], away: [AbsentVoter])
     /// Enough voters run, but they elect no leader.
     case noElection(running: [NodeID], voters: Int)
-    /// These voters had lost entries and have caught up. The others are no majority.
+    /// These voters had lost entries and have caught up. The other voters are no majority, so
+    /// acknowledged writes may be lost.
     case mayHaveLostWrites(recovered: [NodeID])
     /// - Parameters:
     ///   - silent: the voters whose agents have to be started.
@@ -19,17 +20,18 @@ package enum GroupCondition: Equatable, Sendable {
     case unchangeable(Refusal)
     case newLeader(Refusal)
     case disputed(Refusal)
-    /// - Parameter withoutAgent: an unhealthy voter that automation never removes, and that no plain request can remove now.
+    /// - Parameter withoutAgent: an unhealthy voter that has no agent, if a request to remove it
+    ///   would be refused now. Automation never removes such a voter.
     case unhealthyVoters(GroupHealth, withoutAgent: NodeID?)
     case noSpareVoter(GroupHealth)
     case tooFewVoters(has: Int, wanted: Int, isTargetSize: Bool, isBeingRepaired: Bool)
     case evenSize(Int)
     case dependsOnZone(String, inZone: [NodeID], voters: Int)
     case weakerProofs(MissingEvidence)
-    /// All its members, such as this one, run without it.
+    /// The agents of all members no longer list the group. `by` is one of these members.
     case unlisted(by: NodeIdentity)
 
-    /// Why a voter does not run. A start helps only a server that is stopped and has its disk.
+    /// Why a voter does not run. Starting its server helps only in the case `stopped`.
     package enum AbsentVoter: Equatable, Sendable {
         case stopped(NodeID)
         case onOtherDisk(NodeID)
@@ -43,27 +45,28 @@ struct GroupSymptoms {
 
     private var state: ClusterState { examined.state }
 
-    /// The groups that accept no writes, or of which nobody knows that.
-    var outages: [Symptom] {
-        Self.merged(
+    /// The symptoms of groups that accept no writes, or whose health is unknown.
+    var symptomsOfOutages: [Symptom] {
+        Self.mergedAcrossGroups(
             examined.health.compactMap {
-                $0.value.voters.isEmpty ? nil : outage(of: $0.key, $0.value)
+                $0.value.voters.isEmpty ? nil : symptomOfOutage(of: $0.key, $0.value)
             })
     }
 
-    var weaknesses: [Symptom] {
+    var symptomsOfWeaknesses: [Symptom] {
         let all = state.groups.flatMap { id, group -> [Symptom?] in
             guard group.configuration != nil else {
                 return [symptom(.leaderUnknown, id, .membersUnknown, .notice)]
             }
             return [
-                unlisted(id, group),
+                symptomOfDeletion(of: id, group),
                 group.leader == nil ? symptom(.leaderUnknown, id, .noKnownLeader) : nil,
-                size(of: id, group), health(of: id, group), zone(of: id, group),
-                weakerProofs(of: id),
+                symptomOfVoterCount(of: id, group), symptomOfVoterHealth(of: id, group),
+                symptomOfCriticalZone(of: id, group),
+                symptomOfMissingEvidence(of: id),
             ]
         }
-        return Self.merged(all.compactMap(\.self))
+        return Self.mergedAcrossGroups(all.compactMap(\.self))
     }
 
     private func symptom(
@@ -77,44 +80,47 @@ struct GroupSymptoms {
 
     // MARK: Outages
 
-    private func outage(of id: GroupID, _ health: GroupHealth) -> Symptom? {
+    private func symptomOfOutage(of id: GroupID, _ health: GroupHealth) -> Symptom? {
         if let refusal = health.refusalIfReportIsUnusable, refusal.code == .foreign {
             return symptom(.leaderUnknown, id, .unchangeable(refusal), nodes: refusal.nodes)
                 .blocking([], by: refusal)
         }
         return switch health.condition {
         case .lost: Symptom(lossOf: id, health, in: state)
-        case .unknown: state.policy == nil ? nil : unknownHealth(of: id, health)
+        case .unknown: state.policy == nil ? nil : symptomOfUnknownHealth(of: id, health)
         case .works: nil
         }
     }
 
-    private func unknownHealth(of id: GroupID, _ health: GroupHealth) -> Symptom {
+    private func symptomOfUnknownHealth(of id: GroupID, _ health: GroupHealth) -> Symptom {
         let down = health.voters.filter { state.nodes[$0]?.liveness != .up }
         let silent = health.voters.filter { down.contains($0) || !examined.isHeard($0) }
         let idle =
             silent.isEmpty && !health.runningVoters.isEmpty
             ? health.voters.filter { !health.runningVoters.contains($0) } : []
-        // An agent that cannot observe its server reports why, and sends no heartbeats.
-        let isExplained = silent.contains {
+        // An agent that cannot observe its server reports the reason and stops its heartbeats. That
+        // agent still runs, so the operator must not be told to start it.
+        let isSilenceExplained = silent.contains {
             state.nodes[$0]?.problems.contains(where: \.code.isTrouble) == true
         }
         let suspects = silent + idle
         return symptom(
-            .leaderUnknown, id, .healthUnknown(silent: isExplained ? [] : silent, idle: idle),
+            .leaderUnknown, id,
+            .healthUnknown(silent: isSilenceExplained ? [] : silent, idle: idle),
             nodes: suspects.isEmpty ? health.voters : suspects, since: health.lastReportTime
         ).asking(for: down.map(Handwork.startAgent) + idle.map(Handwork.checkServer))
     }
 
     // MARK: Weaknesses
 
-    /// Whether a working group can be changed, and how many failures it tolerates.
-    private func health(of id: GroupID, _ group: GroupState) -> Symptom? {
+    /// The symptom of a working group that cannot be changed, has unhealthy voters, or tolerates no
+    /// failure; nil for any other group.
+    private func symptomOfVoterHealth(of id: GroupID, _ group: GroupState) -> Symptom? {
         guard state.policy != nil, let health = examined.health[id]?.forOperators else {
             return nil
         }
         if let refusal = health.refusalIfReportIsUnusable,
-            let symptom = unusableView(of: id, group, refusal)
+            let symptom = symptomOfUnusableReport(of: id, group, refusal)
         {
             return symptom.blocking([], by: refusal)
         }
@@ -123,7 +129,8 @@ struct GroupSymptoms {
             return health.toleratedFailures == 0
                 ? symptom(.fragileGroup, id, .noSpareVoter(health), .notice) : nil
         }
-        // Automation never removes a voter that has no agent. Only a person knows whether its server can return.
+        // Automation never removes a voter that has no agent, because only a person knows whether
+        // its server can return.
         let withoutAgent = unhealthy.first {
             state.nodes[$0] == nil && !examined.isHeard($0) && state.changes[$0] == nil
         }
@@ -140,18 +147,23 @@ struct GroupSymptoms {
         ).advising(removal).asking(for: unhealthy.map(Handwork.checkServer))
     }
 
-    /// Nil if the refusal ends with the change in progress.
-    private func unusableView(of id: GroupID, _ group: GroupState, _ refusal: Refusal) -> Symptom? {
+    /// Nil if the refusal needs no symptom here, for example because it ends with the running
+    /// change.
+    private func symptomOfUnusableReport(of id: GroupID, _ group: GroupState, _ refusal: Refusal)
+        -> Symptom?
+    {
         switch refusal.code {
         case .unconfirmed, .identityConflict:
             return symptom(.leaderUnknown, id, .unchangeable(refusal), nodes: refusal.nodes)
         case .newTerm: return symptom(.leaderUnknown, id, .newLeader(refusal), .notice)
-        // Only a view contradicts the journal. A recorded dispute is stuck work.
+        // A report contradicts the journal, but no dispute is recorded. `WorkSymptoms` reports the
+        // recorded disputes.
         case .disputed where group.disputed == nil:
-            let engine = group.leader.flatMap { state.nodes[$0]?.listed(id) }?.capabilities
-            // The next write ends it if the version is a read point.
+            let capabilities = group.leader.flatMap { state.nodes[$0]?.listed(id) }?.capabilities
+            // If the engine's configuration version is a read point, the next write raises the
+            // version and ends the contradiction. Nobody has to act then.
             let severity: Symptom.Severity =
-                engine?.configurationVersion == .readPoint ? .notice : .trouble
+                capabilities?.configurationVersion == .readPoint ? .notice : .trouble
             return symptom(.reportContradicted, id, .disputed(refusal), severity).asking(for: [
                 .restartLeader(id)
             ])
@@ -159,7 +171,7 @@ struct GroupSymptoms {
         }
     }
 
-    private func size(of id: GroupID, _ group: GroupState) -> Symptom? {
+    private func symptomOfVoterCount(of id: GroupID, _ group: GroupState) -> Symptom? {
         let (count, wanted) = (group.voters.count, state.votersWanted(in: id))
         if count >= wanted {
             return Proof.evenSize(count) == nil
@@ -174,7 +186,7 @@ struct GroupSymptoms {
         return symptom(.tooFewVoters, id, condition, .notice)
     }
 
-    private func zone(of id: GroupID, _ group: GroupState) -> Symptom? {
+    private func symptomOfCriticalZone(of id: GroupID, _ group: GroupState) -> Symptom? {
         let voters = group.voters
         return state.zoneCriticalForQuorum(of: voters).map { zone in
             let inZone = voters.filter { state.nodes[$0]?.zone == zone }
@@ -184,14 +196,15 @@ struct GroupSymptoms {
         }
     }
 
-    private func weakerProofs(of id: GroupID) -> Symptom? {
+    private func symptomOfMissingEvidence(of id: GroupID) -> Symptom? {
         guard let missing = examined.evidence.groups[id]?.view?.view.missing, !missing.isEmpty
         else { return nil }
         return symptom(.weakerProof, id, .weakerProofs(missing), .notice)
     }
 
-    /// A group that all its members have left out of their lists, although they run on the same disks.
-    private func unlisted(_ id: GroupID, _ group: GroupState) -> Symptom? {
+    /// A group counts as deleted if all its members run on their recorded disks, and none of their
+    /// agents lists the group any more.
+    private func symptomOfDeletion(of id: GroupID, _ group: GroupState) -> Symptom? {
         if let view = examined.evidence.groups[id]?.view,
             state.at - view.heard.appended <= state.lease
         {
@@ -209,16 +222,17 @@ struct GroupSymptoms {
 
     // MARK: Many groups
 
-    /// One failed node can impair thousands of groups. The first of them then stands for all.
-    private static func merged(_ symptoms: [Symptom]) -> [Symptom] {
+    /// Merges the symptoms of groups that are in the same condition, because one failed node can
+    /// impair thousands of groups. A merged symptom has the details of its first group.
+    private static func mergedAcrossGroups(_ symptoms: [Symptom]) -> [Symptom] {
         var batches: [[Symptom]] = []
-        var batchOfLikeness = SortedMap<String, Int>()
+        var batchIndexByKey = SortedMap<String, Int>()
         for symptom in symptoms {
-            let key = likeness(of: symptom)
-            if let index = batchOfLikeness[key] {
+            let key = mergeKey(of: symptom)
+            if let index = batchIndexByKey[key] {
                 batches[index].append(symptom)
             } else {
-                batchOfLikeness[key] = batches.count
+                batchIndexByKey[key] = batches.count
                 batches.append([symptom])
             }
         }
@@ -234,7 +248,7 @@ struct GroupSymptoms {
     }
 
     /// A key that is equal for the symptoms of groups that are in the same condition.
-    private static func likeness(of symptom: Symptom) -> String {
+    private static func mergeKey(of symptom: Symptom) -> String {
         guard case .group(let group, let condition) = symptom.condition else { return "" }
         let nodes = symptom.nodes.map(\.text).joined(separator: " ")
         return switch condition {

@@ -2,9 +2,9 @@ internal import MusterCore
 package import MusterModel
 internal import MusterState
 
-/// A cause that follows from the symptoms of several nodes.
+/// A cause that no agent reports, and that Muster concludes from the state of the nodes.
 package enum InferredCause: Sendable {
-    /// At least half of the members are silent, which rarely has a separate cause on each of them.
+    /// At least half of the members are silent. So many silent members usually have a common cause.
     case manySilent(members: Int)
     /// The servers of these pairs run, but have no contact.
     case partition(links: [Link])
@@ -23,32 +23,39 @@ struct InferredCauses {
 
     private var state: ClusterState { examined.state }
 
-    var all: [Symptom] { [manySilent, partition].compactMap(\.self) + lostData }
+    var all: [Symptom] {
+        [symptomOfManySilentMembers, symptomOfPartition].compactMap(\.self) + symptomsOfLostData
+    }
 
-    /// Without a manager, the journal still has the nodes as up. So this looks at their heartbeats too.
-    private var manySilent: Symptom? {
+    /// Checks the heartbeats as well as the recorded liveness: while no manager runs, nobody
+    /// records that a node has become silent.
+    private var symptomOfManySilentMembers: Symptom? {
         let members = state.nodes.filter { state.isMember($0.key) }
         let silent = members.filter { $0.value.liveness != .up || !examined.isHeard($0.key) }.map(
             \.key)
-        let unplanned = silent.filter { !state.isHeld($0, at: examined.now) }
-        guard unplanned.count * 2 >= members.count, unplanned.count >= 2 else { return nil }
-        let lastHeard = unplanned.compactMap { node in
+        let silentWithoutHold = silent.filter { !state.isHeld($0, at: examined.now) }
+        guard silentWithoutHold.count * 2 >= members.count, silentWithoutHold.count >= 2 else {
+            return nil
+        }
+        let lastHeard = silentWithoutHold.compactMap { node in
             state.nodes[node].flatMap {
                 $0.liveness == .up
                     ? examined.evidence.nodes[node]?.heard.appended : $0.livenessSince
             }
         }
         return Symptom(
-            .nodesSilent, .inferred(.manySilent(members: members.count)), nodes: unplanned,
+            .nodesSilent, .inferred(.manySilent(members: members.count)), nodes: silentWithoutHold,
             since: lastHeard.max()
         )
-        .asking(for: unplanned.map(Handwork.startAgent))
+        .asking(for: silentWithoutHold.map(Handwork.startAgent))
     }
 
-    private var partition: Symptom? {
-        var broken = BrokenLinks()
+    private var symptomOfPartition: Symptom? {
+        var brokenLinks = BrokenLinks()
         for node in state.nodes.keys {
-            for other in examined.unreachedMembers(of: node) { broken.add(between: node, other) }
+            for other in examined.unreachedMembers(of: node) {
+                brokenLinks.add(between: node, other)
+            }
         }
         for (group, health) in examined.health where health.condition == .works {
             guard let leader = state.groups[group]?.leader else { continue }
@@ -58,11 +65,11 @@ struct InferredCauses {
                     voter != leader
                     && examined.evidence.groups[group]?.members[voter]?.own?.state == .leader
                 if isDeposed || examined.inspection.isCutOff(voter, in: group) {
-                    broken.add(voter, cutOffFrom: leader)
+                    brokenLinks.add(voter, cutOffFrom: leader)
                 }
             }
         }
-        let (links, nodes) = (broken.links, broken.isolatedNodes)
+        let (links, nodes) = (brokenLinks.links, brokenLinks.isolatedNodes)
         if links.isEmpty { return nil }
         let reports = links.flatMap(\.ends).distinct.flatMap { state.nodes[$0]?.problems ?? [] }
             .filter {
@@ -74,11 +81,12 @@ struct InferredCauses {
             nodes: nodes, since: reports.compactMap(\.since).min())
     }
 
-    /// Where a person has to act on a lost disk, `NodeSymptoms` has a better symptom.
-    private var lostData: [Symptom] {
-        state.nodes.compactMap { node, known in
-            guard known.liveness == .up,
-                state.mustRejoinAsNewMember(known) || state.waitsToRejoin(node),
+    /// The nodes that have lost their data, except those for which `NodeSymptoms` already tells the
+    /// operator what to do.
+    private var symptomsOfLostData: [Symptom] {
+        state.nodes.compactMap { node, nodeState in
+            guard nodeState.liveness == .up,
+                state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node),
                 state.refusalIfWrongData(of: node) == nil,
                 examined.advice(on: .disk(node)).isEmpty
             else { return nil }
@@ -87,13 +95,14 @@ struct InferredCauses {
             }
             return Symptom(
                 .diskLost, .inferred(.lostData(isBeingRepaired: isBeingRepaired)), nodes: [node],
-                since: known.started
-            ).advising(isBeingRepaired ? [] : repair(of: node))
+                since: nodeState.started
+            ).advising(isBeingRepaired ? [] : adviceOnLostData(of: node))
         }
     }
 
-    /// The request that goes on without the lost data; empty if none would be accepted.
-    private func repair(of node: NodeID) -> [Advice] {
+    /// The request that repairs the node's groups without the lost data; empty if a manager would
+    /// refuse that request.
+    private func adviceOnLostData(of node: NodeID) -> [Advice] {
         guard state.changes[node] == nil, state.nodes[node]?.drained == nil else { return [] }
         let request =
             state.allocation.movesReplicasIndividually

@@ -5,12 +5,16 @@ internal import MusterVerdicts
 
 /// What can be the matter with a node.
 package enum NodeCondition: Sendable {
-    /// Neither its agent nor its server shows a sign of life.
+    /// Neither the node's agent nor its server shows a sign of life.
     case down(NodeState.Liveness, outlook: Outlook)
-    /// Its agent is silent, but its server works. Without a leader that reaches it, it leads itself.
+    /// The node's agent is silent, but its server works. `reachedBy` is a leader that reaches the
+    /// server; nil if the server is itself a leader that others follow.
     case agentSilent(reachedBy: NodeID?)
+    /// A group lists the node as a member, but no agent has announced the node.
     case neverHeard
+    /// Muster has forgotten the node, but it is a member and its agent sends heartbeats.
     case forgottenMember
+    /// The node's agent sends heartbeats, but the journal has no announcement of the node.
     case unannounced
     /// What the agents of the symptom's nodes report.
     case reported(NodeProblem)
@@ -23,7 +27,7 @@ package enum NodeCondition: Sendable {
     case otherDisk(Refusal)
     case emptyDiskAwaitsRequest
     case ownDiskWithoutData
-    /// Its disk is empty, and this group does not say which disk its member had.
+    /// The node's disk is empty, and this group does not say on which disk the node was a member.
     case emptyDiskOfUnknownMember(GroupID, Role)
 
     case overruled
@@ -38,7 +42,7 @@ package enum NodeCondition: Sendable {
         case removal(at: Timestamp)
         case removalCancelled
         case onlyByRequest
-        /// It is too early to say, or another symptom says it.
+        /// No removal is scheduled yet, or another symptom says what blocks the removal.
         case open
     }
 
@@ -55,53 +59,59 @@ struct NodeSymptoms {
     private var state: ClusterState { examined.state }
 
     var all: [Symptom] {
-        let known = state.nodes.values.flatMap { node -> [Symptom] in
-            let single = [
-                overruling(of: node), unrecordedGroups(of: node), silence(of: node),
-                emptyDisk(of: node),
-                agentOnOtherDisk(of: node), refusedReturn(of: node), conflict(of: node),
-                wrongData(of: node),
+        let symptomsOfKnownNodes = state.nodes.values.flatMap { node -> [Symptom] in
+            let possibleSymptoms = [
+                symptomOfOverruledReports(of: node), symptomOfUnrecordedGroups(of: node),
+                symptomOfSilence(of: node),
+                symptomOfEmptyDisk(of: node),
+                symptomOfAgentOnOtherDisk(of: node), symptomOfRefusedRejoin(of: node),
+                symptomOfIdentityConflict(of: node),
+                symptomOfWrongData(of: node),
             ]
-            return separateGroups(of: node) + single.compactMap(\.self) + holds(of: node)
+            return symptomsOfSeparateGroups(of: node) + possibleSymptoms.compactMap(\.self)
+                + symptomsOfHolds(of: node)
         }
-        return known + neverHeard + strangers + removedByOthers
+        return symptomsOfKnownNodes + symptomsOfMembersWithoutAgent + symptomsOfUnknownAgents
+            + symptomsOfExternalRemovals
     }
 
     // MARK: Agents
 
-    private func silence(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
-        guard known.liveness == .down || known.liveness == .suspect, state.isMember(node) else {
+    private func symptomOfSilence(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard nodeState.liveness == .down || nodeState.liveness == .suspect, state.isMember(node)
+        else {
             return nil
         }
         let leader = examined.inspection.leader(reaching: node)
         let hasWorkingServer = leader != nil || examined.inspection.isFollowed(node)
         let condition: NodeCondition =
             hasWorkingServer
-            ? .agentSilent(reachedBy: leader) : .down(known.liveness, outlook: outlook(of: known))
+            ? .agentSilent(reachedBy: leader)
+            : .down(nodeState.liveness, outlook: removalOutlook(of: nodeState))
         return Symptom(
             hasWorkingServer ? .agentSilent : .memberDown, of: node, condition,
-            examined.severity(ofOutageOf: [node]), since: known.livenessSince
+            examined.severity(ofOutageOf: [node]), since: nodeState.livenessSince
         ).asking(for: [.startAgent(node)])
     }
 
-    private func outlook(of known: NodeState) -> NodeCondition.Outlook {
-        if known.staysByRequest { return .removalCancelled }
+    private func removalOutlook(of nodeState: NodeState) -> NodeCondition.Outlook {
+        if nodeState.staysByRequest { return .removalCancelled }
         if state.policy?.removesSilentNodes != true { return .onlyByRequest }
         guard state.refusalIfRemovalsAreSuspended == nil,
-            let wait = examined.verdicts[.removal(known.identity.node)].wait,
+            let wait = examined.verdicts[.removal(nodeState.identity.node)].wait,
             case .removalDelay = wait.reason, case .time(let due) = wait.until
         else { return .open }
         return .removal(at: due)
     }
 
-    private var neverHeard: [Symptom] {
+    private var symptomsOfMembersWithoutAgent: [Symptom] {
         state.nodesInGroups.filter { state.nodes[$0] == nil && !examined.isHeard($0) }
             .distinct.map { Symptom(.agentSilent, of: $0, .neverHeard, .notice) }
     }
 
     /// Nodes that send heartbeats, but were never announced or are forgotten.
-    private var strangers: [Symptom] {
+    private var symptomsOfUnknownAgents: [Symptom] {
         examined.evidence.nodes.keys.filter { state.nodes[$0] == nil && examined.isHeard($0) }
             .compactMap { node in
                 guard state.forgotten.contains(node) else {
@@ -116,23 +126,27 @@ struct NodeSymptoms {
 
     // MARK: Identity and data
 
-    private func conflict(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
-        return known.conflict.map {
+    private func symptomOfIdentityConflict(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        return nodeState.conflict.map {
             Symptom(.duplicateNode, of: node, .identityConflict($0))
                 .asking(for: [.startAgent(node)]).blocking([.change(node)], by: $0)
         }
     }
 
-    /// A late announcement can give the name of a node back to a disk that is gone.
-    private func agentOnOtherDisk(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
-        guard known.liveness == .down, known.conflict == nil,
+    /// Finds an agent that sends heartbeats from another disk than the recorded one. This happens
+    /// when an announcement from the node's former disk arrives late, and is recorded last.
+    private func symptomOfAgentOnOtherDisk(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard nodeState.liveness == .down, nodeState.conflict == nil,
             let heard = examined.evidence.nodes[node]
         else { return nil }
-        let signs = [(heard.identity.store, heard.heard), heard.rival.map { ($0.store, $0.heard) }]
-        for case let (store, sign)? in signs
-        where store != known.identity.store && sign.appended >= examined.now - state.lease {
+        let lastHeartbeats = [
+            (heard.identity.store, heard.heard), heard.rival.map { ($0.store, $0.heard) },
+        ]
+        for case let (store, heartbeat)? in lastHeartbeats
+        where store != nodeState.identity.store && heartbeat.appended >= examined.now - state.lease
+        {
             return Symptom(.duplicateNode, of: node, .agentOnOtherDisk(store)).asking(for: [
                 .startAgent(node)
             ])
@@ -140,10 +154,10 @@ struct NodeSymptoms {
         return nil
     }
 
-    private func separateGroups(of known: NodeState) -> [Symptom] {
-        let node = known.identity.node
-        return known.strays.map { stray in
-            let disk = DiskClearance(of: node, in: state, examined.evidence)
+    private func symptomsOfSeparateGroups(of nodeState: NodeState) -> [Symptom] {
+        let node = nodeState.identity.node
+        return nodeState.strays.map { stray in
+            let clearance = DiskClearance(of: node, in: state, examined.evidence)
             let acceptance: NodeCondition.ConditionForAcceptingStrayView =
                 if !state.mayHaveEvolved(into: stray, of: node) {
                     .request
@@ -153,42 +167,44 @@ struct NodeSymptoms {
                     .earlierVotersWithoutLeader
                 }
             return Symptom(
-                .separateGroup, of: node, .leadsSeparateGroup(stray, acceptance: acceptance, disk)
+                .separateGroup, of: node,
+                .leadsSeparateGroup(stray, acceptance: acceptance, clearance)
             )
             .advising(
                 acceptance == .earlierVotersWithoutLeader ? [] : examined.advice(on: .stray(node))
             )
-            .asking(for: disk.allowsEmptying ? [.emptyDisk(node)] : [])
+            .asking(for: clearance.allowsEmptying ? [.emptyDisk(node)] : [])
             .blocking([], by: stray.refusal(of: node))
         }
     }
 
-    private func wrongData(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    private func symptomOfWrongData(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         guard let refusal = state.refusalIfWrongData(of: node) else { return nil }
-        let disk = DiskClearance(of: node, in: state, examined.evidence)
+        let clearance = DiskClearance(of: node, in: state, examined.evidence)
         let symptom =
             if refusal.code == .foreign {
                 Symptom(
                     .foreignData, of: node,
-                    .foreignData(refusal, isMember: state.isMember(node), disk),
-                    since: known.started)
+                    .foreignData(refusal, isMember: state.isMember(node), clearance),
+                    since: nodeState.started)
             } else {
-                Symptom(.diskLost, of: node, .otherDisk(refusal), since: known.started)
+                Symptom(.diskLost, of: node, .otherDisk(refusal), since: nodeState.started)
                     .asking(
-                        for: disk.allowsEmptying && !known.strays.isEmpty ? [.emptyDisk(node)] : [])
+                        for: clearance.allowsEmptying && !nodeState.strays.isEmpty
+                            ? [.emptyDisk(node)] : [])
             }
         return symptom.advising(examined.advice(on: .node(node)))
             .blocking(state.changes[node] == nil ? [.change(node)] : [], by: refusal)
     }
 
-    /// A member has no data, and automation does not repair that.
-    private func emptyDisk(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    /// The symptom of a member that has no data, if automation does not repair the member.
+    private func symptomOfEmptyDisk(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         let advice = examined.advice(on: .disk(node))
         let condition: NodeCondition
         if let group = state.groupWithUnknownMemberDisk(of: node) {
-            condition = .emptyDiskOfUnknownMember(group, known.role)
+            condition = .emptyDiskOfUnknownMember(group, nodeState.role)
         } else if advice.isEmpty {
             return nil
         } else {
@@ -196,22 +212,23 @@ struct NodeSymptoms {
                 state.awaitsReplacementByRequest(node)
                 ? .emptyDiskAwaitsRequest : .ownDiskWithoutData
         }
-        return Symptom(.diskLost, of: node, condition, since: known.started).advising(advice)
+        return Symptom(.diskLost, of: node, condition, since: nodeState.started).advising(advice)
     }
 
     // MARK: Reports that do not count (rules 2.10 and 2.11)
 
-    private func overruling(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
-        if known.overruledIn.isEmpty { return nil }
+    private func symptomOfOverruledReports(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        if nodeState.overruledIn.isEmpty { return nil }
         return Symptom(
-            .reportContradicted, .node(node, .overruled), nodes: [node], groups: known.overruledIn
+            .reportContradicted, .node(node, .overruled), nodes: [node],
+            groups: nodeState.overruledIn
         )
         .asking(for: [.checkServer(node)])
     }
 
-    private func unrecordedGroups(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    private func symptomOfUnrecordedGroups(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         let groups = examined.evidence.unheeded.filter { view in
             view.observer.node == node && state.groups[view.report.group]?.configuration == nil
         }.map(\.report.group)
@@ -223,9 +240,10 @@ struct NodeSymptoms {
 
     // MARK: What people have done
 
-    /// Rule 1.7: a node that is back after its disk was given up may need a request.
-    private func refusedReturn(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    /// Rule 1.7: if a node returns after Muster gave up its disk, an operator may have to request
+    /// that it joins again.
+    private func symptomOfRefusedRejoin(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         guard state.needsRequestToRejoin(node), let refusal = state.refusalStillInEffect(of: node),
             case let advice = examined.advice(on: .node(node)), !advice.isEmpty
         else { return nil }
@@ -233,8 +251,8 @@ struct NodeSymptoms {
             .advising(advice).blocking([], by: refusal)
     }
 
-    /// Members that somebody else has removed within the last day.
-    private var removedByOthers: [Symptom] {
+    /// The members that were removed without Muster within the last day.
+    private var symptomsOfExternalRemovals: [Symptom] {
         state.tombstones.values
             .filter {
                 $0.reason == .external && examined.now - $0.at < .seconds(24 * 3600)
@@ -243,13 +261,14 @@ struct NodeSymptoms {
             .map { Symptom(.nodeOutside, of: $0.node, .removedByOthers, .notice, since: $0.at) }
     }
 
-    private func holds(of known: NodeState) -> [Symptom] {
-        var conditions = (known.permits?.all ?? []).filter { examined.now < $0.interval.until }.map(
-            NodeCondition.permitted)
-        if let hold = known.ordinaryHold, examined.now < hold.until {
+    private func symptomsOfHolds(of nodeState: NodeState) -> [Symptom] {
+        var conditions = (nodeState.permits?.all ?? []).filter { examined.now < $0.interval.until }
+            .map(
+                NodeCondition.permitted)
+        if let hold = nodeState.ordinaryHold, examined.now < hold.until {
             conditions.insert(.held(hold), at: 0)
         }
-        return conditions.map { Symptom(.held, of: known.identity.node, $0, .notice) }
+        return conditions.map { Symptom(.held, of: nodeState.identity.node, $0, .notice) }
     }
 }
 

@@ -11,18 +11,19 @@ struct ReportedSymptoms {
     /// The most important problem comes first.
     var all: [Symptom] {
         var found: [(problem: NodeProblem, nodes: [NodeID])] = []
-        var indexOfLikeness = SortedMap<String, Int>()
-        for (node, known) in state.nodes {
-            for var problem in known.problems where matters(problem, on: node) {
-                // The start of a server without its data repairs nothing, and can lose writes.
-                if problem.code == .serverDown, lacksItsData(known) { problem.advice = "" }
-                let key = likeness(of: problem, on: node)
-                if let index = indexOfLikeness[key] {
+        var indexByKey = SortedMap<String, Int>()
+        for (node, nodeState) in state.nodes {
+            for var problem in nodeState.problems where isWorthShowing(problem, on: node) {
+                // Drop the agent's advice to start the server: without its data, the server repairs
+                // nothing and can lose writes.
+                if problem.code == .serverDown, lacksItsData(nodeState) { problem.advice = "" }
+                let key = mergeKey(of: problem, on: node)
+                if let index = indexByKey[key] {
                     found[index].nodes.append(node)
                     found[index].problem.since = [found[index].problem.since, problem.since]
                         .compactMap(\.self).min()
                 } else {
-                    indexOfLikeness[key] = found.count
+                    indexByKey[key] = found.count
                     found.append((problem, [node]))
                 }
             }
@@ -33,7 +34,7 @@ struct ReportedSymptoms {
     }
 
     private func symptom(_ problem: NodeProblem, on nodes: [NodeID]) -> Symptom {
-        let code = Self.code(of: problem)
+        let code = Self.findingCode(of: problem)
         let severity: Symptom.Severity =
             switch code {
             case .serverDown, .serverSilent: examined.severity(ofOutageOf: nodes)
@@ -51,7 +52,7 @@ struct ReportedSymptoms {
             nodes.lazy.map { examined.advice(on: .server($0)) }.first { !$0.isEmpty } ?? [])
     }
 
-    private static func code(of problem: NodeProblem) -> FindingCode {
+    private static func findingCode(of problem: NodeProblem) -> FindingCode {
         if !problem.unreached.isEmpty { return .networkPartition }
         return switch problem.code {
         case .corrupt: .dataCorrupt
@@ -66,20 +67,20 @@ struct ReportedSymptoms {
         }
     }
 
-    private func lacksItsData(_ known: NodeState) -> Bool {
-        let node = known.identity.node
-        return state.mustRejoinAsNewMember(known) || state.waitsToRejoin(node)
-            || known.missesLastCopies
+    private func lacksItsData(_ nodeState: NodeState) -> Bool {
+        let node = nodeState.identity.node
+        return state.mustRejoinAsNewMember(nodeState) || state.waitsToRejoin(node)
+            || nodeState.missesLastCopies
             || state.groupWithUnknownMemberDisk(of: node) != nil
             || !examined.advice(on: .disk(node)).isEmpty
     }
 
     /// A key that is equal for the problems that share a symptom.
     ///
-    /// Measured values may differ between nodes. But the digits in a hook's own sentence may be part of a
-    /// path or a name, which would be wrong for the other node. And nobody should be told to start a held server
-    /// together with one that has failed.
-    private func likeness(of problem: NodeProblem, on node: NodeID) -> String {
+    /// The key ignores digits, because measured values differ between nodes. Free text has to match
+    /// exactly, because its digits may belong to a path or a name. A held server and a failed
+    /// server get different keys, so that the operator is not told to start both.
+    private func mergeKey(of problem: NodeProblem, on node: NodeID) -> String {
         let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
         let isPlanned =
             [.serverDown, .serverSilent].contains(problem.code)
@@ -95,9 +96,10 @@ struct ReportedSymptoms {
             separator: "\n")
     }
 
-    /// A node that was removed may be in any condition. But its agent may have something to say that is
-    /// not about its server, for example where it keeps files.
-    private func matters(_ problem: NodeProblem, on node: NodeID) -> Bool {
+    /// False for a problem that is expected, or that no longer affects the cluster. For example,
+    /// the server of a removed node may be in any condition. Only the other messages of that node's
+    /// agent are shown, such as where the agent keeps files.
+    private func isWorthShowing(_ problem: NodeProblem, on node: NodeID) -> Bool {
         if problem.code == .serverDown, state.waitsForFirstReplica(node) { return false }
         if !problem.unreached.isEmpty { return !examined.unreachedMembers(of: node).isEmpty }
         guard state.membership(of: node) == .removed else {

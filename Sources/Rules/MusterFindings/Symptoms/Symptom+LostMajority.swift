@@ -2,10 +2,11 @@ package import MusterModel
 package import MusterState
 
 extension Symptom {
-    /// What is left of a group without a majority; nil for any other group.
+    /// The symptom of a group that has lost its majority; nil for any other group.
     package init?(lossOf id: GroupID, _ health: GroupHealth, in state: ClusterState) {
         guard health.condition == .lost else { return nil }
-        // A leader without a majority runs, but it cannot confirm that it leads.
+        // A voter counts as running even if it does not participate: a leader without a majority
+        // runs, but cannot confirm that it leads.
         let running = health.voters.filter {
             health.participatingVoters.contains($0) || health.runningVoters.contains($0)
         }
@@ -18,7 +19,8 @@ extension Symptom {
             } else {
                 (
                     .tooFewRunning(
-                        running: running, away: away.map { Self.absence(of: $0, from: id, state) }),
+                        running: running,
+                        away: away.map { Self.reasonForAbsence(of: $0, from: id, state) }),
                     away
                 )
             }
@@ -27,14 +29,18 @@ extension Symptom {
             .asking(for: stopped.map(Handwork.checkServer) + [.recover(id)])
     }
 
-    private static func absence(of voter: NodeID, from group: GroupID, _ state: ClusterState)
+    private static func reasonForAbsence(
+        of voter: NodeID, from group: GroupID, _ state: ClusterState
+    )
         -> GroupCondition.AbsentVoter
     {
-        guard let known = state.nodes[voter], known.liveness == .up else { return .stopped(voter) }
-        if state.groups[group]?.member(voter)?.isOn(known.identity.store) == false {
+        guard let nodeState = state.nodes[voter], nodeState.liveness == .up else {
+            return .stopped(voter)
+        }
+        if state.groups[group]?.member(voter)?.isOn(nodeState.identity.store) == false {
             return .onOtherDisk(voter)
         }
-        let problem = known.problems.first { $0.group == group && !$0.advice.isEmpty }
+        let problem = nodeState.problems.first { $0.group == group && !$0.advice.isEmpty }
         return problem.map { .reporting(voter, $0) } ?? .stopped(voter)
     }
 

@@ -21,22 +21,24 @@ struct WorkSymptoms {
 
     private var state: ClusterState { examined.state }
 
-    /// - Parameter described: the work that symptoms of nodes describe already.
+    /// - Parameter described: the work that other symptoms describe, which is not listed as stuck
+    ///   again.
     func all(besides described: [WorkItem]) -> [Symptom] {
-        let specific =
-            state.nodes.values.compactMap(blockedRemoval)
+        let symptomsOfChanges =
+            state.nodes.values.compactMap(symptomOfBlockedRemoval)
             + (state.nodeChangeViews + state.unfinishedCleanups).flatMap(symptoms)
-        let known = described + specific.flatMap(\.workItems)
-        return specific
-            + examined.verdicts.stuckWorkByCause.filter { !known.contains($0[0].workItem) }.map(
+        let coveredWork = described + symptomsOfChanges.flatMap(\.workItems)
+        return symptomsOfChanges
+            + examined.verdicts.stuckWorkByCause.filter { !coveredWork.contains($0[0].workItem) }
+            .map(
                 symptom)
     }
 
-    private func blockedRemoval(of known: NodeState) -> Symptom? {
-        let node = known.identity.node
+    private func symptomOfBlockedRemoval(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
         guard let refusal = examined.verdicts.refusalBlockingRemoval(of: node) else { return nil }
         let symptom =
-            known.removal == nil
+            nodeState.removal == nil
             ? Symptom(.removalBlocked, .work(.leaveBlocked(node, refusal)), nodes: [node])
             : Symptom(
                 .removalBlocked, .work(.removalBlocked(node, refusal)),
@@ -76,20 +78,23 @@ struct WorkSymptoms {
         return found
     }
 
-    /// - Parameter alike: work that is stuck for the same reason, in different groups.
-    private func symptom(of alike: [StuckWork]) -> Symptom {
-        let work = alike[0]
-        let (groups, servers) = (alike.compactMap(\.workItem.group), doubtfulServers(work))
+    /// - Parameter similarWork: work that is stuck for the same reason, in different groups.
+    private func symptom(of similarWork: [StuckWork]) -> Symptom {
+        let work = similarWork[0]
+        let (groups, servers) = (
+            similarWork.compactMap(\.workItem.group), nodesWithSuspectServer(work)
+        )
         var (code, handwork) = (FindingCode.changeStuck, servers.map(Handwork.checkServer))
         if case .dispute = work.workItem {
             (code, handwork) = (.reportContradicted, groups.map(Handwork.restartLeader))
         }
         return Symptom(
             code, .work(.stuck(work)), isForBalance(work) ? .notice : .trouble,
-            nodes: (servers + nodes(of: work) + awaitedNodes(of: work)).distinct, groups: groups,
-            since: beginning(of: work)
+            nodes: (servers + affectedNodes(of: work) + awaitedNodes(of: work)).distinct,
+            groups: groups,
+            since: startTime(of: work)
         ).advising(examined.advice(on: .stuckItem(work.workItem))).asking(for: handwork)
-            .blocking(alike.map(\.workItem), by: work.wait?.refusal)
+            .blocking(similarWork.map(\.workItem), by: work.wait?.refusal)
             .failing(on: (servers + [failingTarget(of: work)].compactMap(\.self)).distinct)
     }
 
@@ -103,7 +108,7 @@ struct WorkSymptoms {
         return setback.node
     }
 
-    private func nodes(of work: StuckWork) -> [NodeID] {
+    private func affectedNodes(of work: StuckWork) -> [NodeID] {
         switch work.workItem {
         case .removal(let node), .proposals(let node), .change(let node), .drain(let node),
             .hold(let node):
@@ -121,9 +126,9 @@ struct WorkSymptoms {
     }
 
     private func hasToGiveUpReplicas(_ node: NodeID) -> Bool {
-        guard let known = state.nodes[node] else { return false }
-        return state.isBeingRemoved(node) || known.drained != nil
-            || state.mustRejoinAsNewMember(known)
+        guard let nodeState = state.nodes[node] else { return false }
+        return state.isBeingRemoved(node) || nodeState.drained != nil
+            || state.mustRejoinAsNewMember(nodeState)
     }
 
     private func awaitedNodes(of work: StuckWork) -> [NodeID] {
@@ -135,7 +140,7 @@ struct WorkSymptoms {
         }
     }
 
-    private func beginning(of work: StuckWork) -> Timestamp? {
+    private func startTime(of work: StuckWork) -> Timestamp? {
         switch (work.kind, work.workItem) {
         case (.repeats(let series), _): series.since
         case (_, .seat(let node, let group)): state.seats[node, group]?.step.since
@@ -144,20 +149,20 @@ struct WorkSymptoms {
         }
     }
 
-    /// The nodes whose servers a seat waits for: its own, or learners that keep their slots because they
-    /// do not catch up.
-    private func doubtfulServers(_ work: StuckWork) -> [NodeID] {
+    /// The nodes whose servers keep a seat waiting: the seat's own node, or learners that occupy
+    /// the learner slots without catching up.
+    private func nodesWithSuspectServer(_ work: StuckWork) -> [NodeID] {
         guard case .seat(let node, let group) = work.workItem,
             let refusal = work.wait?.refusal
         else { return [] }
         if refusal.code.isCausedByNewServer { return [node] }
         guard refusal.code == .learnerSlot,
-            let seen = group.flatMap({ examined.evidence.groups[$0] })
+            let groupEvidence = group.flatMap({ examined.evidence.groups[$0] })
         else {
             return []
         }
         return refusal.nodes.filter { learner in
-            guard let member = seen.members[learner], member.caughtUpSince == nil else {
+            guard let member = groupEvidence.members[learner], member.caughtUpSince == nil else {
                 return false
             }
             return member.progressed.map { examined.now - $0 > state.lease } ?? true
@@ -177,7 +182,7 @@ struct WorkSymptoms {
 }
 
 extension Refusal.Code {
-    /// Whether a new member gets no further because of its server.
+    /// Whether the refusal means that the server of a new member is unhealthy or does not catch up.
     fileprivate var isCausedByNewServer: Bool {
         self == .catchUpTimeout || self == .notCaughtUp || self == .notHealthy
     }
