@@ -13,18 +13,18 @@ struct ExaminedCluster {
     let verdicts: ClusterVerdicts
     let inspection: ClusterInspection
     private(set) var health = SortedMap<GroupID, GroupHealth>()
-    private let allAdvice: [ProblemAdvice]
+    private let adviceIndex: AdviceIndex
 
     init(_ state: ClusterState, _ evidence: Evidence, now: Timestamp, healthTime: Timestamp) {
         (self.state, self.evidence, self.now, self.healthTime) = (state, evidence, now, healthTime)
         verdicts = ClusterVerdicts(state, evidence, at: healthTime)
         inspection = state.inspection(evidence: evidence, at: healthTime)
-        allAdvice = state.problemAdvice(evidence: evidence, at: now, verdicts)
+        adviceIndex = AdviceIndex(state.problemAdvice(evidence: evidence, at: now, verdicts))
         for group in state.groups.keys { _ = health.append(group, inspection.health(of: group)) }
     }
 
     func advice(on subject: ProblemAdvice.Subject) -> [Advice] {
-        allAdvice.filter { $0.subject == subject }.map(\.advice)
+        adviceIndex.advice(on: subject)
     }
 
     func wouldBeAccepted(_ request: Advice) -> Bool {
@@ -34,6 +34,14 @@ struct ExaminedCluster {
     /// Whether the node has sent a heartbeat within the last lease.
     func isHeard(_ node: NodeID) -> Bool {
         evidence.nodes[node].map { healthTime - $0.heard.appended <= state.lease } ?? false
+    }
+
+    /// Whether the journal has no node with the member's name, and no agent is heard under that name.
+    func hasNoAgent(_ member: NodeID) -> Bool { state.nodes[member] == nil && !isHeard(member) }
+
+    /// Whether the name stands for another disk of a known node. Such a member has no agent to start.
+    func isSecondMember(_ name: NodeID, in group: GroupID) -> Bool {
+        state.groups[group]?.member(name).map(SecondMembers(state).contains) ?? false
     }
 
     /// The members that the node's server cannot reach, although both servers run.

@@ -93,22 +93,32 @@ struct GroupSymptoms {
     }
 
     private func symptomOfUnknownHealth(of id: GroupID, _ health: GroupHealth) -> Symptom {
-        let down = health.voters.filter { state.nodes[$0]?.liveness != .up }
-        let silent = health.voters.filter { down.contains($0) || !examined.isHeard($0) }
+        let voters = health.voters.filter { !examined.isSecondMember($0, in: id) }
+        let down = voters.filter { state.nodes[$0]?.liveness != .up }
+        let silent = voters.filter { down.contains($0) || !examined.isHeard($0) }
         let idle =
             silent.isEmpty && !health.runningVoters.isEmpty
-            ? health.voters.filter { !health.runningVoters.contains($0) } : []
+            ? voters.filter { !health.runningVoters.contains($0) } : []
         // An agent that cannot observe its server reports the reason and stops its heartbeats. That
         // agent still runs, so the operator must not be told to start it.
         let isSilenceExplained = silent.contains {
             state.nodes[$0]?.problems.contains(where: \.code.isTrouble) == true
         }
-        let suspects = silent + idle
+        let suspects = votersToBlame(amongSilent: silent, of: voters) + idle
         return symptom(
             .leaderUnknown, id,
             .healthUnknown(silent: isSilenceExplained ? [] : silent, idle: idle),
-            nodes: suspects.isEmpty ? health.voters : suspects, since: health.lastReportTime
+            nodes: suspects.isEmpty ? voters : suspects, since: health.lastReportTime
         ).asking(for: down.map(Handwork.startAgent) + idle.map(Handwork.checkServer))
+    }
+
+    /// If all agents of a group are silent, their silence fully explains why its health is unknown. The
+    /// voters without an agent are left out then, because they would begin a second finding.
+    private func votersToBlame(amongSilent silent: [NodeID], of voters: [NodeID]) -> [NodeID] {
+        let votersWithAgent = voters.filter { !examined.hasNoAgent($0) }
+        let areAllAgentsSilent =
+            !votersWithAgent.isEmpty && votersWithAgent.allSatisfy(silent.contains)
+        return areAllAgentsSilent ? votersWithAgent : silent
     }
 
     // MARK: Weaknesses
@@ -132,7 +142,7 @@ struct GroupSymptoms {
         // Automation never removes a voter that has no agent, because only a person knows whether
         // its server can return.
         let withoutAgent = unhealthy.first {
-            state.nodes[$0] == nil && !examined.isHeard($0) && state.changes[$0] == nil
+            examined.hasNoAgent($0) && state.changes[$0] == nil
         }
         let removal = [withoutAgent].compactMap(\.self)
             .map {

@@ -106,7 +106,10 @@ struct NodeSymptoms {
     }
 
     private var symptomsOfMembersWithoutAgent: [Symptom] {
-        state.nodesInGroups.filter { state.nodes[$0] == nil && !examined.isHeard($0) }
+        state.nodesInGroups.filter(examined.hasNoAgent)
+            .filter { name in
+                !state.groups(of: name).contains { examined.isSecondMember(name, in: $0) }
+            }
             .distinct.map { Symptom(.agentSilent, of: $0, .neverHeard, .notice) }
     }
 

@@ -77,11 +77,13 @@ struct ReportedSymptoms {
 
     /// A key that is equal for the problems that share a symptom.
     ///
-    /// The key ignores digits, because measured values differ between nodes. Free text has to match
-    /// exactly, because its digits may belong to a path or a name. A held server and a failed
-    /// server get different keys, so that the operator is not told to start both.
+    /// The key ignores digits, because measured values differ between nodes. Free text, and text
+    /// that names its own node, has to match exactly: its digits may belong to a path or a name
+    /// that is wrong for another node. A held server and a failed server get different keys, so
+    /// that the operator is not told to start both.
     private func mergeKey(of problem: NodeProblem, on node: NodeID) -> String {
         let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
+        let mustMatchExactly = isFreeText || problem.mentions(node)
         let isPlanned =
             [.serverDown, .serverSilent].contains(problem.code)
             && state.isHeld(node, at: examined.now)
@@ -90,7 +92,7 @@ struct ReportedSymptoms {
         ]
         let parts: [String] = [
             problem.code.rawValue, problem.group?.text ?? "", problem.addressChange?.rawValue ?? "",
-            isFreeText ? problem.sentence : problem.text.filter { !$0.isNumber },
+            mustMatchExactly ? problem.sentence : problem.text.filter { !$0.isNumber },
         ]
         return (parts + flags.map(\.description) + problem.unreached.map(\.text)).joined(
             separator: "\n")
@@ -106,5 +108,15 @@ struct ReportedSymptoms {
             return !problem.followsRemoval || state.isBeingRemoved(node)
         }
         return problem.code == .other && state.nodes[node]?.liveness == .up
+    }
+}
+
+extension NodeProblem {
+    /// Whether the text has the node's name as a whole word. "91 % full" does not mention the node 1.
+    fileprivate func mentions(_ node: NodeID) -> Bool {
+        text.ranges(of: node.text).contains { range in
+            let neighbours = [text[..<range.lowerBound].last, text[range.upperBound...].first]
+            return !neighbours.compactMap(\.self).contains { $0.isLetter || $0.isNumber }
+        }
     }
 }
