@@ -4,6 +4,7 @@
   test_rabbit_copies.py MUSTER       MUSTER is the built program. MUSTER_TEST_RABBITMQ may name the programs of a release
 """
 import pathlib
+import re
 import signal
 import sys
 import time
@@ -38,6 +39,12 @@ EMPTY_TABLE = """begin
 # How many copies of streams on the broker have messages.
 FILLED_COPIES = """length([Role || {{Role, _}, #{offset := Offset}} <- maps:to_list(osiris_counters:overview()),
     lists:member(Role, [osiris_writer, osiris_replica]), Offset >= 0])"""
+# Leaves what a partition leaves of the declaration of a stream: a record without a process, which the coordinator does not know.
+HALF_DECLARE = """begin
+    Queue = amqqueue:new({resource, <<"/">>, queue, <<"half">>}, none, true, false, none, [], <<"/">>, #{}, rabbit_stream_queue),
+    State = #{name => "__half_1000000000", leader_node => node(), nodes => [node()], replica_nodes => []},
+    {created, _} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(Queue, State), false),
+    1 end"""
 
 
 class CopyTests(unittest.TestCase):
@@ -142,6 +149,18 @@ class CopyTests(unittest.TestCase):
         for name, arguments in queues.items():
             self.assertLessEqual(arguments.items(), self.first.ask(f"queues/%2F/{name}?disable_stats=true")["arguments"].items())
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+    def test_no_broker_may_stop_while_a_half_declared_stream_would_prevent_its_start(self):
+        if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
+            self.skipTest("this release starts beside such a stream")
+        self.first.evaluate(HALF_DECLARE)
+        self.assertIn("(vetoed)", self.muster.run("hold", self.victim.name, "--until-back", check=False).stdout)
+        until("status has the advice", lambda: "rabbitmqctl eval" in self.status())
+        self.first.control("eval", re.search(r"rabbitmqctl eval '(.*?)'`", self.status())[1])
+        self.muster.run("hold", self.victim.name, "--until-back")
+        self.victim.kill()
+        self.victim.start()
+        self.victim.until_started()
 
     def test_a_broker_without_quorum_queues_is_started_on_a_new_disk_for_its_stream(self):
         self.muster.run("configure", "--replicas", "2", "--voters-min", "2")

@@ -221,7 +221,7 @@ class Steps(unittest.TestCase):
         broker.evaluate("rabbit_maintenance:drain()")
         self.names(muster, "run `rabbitmq-upgrade revive`")
         self.assertEqual([each["problem"] for each in muster.node(broker)["problems"] if "streams" not in each["sentence"]], ["alarm"])
-        self.assertNotIn("restart the broker", muster.status())
+        self.assertNotIn("restart it", muster.status())
         broker.evaluate("rabbit_maintenance:revive()")
         until("its members run again", lambda: all(each.get("healthy") == each["voters"] for each in muster.groups().values()))
 
@@ -444,7 +444,7 @@ class BrokerTests(Steps):
     def is_cut_off_and_emptied(self, muster, cluster, broker):
         """A broker that does not work is named. Its replicas move when somebody asks for that, also if an agent is killed meanwhile."""
         broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
-        self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster; restart the broker")
+        self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster; restart it when `muster hold")
         broker.kill()
         self.names(muster, f"run `muster drain {broker.name}`")
         count = len(muster.events("commandIssued"))

@@ -101,9 +101,9 @@ class Person:
             finally:
                 self.judge.changed_by_hand = time.monotonic()
 
-    def restart(self) -> None:
+    def restart(self, among: list[Machine] | None = None) -> None:
         """One restart, as soon as it is permitted or late."""
-        with self.permit("--until-back") as machine:
+        with self.permit("--until-back", among) as machine:
             if machine:
                 self.is_over.wait(self.chance.choice((0, 0, 25)))
                 self.stop_and_start(machine)
@@ -151,9 +151,9 @@ class Person:
                 return
 
     @contextlib.contextmanager
-    def permit(self, kind: str):
+    def permit(self, kind: str, among: list[Machine] | None = None):
         """Gives a machine whose server Muster has permitted to stop; None after a refusal."""
-        with self.installation.take(self.shuffled(are_members=True)) as machine:
+        with self.installation.take(among or self.shuffled(are_members=True)) as machine:
             asked = time.monotonic()
             if not machine or self.muster(f"hold {self.engine.node(machine)} {kind} --for 4m --timeout 30s"):
                 yield None
@@ -212,6 +212,9 @@ class Person:
                     is_named = re.search(rf"\b{store.name}\b", sentence)
                     store.is_given_up |= bool(is_named)
                 line = line.replace("NAME", next(iter(reversed(re.findall(r"\b(?:single|replicated|stream|transient)\d+", sentence))), "NAME"))
+            if line.startswith("hold ") and "--until-back" in line:
+                self.restart([self.installation.machine(line.split()[1])])
+                return
             self.muster(f"{line} --timeout 10s")
             if line.startswith("drain ") and not self.is_over.is_set():
                 self.end_drain(line.split()[1])

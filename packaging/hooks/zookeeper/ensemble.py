@@ -83,7 +83,7 @@ def reconfigure(client: Any, lines: dict[str, str], version: int) -> None:
 
 def reconfig_disabled(who: str = "the leader") -> Refusal:
     return Refusal(f"{who} runs without reconfigEnabled=true, so the members of ZooKeeper cannot be changed; "
-                   "set it on all servers, and restart them one at a time")
+                   "set it on all servers, and restart them one at a time, each with a permit")
 
 
 def probe(address: str) -> Ensemble:

@@ -8,8 +8,6 @@ extension KraftExecutor {
     /// The controllers that cannot be called, by their numbers.
     typealias Faults = [Int32: KraftRoutes.Fault]
 
-    private static let addressAdvice = "correct its advertised.listeners, and restart it"
-
     /// - Parameter anew: whether earlier checks do not count.
     func faults(_ disk: KraftDisk, _ sight: KraftSight, anew: Bool = false) async -> Faults {
         let others = sight.quorum?.voters.filter { $0.seat.id != disk.id }
@@ -39,7 +37,8 @@ extension KraftExecutor {
             return NodeProblem(
                 id == disk.id ? .addressWrong : .alarm, group: KraftOptions.group,
                 "\(node) \(fault.text), so it is of no use in an election",
-                advice: Self.addressAdvice)
+                advice: "correct its advertised.listeners, and "
+                    + NodeProblem.adviceToRestart(node, in: folder.mark.cluster))
         }
     }
 

@@ -53,6 +53,11 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerCheck(answer) }
     }
 
+    /// Whether a half-declared stream would keep the broker from starting again.
+    func hasStartBlocker() async throws(ErlangProblem) -> Bool {
+        try await call("has_start_blocker", .list([])) == .atom("true")
+    }
+
     /// A number that differs after each start of the broker.
     func start() async throws(ErlangProblem) -> UInt64 {
         let answer = try await call("started", .list([]))

@@ -20,6 +20,8 @@ package struct BrokerSight: Hashable, Sendable {
     package var records: DiskRecords
     /// The resources that are used up: `memory`, `disk`.
     package var alarms: [String]
+    /// Whether a half-declared stream keeps every broker from starting.
+    var hasStartBlocker = false
     package var queues: [Queue]
     /// Whether `rabbitmq-upgrade drain` has put the broker into maintenance.
     package var isInMaintenance: Bool
@@ -99,6 +101,8 @@ extension BrokerSight {
         records = try DiskRecords(fields[7])
         alarms = []
         for alarm in try fields[8].elements() { alarms.append(try alarm.string()) }
+        hasStartBlocker = alarms.contains("start_blocker")
+        alarms.removeAll { $0 == "start_blocker" }
         queues = []
         for queue in try fields[9].elements() { queues.append(try Queue(queue)) }
         isInMaintenance = try fields[10].bool()

@@ -1,3 +1,4 @@
+internal import MusterAgent
 package import MusterModel
 internal import MusterWire
 
@@ -8,6 +9,7 @@ extension BrokerSight {
     func problems(
         of own: NodeID, among roster: SortedMap<NodeID, MemberRecord>, after memory: QueueMemory
     ) -> [NodeProblem] {
+        let restart = NodeProblem.adviceToRestart(own, in: roster[own]?.cluster)
         var found: [NodeProblem] = alarms.map { alarm in
             let code: NodeProblem.Code = alarm == "disk" ? .noSpace : .alarm
             return NodeProblem(
@@ -18,7 +20,13 @@ extension BrokerSight {
                 NodeProblem(
                     .alarm,
                     "a partition of the network has cut the broker off from RabbitMQ's cluster",
-                    advice: "restart the broker"))
+                    advice: restart))
+        }
+        // A broker with an alarm gets no replicas, so only the first one reports what concerns all.
+        if hasStartBlocker,
+            !roster.values.contains(where: { $0.node < own && Self.reportsStartBlocker($0) })
+        {
+            found.append(Self.problemOfStartBlocker)
         }
         if reconciles {
             found.append(
@@ -34,7 +42,9 @@ extension BrokerSight {
         {
             found.append(problemOfLoneBroker(own, apartFrom: other.node))
         }
-        guard isInMaintenance else { return found + problemsOfQueues(after: memory) }
+        guard isInMaintenance else {
+            return found + problemsOfQueues(after: memory, restart: restart)
+        }
         // RabbitMQ has stopped its members on purpose.
         return found + [
             NodeProblem(
@@ -63,6 +73,18 @@ extension BrokerSight {
                 + "users and settings are deleted")
     }
 
+    static let problemOfStartBlocker = NodeProblem(
+        .alarm,
+        "the declaration of a stream was interrupted, and this release of RabbitMQ cannot start a broker while such a stream exists",
+        advice:
+            "it has no messages; to delete it, run `rabbitmqctl eval '[rabbit_amqqueue:internal_delete("
+            + "amqqueue:get_name(Q), <<>>) || Q <- rabbit_amqqueue:list(), amqqueue:get_pid(Q) =:= none, "
+            + "amqqueue:get_type(Q) =:= rabbit_stream_queue].'` on its machine")
+
+    private static func reportsStartBlocker(_ record: MemberRecord) -> Bool {
+        record.isActive && record.problems.contains(where: problemOfStartBlocker.isSame)
+    }
+
     private static let problemOfCoordinator = NodeProblem(
         .other,
         "the broker has lost its data of the stream coordinator, and counts there as a stopped member",
@@ -70,7 +92,7 @@ extension BrokerSight {
             + "nodes()], {rabbit_stream_coordinator, node()}).'` on its machine; RabbitMQ then adds "
             + "it again within a minute")
 
-    private func problemsOfQueues(after memory: QueueMemory) -> [NodeProblem] {
+    private func problemsOfQueues(after memory: QueueMemory, restart: String) -> [NodeProblem] {
         // A queue that is being declared or deleted has no running member for a moment.
         let stopped = queues.filter {
             $0.state == .stopped && memory.wasStopped($0.name.group)
@@ -82,7 +104,7 @@ extension BrokerSight {
                     + (stopped.count > 1
                         ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
                 advice:
-                    "if a client was deleting the queue, delete it again; otherwise restart the broker"
+                    "if a client was deleting the queue, delete it again; otherwise \(restart)"
             )
         }
     }

@@ -10,6 +10,10 @@ extension RabbitExecutor {
     /// leaves the broker running. So a command asks `refusalByCheck` when it knows that the broker goes.
     package func check(_ outage: PlannedOutage) async -> EngineCheck {
         guard outage.isRestart else { return .answered() }
+        // The check below deals with a broker that does not answer.
+        if (try? await client.hasStartBlocker()) == true {
+            return .refused(BrokerSight.problemOfStartBlocker.sentence)
+        }
         return await askBroker { $0.beforeRestart(of: options.node) }
     }
 

@@ -62,7 +62,7 @@ struct GroupWords {
                 [.guess("check the servers of its voters, and the network between them")])
         case .newLeader(let refusal): Wording("cannot be changed yet: \(refusal.sentence)")
         case .disputed(let refusal):
-            Wording("cannot be changed: \(refusal.sentence)", ["restart the server of its leader"])
+            Wording("cannot be changed: \(refusal.sentence)", [.newElection])
         case .unhealthyVoters(let health, let withoutAgent): unhealthyVoters(health, withoutAgent)
         case .noSpareVoter(let health):
             Wording("is healthy, but one more failure \(Messages.oneMoreFailure(health))")

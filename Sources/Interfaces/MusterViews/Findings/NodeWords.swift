@@ -21,7 +21,7 @@ struct NodeWords {
                     + "with its server" + Self.words(outlook),
                 unlessPlanned(
                     .guess(
-                        "check the machine and the network of \(node), and start or restart its agent and its server"
+                        "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
                     )))
         case .agentSilent(let leader):
             Wording(

@@ -41,6 +41,10 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
         }
     }
 
+    /// Muster grants no permit while it does not know the members, so the person has to check the majority.
+    static let newElection: Remedy =
+        "if the engine's own tools show that the other voters are a working majority, restart the server of its leader"
+
     static func guess(_ sentence: String) -> Remedy {
         var remedy = Remedy(stringLiteral: sentence)
         remedy.isGuess = true

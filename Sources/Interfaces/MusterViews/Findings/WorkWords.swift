@@ -46,7 +46,7 @@ struct WorkWords {
 
     private func handwork(for work: StuckWork) -> [Remedy] {
         switch (work.kind, work.workItem) {
-        case (_, .dispute): ["restart the server of its leader"]
+        case (_, .dispute): [.newElection]
         case (.fails, .seat): [.guess("remove the cause")] + context.serverChecks
         case (.needsPerson, .replicas)
         where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:

@@ -7,6 +7,22 @@ is_stream(Q) -> amqqueue:get_type(Q) =:= rabbit_stream_queue.
 %% A stream without a process is being declared, and has no messages.
 streams(All) -> [Q || Q <- All, is_stream(Q), is_pid(amqqueue:get_pid(Q))].
 
+%% A declaration that a partition interrupts can leave a stream without a process for good. In
+%% releases that cannot tell the broker of such a queue, no broker starts again until it is deleted.
+has_start_blocker(_) -> blocks_starts(queues()).
+
+blocks_starts(All) ->
+  lists:any(fun is_half_declared/1, All) andalso (catch amqqueue:qnode(none)) =/= undefined.
+
+%% The id of a stream ends with the time of its declaration, in nanoseconds.
+is_half_declared(Q) ->
+  case {is_stream(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
+    {true, none, #{name := Id}} ->
+      Declared = list_to_integer(lists:last(string:split(Id, "_", trailing))),
+      erlang:system_time(second) - Declared div 1000000000 > 10;
+    _ -> false
+  end.
+
 stream_sights(All) ->
   {Here, Elsewhere} = lists:partition(fun(Q) -> is_on(Q, node()) end, streams(All)),
   [stream(Q, Ends) || {Q, Ends} <- with_ends(Here)] ++
