@@ -40,10 +40,10 @@ struct ClockBehindTests {
             let run = try await scene.muster("status", "-o", "json")
             let problems = try #require(try run.json()["problems"] as? [[String: Any]])
             let sentences = problems.compactMap { $0["sentence"] as? String }
-            let began = "clockBehind: the clock of the log is "
+            let began = "the clock of the log is "
             let ended = " behind decision \(sequence); no deadline passes until it has caught up"
             #expect(
-                sentences.contains { $0.hasPrefix(began) && $0.hasSuffix(ended) }, "\(sentences)")
+                sentences.contains { $0.hasPrefix(began) && $0.contains(ended) }, "\(sentences)")
             try scene.sqlite("UPDATE records SET time = time + 3600000")
             let after = try await scene.muster("status")
             #expect(!after.out.contains("clockBehind"), "\(after.out)")

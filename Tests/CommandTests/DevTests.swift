@@ -93,8 +93,12 @@ struct DevTests {
         let nodes = try await muster("nodes", "-o", "json")
         #expect(nodes.err.contains("snapshot"), "\(nodes.err)")
         let at = try await muster("at", "now", "-o", "json").json()
+        // Findings need heartbeats, which the journal does not have.
+        let recorded = try #require(try nodes.json()["nodes"] as? [[String: Any]]).map {
+            $0.filter { $0.key != "finding" }
+        }
         #expect(
-            try nodes.json()["nodes"] as? NSArray == at["nodes"] as? NSArray,
+            NSArray(array: recorded) == at["nodes"] as? NSArray,
             "the snapshot differs from the journal")
         let removed = try await muster("wait", "--for", "node/n4=removed", "--timeout", "1s")
         #expect(removed.status == 0, "\(removed.out)")

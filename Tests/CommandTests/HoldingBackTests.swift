@@ -51,7 +51,8 @@ struct HoldingBackTests {
         let status = try await scene.muster("status")
         // Somebody works on a held node.
         #expect(status.status == (code == "held" ? 0 : 3), "\(status.out)")
-        #expect(status.out.contains("the removal of n4 is blocked: \(code): "), "\(status.out)")
+        #expect(status.out.contains("the removal of n4 is blocked: "), "\(status.out)")
+        #expect(status.out.contains("(\(code))"), "\(status.out)")
         let nodes = try await scene.muster("nodes").out
         #expect(nodes.contains(#/\nn4 .* blocked .*\w+: /#), "\(nodes)")
         #expect(nodes.withoutTimes.contains(sentence.withoutTimes), "\(nodes)")
@@ -117,8 +118,8 @@ struct HoldingBackTests {
         let words = "without n4, g1 has 3 voters, but it must keep 4"
         try await expectHeldBack(scene, by: "floor", saying: words)
         let advice =
-            "\(words); start n4 again if its disk is intact; or start a new node, which can replace "
-            + "n4; to remove n4 nevertheless, run `muster remove n4 --below-floor --reason"
+            "or start a new node, which can replace n4\n"
+            + "  to do   to remove n4 nevertheless, run `muster remove n4 --below-floor --reason"
         let status = try await scene.muster("status").out
         #expect(status.contains(advice), "\(status)")
         let story = Chapter(try await scene.muster("why", "n4", "--all").out)
@@ -154,7 +155,9 @@ struct HoldingBackTests {
         let number = try await scene.muster("proposals", "-o", "name").lines
         #expect(number == [found["proposal"] as? String], "\(found)")
         let status = try await scene.muster("status").out
-        #expect(status.contains("proposed: remove n4; `muster proposals`"), "\(status)")
+        #expect(
+            status.contains("proposed: remove n4") && status.contains("`muster proposals`"),
+            "\(status)")
     }
 
     /// Checks the state after the removal: the group is degraded, but `status` ends with 0.

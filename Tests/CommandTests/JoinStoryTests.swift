@@ -140,8 +140,8 @@ struct JoinStoryTests {
         let refusal = try #require(waits["waitsFor"] as? [String: Any])
         #expect(refusal["code"] as? String == "notCaughtUp")
         let sentence =
-            "n4 has entry 40 of g1, and entry 100 is committed; it has kept up for "
-            + "0 ms of 1 s"
+            "n4 has not kept up with g1 for long enough (0 ms of 1 s); it has entry 40, "
+            + "and entry 100 is committed"
         #expect(refusal["sentence"] as? String == sentence)
         try await terminal.until("catching up: waits, n4 has entry 40")
         try await eventually("the page shows how far n4 is behind") {
@@ -224,8 +224,8 @@ struct JoinStoryTests {
             request.first == "request lia requests: add n4 as voter (requests/P/N)", "\(request)")
         #expect(
             try story.decision("event n4 in g1: the change waits").suffix(2) == [
-                "event n4 in g1: the change waits: n4 has entry 40 of g1, and entry "
-                    + "100 is committed; it has kept up for LENGTH of LENGTH [notCaughtUp]",
+                "event n4 in g1: the change waits: n4 has not kept up with g1 for long enough "
+                    + "(LENGTH of LENGTH); it has entry 40, and entry 100 is committed [notCaughtUp]",
                 "rule a learner has caught up if it had the entries of the previous view in every "
                     + "view during this time (stabilization 1 s); rule 4.4",
             ])

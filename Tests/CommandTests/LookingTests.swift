@@ -230,15 +230,16 @@ struct LookingTests {
 
     private func checkNeverHeard(_ scene: Scene) async throws {
         let nodes = try await scene.muster("nodes").out
-        #expect(nodes.contains(/n3 +member +unknown +- +voter +g1 +-/), "\(nodes)")
+        #expect(nodes.contains(/n3 +member +unknown +- +voter +g1 +agentSilent/), "\(nodes)")
         let page = try await scene.muster("node", "n3")
         #expect(page.status == 0 && page.out.contains("unknown"), "\(page.out) \(page.err)")
         let why = try await scene.muster("why", "n3", "--all").out
         #expect(why.hasPrefix("n3 is member and has never sent a heartbeat, in g1\n"), "\(why)")
         let status = try await scene.muster("status").out
         #expect(
-            status.contains("member n3 has never sent a heartbeat; start its agent"), "\(status)")
-        #expect(status.contains(/orders +cluster +\w+ +3 +3 +2\b/), "\(status)")
+            status.contains("member n3 has never sent a heartbeat\n  to do   start its agent"),
+            "\(status)")
+        #expect(status.contains(/orders +\w+ +acts +3 +3 +2\b/), "\(status)")
     }
 
     @Test func `a node that asks to leave but has to stay is listed with the reason`() async throws
@@ -256,10 +257,12 @@ struct LookingTests {
             #expect(status.status == 3, "\(status.out)")
             let advised =
                 why
-                + "; or start a new node, which can replace n3; to remove n3 nevertheless, run "
+                + "; start a new node, which can replace n3; to remove n3 nevertheless, run "
                 + "`muster remove n3 --below-floor --reason \"…\"`"
-            let said = "n3 asks to be removed, but is needed: " + advised
-            #expect(status.out.contains(said), "\(status.out)")
+            let said =
+                "n3 asks to be removed, but is needed: "
+                + advised.replacing("; ", with: "\n  to do   ")
+            #expect(status.out.replacing(/\n  risk .*/, with: "").contains(said), "\(status.out)")
             let story = try await scene.muster("why", "n3", "--all").out
             #expect(story.contains("; its removal is blocked: " + advised), "\(story)")
             #expect(story.contains("event    n3 cannot be removed: " + why), "\(story)")

@@ -87,7 +87,7 @@ import Testing
             "g1 has 1 healthy voter of 3 (n1), but every change needs 2")
         expect(
             Refusal(.stale, group: group, numbers: [14_000, 5000]),
-            "the newest view of g1 is 14 s old (limit 5 s)")
+            "no leader of g1 has reported for 14 s (limit 5 s)")
         expect(
             Refusal(.stillInContact, group: group, nodes: nodes, numbers: [360_000, 200]),
             "the agent of n3 is silent for 6 m, but n1, the leader of g1, reached n3 200 ms ago: "
@@ -95,8 +95,8 @@ import Testing
         expect(
             Refusal(
                 .notCaughtUp, group: group, nodes: nodes, numbers: [88_120, 91_007, 0, 10_000]),
-            "n3 has entry 88120 of g1, and entry 91007 is committed; it has kept up for 0 ms of "
-                + "10 s")
+            "n3 has not kept up with g1 for long enough (0 ms of 10 s); it has entry 88120, "
+                + "and entry 91007 is committed")
         expect(
             Refusal(.expired, numbers: [10_800_000, 60_000]),
             "the request was sent 3 h ago and was valid for 1 m")

@@ -309,7 +309,7 @@ import Testing
         ),
         (
             "approve first", proposed + "\nviews none\nwait 8s",
-            "waits, stale: the newest view of g1 is 8 s old (limit 5 s)"
+            "waits, stale: no leader of g1 has reported for 8 s (limit 5 s)"
         ),
     ]
 

@@ -33,7 +33,8 @@ import Testing
     @Test mutating func `a drain that is released fails`() throws {
         try run(Self.placed(groups: 2) + "request drain n3\nrequest release n3\nwait 1s")
         #expect(
-            state.requests.dropLast().last?.outcome == .failed(.superseded(NodeID(unchecked: "n3")))
+            state.requests.dropLast().last?.outcome
+                == .failed(.ended(NodeID(unchecked: "n3"), .drainEnded))
         )
     }
 
@@ -388,6 +389,6 @@ import Testing
         try run("cluster n1 n2 n3 n4 groups g1\npolicy\nwait 1m\ncarry off\nrequest transfer g1 n2")
         #expect(lastOutcome == .accepted)
         try run("leave n2\nwait 1s")
-        #expect(lastOutcome == .failed(.superseded(NodeID(unchecked: "n2"))))
+        #expect(lastOutcome == .failed(.ended(NodeID(unchecked: "n2"), .nodeLeaves)))
     }
 }

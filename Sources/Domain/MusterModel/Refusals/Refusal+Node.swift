@@ -88,8 +88,8 @@ extension Refusal {
     ) {
         (place, node: NodeID, match: LogIndex, commit: LogIndex, stable: Duration, needed: Duration)
         in
-        "\(node) is still catching up with \(place): it has entry \(match) of \(commit), and has kept up for "
-            + "\(length(stable)) of \(length(needed))"
+        "\(node) has not kept up with \(place) for long enough (\(length(stable)) of \(length(needed))); "
+            + "it has entry \(match), and entry \(commit) is committed"
     }
 
     package static let notHealthy = RefusalReason(

@@ -76,7 +76,7 @@ extension Refusal {
         "no move of \(place) is in progress"
     }
 
-    package static let noRoom = RefusalReason(
+    package static let diskTooFull = RefusalReason(
         .unsupported, .init("8.8", "no move fills a disk beyond a limit", \Policy.diskUseMax)
     ) { (place, node: NodeID, bytes: UInt64, room: UInt64, percent: UInt32) in
         "\(node) has room for \(byteCount(room)) until its disk is \(percent) % full"

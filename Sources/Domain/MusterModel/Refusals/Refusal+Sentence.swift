@@ -44,7 +44,7 @@ extension Refusal {
         case .notGone where text == "member": Self.stillMember
         case .notGone where text == "unseen": Self.maybeMember
         case .nothingToCancel where nodes.isEmpty && group != nil: Self.noMove
-        case .unsupported where numbers.count == 3: Self.noRoom
+        case .unsupported where numbers.count == 3: Self.diskTooFull
         case .quorumAfter where text == "down": Self.neededWhenBack
         case .changeNotPermitted where isOfReconciliation: Self.reconciled
         case .protectedQuorum where numbers == [0]: Self.shortOfCopies

@@ -83,7 +83,7 @@ export function timelineKey() {
 
 const storyAgeMax = 10_000;
 
-/** The story of a node, as `muster why` tells it. It is read from the journal, so it is loaded less often than the node. */
+/** The story of a node, as the command `why` tells it. It is read from the journal, so it is loaded less often than the node. */
 export function nodeStory(cluster, node) {
   let told = null;
   const line = ({at: time, sentence, decisions, refusal}) => h('li', null,

@@ -79,18 +79,19 @@ extension FindingCode {
                     "Somebody works on a node. Muster leaves it alone, and does not count on it.",
                 risk: "the groups of the node tolerate one failure less",
                 action:
-                    "A permit ends when the node is back or its owner has finished. `muster release NODE` ends any hold."
+                    "A permit ends when the node is back or its owner has finished. `muster release NODE --cluster NAME` ends any hold."
             )
         case .paused:
             FindingGuide(
                 meaning: "Somebody has paused automation. Requests still work.",
                 risk: "failed nodes are not replaced",
-                action: "Wait for the end of the pause, or run `muster resume`.")
+                action: "Wait for the end of the pause, or run `muster resume --cluster NAME`.")
         case .approvalWaits:
             FindingGuide(
                 meaning: "The policy lets Muster only propose this kind of change.",
                 risk: "the change does not happen until somebody approves it",
-                action: "`muster proposals` lists the changes, with the numbers by which they are "
+                action:
+                    "`muster proposals --cluster NAME` lists the changes, with the numbers by which they are "
                     + "approved.")
         case .duplicateNode:
             FindingGuide(
@@ -112,7 +113,7 @@ extension FindingCode {
                 meaning: "A node has the data of another cluster, or of a restored backup.",
                 risk: "the node does not count towards a majority, and its clients see other data",
                 action:
-                    "After a restore, accept the data with `muster adopt NODE`. Otherwise start "
+                    "After a restore, accept the data with `muster adopt --identity-of NODE --cluster NAME`. Otherwise start "
                     + "the server with the right data directory, or with an empty one.")
         case .lastCopyMissing:
             FindingGuide(
@@ -231,7 +232,8 @@ extension FindingCode {
                     + "that by itself",
                 action:
                     "Start the missing servers with their disks. Only if these are lost, recover "
-                    + "the group with the engine's own tools, and run `muster adopt`.")
+                    + "the group with the engine's own tools, and run `muster adopt --cluster NAME`."
+            )
         case .leaderUnknown:
             FindingGuide(
                 meaning: "No leader of a group reports, or no majority confirms it.",
@@ -272,7 +274,7 @@ extension FindingCode {
                 risk: "the change stays half done, and can keep others waiting",
                 action:
                     "Remove the cause that the finding names. Muster tries again by itself, and "
-                    + "`muster retry NODE` does so at once.")
+                    + "`muster retry NODE --cluster NAME` does so at once.")
         case .nodeAvoided:
             FindingGuide(
                 meaning:
@@ -284,7 +286,9 @@ extension FindingCode {
             FindingGuide(
                 meaning: "A group has fewer voters than it had, or than the policy wants.",
                 risk: "it tolerates fewer failures",
-                action: "Add a node. If the smaller size is intended, run `muster adopt`.")
+                action:
+                    "Add a node. If the smaller size is intended, run `muster adopt --cluster NAME`."
+            )
         case .fragileGroup:
             FindingGuide(
                 meaning:
@@ -313,7 +317,7 @@ extension FindingCode {
                 meaning: "A node is no member, and will not become one by itself.",
                 risk: "the node does not help its cluster",
                 action:
-                    "Add it with `muster add NODE` if it should be a member. Otherwise stop its "
+                    "Add it with `muster add NODE --cluster NAME` if it should be a member. Otherwise stop its "
                     + "agent.")
         case .groupGone:
             FindingGuide(

@@ -77,6 +77,6 @@ extension Placement.Host {
     {
         let bytes = group.flatMap { state.groups.look($0) { $0.bytes } } ?? 0
         guard let disk, let policy = state.policy, !hasDiskSpace(for: bytes) else { return nil }
-        return .noRoom(in: group, node, bytes, disk.bytesAvailable, policy.diskUseMax)
+        return .diskTooFull(in: group, node, bytes, disk.bytesAvailable, policy.diskUseMax)
     }
 }
