@@ -69,7 +69,8 @@ struct LastCopyTests {
         let answer: Refusal? = scene.ask(.remove(node: one))
         let refusal = try #require(answer)
         let advice = scene.state.advice(
-            on: refusal, to: Advice(.remove(node: one), overrides: [.belowFloor], to: ""),
+            on: refusal,
+            refusedRequest: Advice(.remove(node: one), overrides: [.belowFloor], to: ""),
             evidence: scene.evidence, at: scene.state.at)
         #expect(advice.map(\.riskedGroups) == [["audit"]])
         #expect(advice.map(\.overrides) == [[.belowFloor]])

@@ -35,7 +35,7 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
 
     package var owner: Seat.Owner { .change(node) }
     package var wantedSeats: [Seat] { seats(onlyAdditional: false) }
-    package var attemptHistory: (series: AttemptSeries?, aim: AttemptSeries.Aim) {
+    package var earlierAttemptsAndCurrentAim: (series: AttemptSeries?, aim: AttemptSeries.Aim) {
         (nodes[node]?.repetition, AttemptSeries.Aim(change))
     }
     package var eventRecordingAcceptedLoss: Event? {

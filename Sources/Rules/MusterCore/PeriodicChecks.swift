@@ -47,7 +47,9 @@ struct PeriodicChecks: RuleComponent {
             switch liveness.transition(of: nodeState) {
             case .fellSilent(let change):
                 events +=
-                    change.all + entries.eventsRecordingIndexes(of: nodeState, inGroupsWith: silent)
+                    change.all
+                    + entries.eventsRecordingAcknowledgedIndexes(
+                        of: nodeState, inGroupsWith: silent)
             case .returned(let change), .removalScheduled(let change): events += change.all
             case .none: events += entries.eventsRecordingRemainingIndexes(of: nodeState)
             }

@@ -177,7 +177,7 @@ struct KnownCauses {
     private static func explanation(ofBrokenLink symptom: Symptom, _ recorded: ClusterCauses)
         -> Explanation
     {
-        let causes = unplannedCauses(of: symptom, recorded)
+        let causes = likeliestNodeCausesExceptMaintenance(of: symptom, recorded)
         let cause = causes.first { $0.code == .networkPartition } ?? causes.first
         return cause.map { Explanation(finding: $0.finding) } ?? .attributing(symptom, to: nil)
     }
@@ -207,7 +207,7 @@ struct KnownCauses {
     private static func explanation(ofBlockedWork symptom: Symptom, _ recorded: ClusterCauses)
         -> Explanation
     {
-        if let cause = unplannedCauses(of: symptom, recorded).first {
+        if let cause = likeliestNodeCausesExceptMaintenance(of: symptom, recorded).first {
             return .attributing(symptom, to: cause.finding)
         }
         let lacksEvidence = symptom.refusal?.code.remedy == .evidence
@@ -217,7 +217,9 @@ struct KnownCauses {
 
     // MARK: Causes on a node
 
-    private static func unplannedCauses(of symptom: Symptom, _ recorded: ClusterCauses) -> [Cause] {
+    private static func likeliestNodeCausesExceptMaintenance(
+        of symptom: Symptom, _ recorded: ClusterCauses
+    ) -> [Cause] {
         symptom.involvedNodes
             .compactMap { likeliestCause(among: recorded.causesByNode[$0], for: symptom) }
             .filter { !$0.isPlanned }

@@ -34,7 +34,7 @@ package protocol MembershipGoal: RuleComponent {
     var wantedSeats: [Seat] { get }
     /// The earlier attempts, and the aim of this attempt. The goal backs off only if the earlier
     /// attempts had the same aim.
-    var attemptHistory: (series: AttemptSeries?, aim: AttemptSeries.Aim) { get }
+    var earlierAttemptsAndCurrentAim: (series: AttemptSeries?, aim: AttemptSeries.Aim) { get }
 
     /// The event that records the start of this goal.
     func eventRecordingStart(proofs: [Proof]) -> Event
@@ -102,7 +102,7 @@ extension MembershipGoal {
     /// Rule 9.3: the backoff before another attempt at a goal that has failed repeatedly; nil if it
     /// may start now.
     package var backoffAfterRepeatedFailures: Wait? {
-        let (earlier, aim) = attemptHistory
+        let (earlier, aim) = earlierAttemptsAndCurrentAim
         guard var series = earlier, series.aim == aim, situation.hasPolicy,
             !hasJoiningNodeRestarted(since: series.last)
         else { return nil }

@@ -22,7 +22,9 @@ package struct AcknowledgedEntries: RuleComponent {
 
     /// The event that records the node's last committed log index in its groups. Only groups with a
     /// member in `silent` are included.
-    package func eventsRecordingIndexes(of nodeState: NodeState, inGroupsWith silent: [NodeID])
+    package func eventsRecordingAcknowledgedIndexes(
+        of nodeState: NodeState, inGroupsWith silent: [NodeID]
+    )
         -> [Event]
     {
         func isIncluded(_ group: GroupID) -> Bool {
@@ -35,7 +37,7 @@ package struct AcknowledgedEntries: RuleComponent {
         where isIncluded(group) {
             _ = lastCommittedEntry(nodeState.identity, group)
         }
-        return eventsRecordingIndexes(of: nodeState, where: isIncluded)
+        return eventsRecordingAcknowledgedIndexes(of: nodeState, where: isIncluded)
     }
 
     /// The event that records the log indexes which did not fit into the previous decision. Each
@@ -51,7 +53,7 @@ package struct AcknowledgedEntries: RuleComponent {
         }
         var done = SortedMap<GroupID, Bool>()
         for note in recent { done[note.match.group] = true }
-        return eventsRecordingIndexes(of: nodeState) { done[$0] == nil }
+        return eventsRecordingAcknowledgedIndexes(of: nodeState) { done[$0] == nil }
     }
 
     /// The nodes whose last heartbeat is more than half a lease older than the newest heartbeat of
@@ -64,7 +66,7 @@ package struct AcknowledgedEntries: RuleComponent {
         }.map(\.key)
     }
 
-    private func eventsRecordingIndexes(
+    private func eventsRecordingAcknowledgedIndexes(
         of nodeState: NodeState, where isIncluded: (GroupID) -> Bool
     ) -> [Event] {
         let node = nodeState.identity.node

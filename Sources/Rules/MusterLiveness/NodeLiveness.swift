@@ -99,7 +99,7 @@ package struct NodeLiveness: RuleComponent {
         let heard = evidence.node(opinion.node)?.heard.appended ?? nodeState.started
         if now - heard <= policy.heartbeatInterval * 2 { return [] }
         return [.node(.suspected(opinion.node, lastHeard: heard, by: opinion.observer))]
-            + AcknowledgedEntries(situation).eventsRecordingIndexes(
+            + AcknowledgedEntries(situation).eventsRecordingAcknowledgedIndexes(
                 of: nodeState, inGroupsWith: [opinion.node])
     }
 

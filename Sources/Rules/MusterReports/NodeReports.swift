@@ -115,7 +115,8 @@ package struct NodeReports: RuleComponent {
         }
         let foreign = cluster.refusalIfForeignData(NodeState(up, at: now))
         let reported =
-            up.groups + cluster.pendingGroupList(of: up.identity, version: up.groupsVersion)
+            up.groups
+            + cluster.groupsSentAheadOfAnnouncement(of: up.identity, version: up.groupsVersion)
         let sameDisk = replaced == nil ? nodes[node] : nil
         let lostEntries = sameDisk.flatMap {
             cluster.refusalIfEntriesAreLost(up.identity, reported, $0, appendedAt: appendedAt)
@@ -140,7 +141,7 @@ package struct NodeReports: RuleComponent {
         {
             return []
         }
-        var pendingList = cluster.pendingGroupList(of: identity, version: version)
+        var pendingList = cluster.groupsSentAheadOfAnnouncement(of: identity, version: version)
         if let node = nodes[identity.node], node.identity.store == identity.store {
             if identity.start < node.identity.start { return [] }
             if identity == node.identity {

@@ -141,7 +141,8 @@ package struct RequestOutcome: ResultObject {
         if let refusal, word == .rejected {
             var asked = Advice(request.action, overrides: request.overrides, to: "")
             asked.riskedGroups = request.riskedGroups
-            advice = state.advice(on: refusal, to: asked, evidence: evidence, at: moment)
+            advice = state.advice(
+                on: refusal, refusedRequest: asked, evidence: evidence, at: moment)
         }
         if let node = request.action.node {
             about = Messages.silence(of: node, state, evidence, at: moment)

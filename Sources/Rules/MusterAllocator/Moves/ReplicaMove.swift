@@ -80,7 +80,7 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
     package var wantedSeats: [Seat] {
         WantedSeats(situation).seats(for: change, in: group, owner: owner)
     }
-    package var attemptHistory: (series: AttemptSeries?, aim: AttemptSeries.Aim) {
+    package var earlierAttemptsAndCurrentAim: (series: AttemptSeries?, aim: AttemptSeries.Aim) {
         (groups[group]?.repetition, AttemptSeries.Aim(move))
     }
     /// Always nil, because a move never removes the last copy of a group.

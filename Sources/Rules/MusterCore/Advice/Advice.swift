@@ -28,7 +28,7 @@ extension ClusterState {
     ///
     /// - Parameter refusedRequest: the request or automatic change that was refused, if any.
     package func advice(
-        on refusal: Refusal, to refusedRequest: Advice? = nil, evidence: Evidence,
+        on refusal: Refusal, refusedRequest: Advice? = nil, evidence: Evidence,
         at moment: Timestamp
     ) -> [Advice] {
         let adviser = Adviser(self, evidence, at: moment)
@@ -48,7 +48,7 @@ extension ClusterState {
     ) -> [Advice] {
         let adviser = Adviser(self, evidence, at: moment)
         guard let refusal = adviser.refusal(of: wantedRequest) else { return [wantedRequest] }
-        return advice(on: refusal, to: wantedRequest, evidence: evidence, at: moment)
+        return advice(on: refusal, refusedRequest: wantedRequest, evidence: evidence, at: moment)
     }
 
     /// The request that makes a node rejoin as a new member, with its disk cleared if necessary.

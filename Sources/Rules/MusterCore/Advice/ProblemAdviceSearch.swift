@@ -34,7 +34,8 @@ struct ProblemAdviceSearch {
             if let refusal = verdicts.refusalBlockingRemoval(of: node) {
                 suggest(
                     .removal(node), refusal,
-                    cluster.advice(on: refusal, to: remove, evidence: evidence, at: moment))
+                    cluster.advice(
+                        on: refusal, refusedRequest: remove, evidence: evidence, at: moment))
             } else if cluster.nodeWithChange(blocking: node) == nil,
                 let refusal = cluster.refusalIfWrongData(of: node)
                     ?? cluster.refusalStillInEffect(of: node)

@@ -6,7 +6,9 @@ extension ClusterState {
     static let pendingGroupListsMax = 1024
 
     /// The groups that the node has listed in advance of the announcement with this version.
-    package func pendingGroupList(of identity: NodeIdentity, version: UInt64) -> [NodeGroup] {
+    package func groupsSentAheadOfAnnouncement(of identity: NodeIdentity, version: UInt64)
+        -> [NodeGroup]
+    {
         guard let pendingList = announced[identity.node], pendingList.identity == identity,
             pendingList.version == version
         else { return [] }
@@ -25,7 +27,7 @@ extension ClusterState {
             nodes.update(node) { $0.groups.apply(added) }
             return
         }
-        let pendingList = pendingGroupList(of: identity, version: version)
+        let pendingList = groupsSentAheadOfAnnouncement(of: identity, version: version)
         if announced[node] == nil, announced.count == Self.pendingGroupListsMax {
             announced[announced.keys[0]] = nil
         }
@@ -37,7 +39,8 @@ extension ClusterState {
     /// has arrived.
     mutating func mergePendingGroupList(into node: NodeID) {
         guard announced[node] != nil, let nodeState = nodes[node] else { return }
-        let more = pendingGroupList(of: nodeState.identity, version: nodeState.groupsVersion)
+        let more = groupsSentAheadOfAnnouncement(
+            of: nodeState.identity, version: nodeState.groupsVersion)
         nodes.update(node) { $0.groups.merge(more) }
         announced[node] = nil
     }
