@@ -4,8 +4,12 @@ package import MusterVerdicts
 
 /// Rules 1.1 to 1.8 and 4.5: may this node join?
 ///
-/// The join policy limits only automation. The other rules also hold for requests, and for the
-/// successor in a replacement. They read the state, and no heartbeats.
+/// Three things always hold:
+///
+/// - The join policy limits only automation. The other rules also hold for requests.
+/// - Another node that replaces a member has to pass `refusalIfNodeIsUnfit` too. It need not pass
+///   `refusalIfRoleIsUnavailable`, which only `Joins` calls.
+/// - The rules read the state, and no heartbeats.
 ///
 /// Whether the group can take a new member *now* is a question for `QuorumProver`.
 ///

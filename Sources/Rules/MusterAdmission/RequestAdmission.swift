@@ -45,7 +45,7 @@ package struct RequestAdmission: RuleComponent {
         situation.hasPolicy ? nil : Refusal.standalone()
     }
 
-    /// The refusal if the node has never sent a heartbeat and is no member.
+    /// The refusal if the state has no record of the node and it is no member.
     package func refusalIfUnknown(_ node: NodeID) -> Refusal? {
         nodes[node] == nil && !cluster.isMember(node) ? Refusal.unknownNode(node) : nil
     }
@@ -131,7 +131,7 @@ package struct RequestAdmission: RuleComponent {
         guard let newest = evidence.newestHeartbeat?.appended else { return now }
         let last = evidence.heartbeatAfterClockRegression?.appended ?? newest
         let lease = policy.lease
-        let isBehind = last < max(cluster.heard, newest) - lease && appended <= last + lease
-        return isBehind ? last : max(now, newest)
+        let wasClockSetBack = last < max(cluster.heard, newest) - lease && appended <= last + lease
+        return wasClockSetBack ? last : max(now, newest)
     }
 }

@@ -30,10 +30,12 @@ package struct SuccessorAdmission: RuleComponent {
             return refusalIfHeldOrFlapping(name, for: node) == nil
                 && refusalIfUnfit(nodeState, for: node) == nil
         }
-        let starting = fit.filter { nodes.problemPreventingStart(of: $0, insteadOf: node) == nil }
-        let eligible = starting.isEmpty ? fit : starting
-        let spread = eligible.filter { !wouldMakeQuorumDependOnZone($0, insteadOf: node) }
-        let best = spread.isEmpty ? eligible : spread
+        let ableToStart = fit.filter {
+            nodes.problemPreventingStart(of: $0, insteadOf: node) == nil
+        }
+        let eligible = ableToStart.isEmpty ? fit : ableToStart
+        let zoneSafe = eligible.filter { !wouldMakeQuorumDependOnZone($0, insteadOf: node) }
+        let best = zoneSafe.isEmpty ? eligible : zoneSafe
         return best.first { nodes[$0]?.role == .replica } ?? best.first
     }
 

@@ -28,8 +28,12 @@ package import MusterVerdicts
 /// 3. The zone with the fewest other replicas of the group comes first.
 /// 4. The node that is furthest below its share of all replicas comes first.
 ///
-/// No global plan exists that could become outdated. Each choice changes one replica, and sees all
-/// earlier ones.
+/// Three things always hold:
+///
+/// - A group has at most one move at a time, and a move changes one replica or one leadership.
+/// - Each choice counts the running moves and the earlier choices as made, so no global plan exists
+///   that could become outdated.
+/// - Rebalancing starts only if no repair can start.
 ///
 /// This type is a class, so that it can cache `placement` and `copySlots`, which are expensive to
 /// compute.

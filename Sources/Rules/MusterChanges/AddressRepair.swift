@@ -70,6 +70,7 @@ package struct AddressRepair: RuleComponent {
             + correction.requests.map { .request(.completed($0, refusal)) }
     }
 
+    /// Why the address cannot be corrected now, even by request; nil if it can.
     private var refusalToCorrectAddress: Refusal? {
         if !cluster.isMemberWithCurrentDisk(nodeState.identity) { return .notMember(node) }
         if nodeState.liveness != .up || nodeState.stopAnnounced { return .nodeDown(node) }

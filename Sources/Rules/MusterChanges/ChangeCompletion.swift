@@ -58,10 +58,10 @@ struct ChangeCompletion: ComponentWithAllocator {
         if nodeChange.isOldMemberInAnyGroup { return verdictIfStillMember(successorJoined: joined) }
         // Wait for membership commands in progress, because a replica move may still add the node
         // to a group.
-        let commanded = seats.all.filter {
+        let seatsChangingMembers = seats.all.filter {
             $0.node == node && $0.group != nil && $0.step.outstanding?.command.require != nil
         }
-        if let outcome = waitBuilder.waitForActiveSeats(commanded) { return outcome }
+        if let outcome = waitBuilder.waitForActiveSeats(seatsChangingMembers) { return outcome }
         if nodeLevelSeat == nil, let refusal = strategy.refusalToFinish(removal: change) {
             return .wait(waitBuilder.wait(for: refusal, since: change.began))
         }
@@ -94,7 +94,8 @@ struct ChangeCompletion: ComponentWithAllocator {
     /// - Parameter joined: the events that record the join of its successor, if it has one.
     private func verdictIfStillMember(successorJoined joined: [Event]) -> Verdict {
         if joined.isEmpty, let wait = strategy.waitForReplicas(toLeave: node) { return wait }
-        // Rule 1.7: the server has added itself again before it was stopped.
+        // Rule 1.7: the server has added itself again before it was stopped. Restart the change to
+        // remove the new member too.
         if cluster.groups(of: node).contains(where: cluster.votesOnStart),
             case let updated = nodeChange.wantedSeats, !updated.isEmpty
         {
@@ -115,7 +116,8 @@ struct ChangeCompletion: ComponentWithAllocator {
             let blank = WantedSeats(situation).seat(forWholeNode: change.own, .blank, of: change)
             return .act(
                 nodeChange.eventsToStart(with: [blank] + nodeChange.wantedSeats)
-                    .prepending(nodeChange.eventsRecordingRemoval + eventsRemovingOtherDisks))
+                    .prepending(
+                        nodeChange.eventsRecordingRemoval + eventsRecordingRemovalOfFormerDisks))
         }
         if situation.hasPolicy, let nodeState = nodes[node], nodeState.liveness == .down,
             situation.hasReached(nodeState.livenessSince + policy.catchUpTimeout)
@@ -131,7 +133,7 @@ struct ChangeCompletion: ComponentWithAllocator {
 
     /// The events that record the node's former disks as removed, after this change has taken them
     /// out of their groups.
-    private var eventsRemovingOtherDisks: [Event] {
+    private var eventsRecordingRemovalOfFormerDisks: [Event] {
         // Skip disks that some group lists as a member again.
         let members = cluster.groups(of: node).compactMap { groups[$0]?.member(node)?.store }
         var stores = SortedMap<StoreID, Bool>()
@@ -172,8 +174,8 @@ struct ChangeCompletion: ComponentWithAllocator {
         // Wait longer if the engine gave the group an incarnation id. Muster ignores reports with
         // that id for `reportDelayMax` after the deletion, so the node cannot correct the mistake
         // earlier.
-        let unheard = deletion.ended == nil ? .zero : ClusterState.reportDelayMax
-        let end = deletion.at + unheard + policy.lease * 2
+        let reportsIgnoredFor = deletion.ended == nil ? .zero : ClusterState.reportDelayMax
+        let end = deletion.at + reportsIgnoredFor + policy.lease * 2
         if !situation.hasReached(end) {
             return .wait(Wait(.unreported([deletion.group]), until: .time(end)))
         }
@@ -183,9 +185,9 @@ struct ChangeCompletion: ComponentWithAllocator {
         }
     }
 
-    /// Whether the journal already has the removal of this disk. If so, this change has only
-    /// stopped servers that had started again. If somebody else removed the disk, this is false
-    /// during Muster's first stop of its servers.
+    /// Whether the disk's removal is already recorded, so that this change only stops restarted
+    /// servers. An external removal counts only once Muster has stopped the servers or the node has
+    /// restarted.
     private var isRemovalRecorded: Bool {
         guard let tombstone = tombstones[change.store], !nodeChange.mayHaveLeftAnyGroup else {
             return false

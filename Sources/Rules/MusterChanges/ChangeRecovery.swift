@@ -63,11 +63,11 @@ struct ChangeRecovery: ComponentWithAllocator {
             // Somebody has removed the joining member from this group manually. Do not retry there,
             // because only a request may add it back.
             if change.kind == .join && refusal.code == .notMember { continue }
-            // If only a promotion or another change of role has failed, keep the member and retry
-            // later.
-            let stays =
+            // Stall without a rollback if the failure is in a change of role, or in a step outside
+            // the groups (a stop, or the clearing of a disk). The member stays until the retry.
+            let keepsMember =
                 change.kind == .join ? seat.step.name == .promote : change.kind.givesWayToRemoval
-            if stays || seat.group == nil { return .act(eventsStallingChange(refusal)) }
+            if keepsMember || seat.group == nil { return .act(eventsStallingChange(refusal)) }
             // Let a replacement finish in its other groups before rolling back, especially where
             // the old member is already gone.
             let failed = ownedSeats.filter { $0.step.hasFailed }.map(\.group)
@@ -76,10 +76,10 @@ struct ChangeRecovery: ComponentWithAllocator {
                 step.name != .done && !failed.contains(group)
                     && (step.removed || step.blocked == nil)
             }
-            let others =
+            let waitForOtherGroups =
                 change.kind == .replace && isReplacingElsewhere
                 ? waitBuilder.waitForActiveSeats(ownedSeats) : nil
-            return others ?? .act(eventsUndoingChange(refusal))
+            return waitForOtherGroups ?? .act(eventsUndoingChange(refusal))
         }
         return nil
     }
@@ -94,14 +94,14 @@ struct ChangeRecovery: ComponentWithAllocator {
         var cleanup =
             refusal.code == .storeRegressed
             ? [] : wanted.seatsUndoingAdditions(seats.of(nodeChange.owner))
-        let isOver = refusal.code == .superseded || refusal.code == .nodeReplaced
+        let isObsolete = refusal.code == .superseded || refusal.code == .nodeReplaced
         let isRetried: Bool
         switch change.kind {
         case .join: isRetried = refusal.code != .superseded || change.reason != .request
         // Stall an automatic replacement instead of ending it. Otherwise automation would restart
         // it at once, without a backoff.
         case .replace:
-            isRetried = nodeChange.mayHaveLeftAnyGroup || change.reason == .policy && !isOver
+            isRetried = nodeChange.mayHaveLeftAnyGroup || change.reason == .policy && !isObsolete
         case .remove, .leave: isRetried = true
         case .promote, .demote, .transfer: isRetried = false
         }
@@ -160,7 +160,8 @@ struct ChangeRecovery: ComponentWithAllocator {
             if wanted.isEmpty { return .act(nodeChange.eventsToEnd(nil)) }
             return .act(NodeChange(allocator, change.resumed).eventsToStart(with: wanted))
         case .replace:
-            // If the old member has left no group, the replacement ends and is decided anew.
+            // If the old member is still in all its groups, end the replacement, so that automation
+            // decides again whether one is needed.
             if !nodeChange.mayHaveLeftAnyGroup { return .act(nodeChange.eventsToEnd(nil)) }
             return eventsContinuingReplacement(with: change.joiningNode.node).map(Verdict.act)
                 ?? .wait(waitBuilder.wait(for: .noReplacement(node), since: now))
@@ -175,8 +176,9 @@ struct ChangeRecovery: ComponentWithAllocator {
         }
     }
 
-    /// Handles a stalled replacement whose old member is already removed: ends it if the groups
-    /// have enough voters, or continues with another successor. Nil if neither is possible now.
+    /// Handles a stalled replacement whose old member has begun to leave its groups. Ends it if the
+    /// groups have enough voters, or if the node that should rejoin has left the cluster. Otherwise
+    /// continues with another successor or disk. Nil if neither is possible now.
     private func eventsResolvingStalledReplacement(
         _ ownedSeats: [Seat], after refusal: Refusal, _ retryAt: Timestamp
     )

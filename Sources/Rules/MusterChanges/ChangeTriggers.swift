@@ -7,8 +7,8 @@ package import MusterVerdicts
 
 /// Which change should automation start for a node that has no running change?
 ///
-/// `verdict(on:)` is the list of all changes that begin without a request, for a node that is up.
-/// The first line that applies decides:
+/// `verdict(on:)` starts all automatic changes of a node that is up. The first row that applies
+/// decides:
 ///
 /// | the node | its change |
 /// |---|---|
@@ -33,7 +33,7 @@ package struct ChangeTriggers: ComponentWithAllocator {
             return .settled
         }
         if let wait = waitBeforeAnyChange(of: nodeState) { return wait }
-        if let verdict = SecondMemberRemoval(allocator).verdict(onOwner: nodeState) {
+        if let verdict = SecondMemberRemoval(allocator).verdict(onSecondMemberOf: nodeState) {
             return verdict
         }
         // Rules 1.4 and 1.5: a member that has lost its disk or log entries has to rejoin as a new
@@ -63,16 +63,18 @@ package struct ChangeTriggers: ComponentWithAllocator {
         return groups.isEmpty ? .settled : Joins(allocator).verdictOnAutomaticJoin(of: nodeState)
     }
 
+    /// The wait if something blocks every automatic change of the node, such as a running change or
+    /// another cluster's data on its disk; nil otherwise.
     private func waitBeforeAnyChange(of nodeState: NodeState) -> Verdict? {
         let node = nodeState.identity.node
         if let conflict = nodeState.conflict {
             return .wait(waitBuilder.wait(for: conflict, since: now))
         }
-        let leftovers = seats.all.filter {
+        let cleanupSeats = seats.all.filter {
             $0.node == node && ($0.owner == nil || cluster.isInProgress($0) && $0.isCleanup)
         }
         if let wait = waitBuilder.waitForChange(of: node) ?? waitBuilder.waitForReportsAfterAdoption
-            ?? waitBuilder.waitForActiveSeats(leftovers)
+            ?? waitBuilder.waitForActiveSeats(cleanupSeats)
         {
             return wait
         }
@@ -104,7 +106,9 @@ package struct ChangeTriggers: ComponentWithAllocator {
             let seat = WantedSeats(situation).seat(forWholeNode: stop.own, .stopped, of: stop)
             return .act(NodeChange(allocator, stop).eventsToStart(with: [seat]))
         }
-        if cluster.hasRejoinedWithRemovedDisk(nodeState) { return verdict(onRejoined: nodeState) }
+        if cluster.hasRejoinedWithRemovedDisk(nodeState) {
+            return verdict(onRejoinedWithRemovedDisk: nodeState)
+        }
         // Somebody has added the node back manually, but its disk has lost log entries. An operator
         // has to resolve that.
         if let lostEntries = nodeState.regressed, cluster.allocation.replacesLostDisksInPlace,
@@ -116,9 +120,10 @@ package struct ChangeTriggers: ComponentWithAllocator {
         return .joinRefused(node, .tombstoned(node, tombstone.reason.rawValue))
     }
 
-    /// Rule 1.7: a removed disk that has made itself a voter leaves again. If its groups still want
-    /// the node, the node returns with a cleared disk.
-    private func verdict(onRejoined nodeState: NodeState) -> Verdict {
+    /// Rule 1.7: removes a node whose server has added itself as a voter with a removed disk. If
+    /// its groups still want the node and automation may replace it, the node rejoins with a
+    /// cleared disk instead.
+    private func verdict(onRejoinedWithRemovedDisk nodeState: NodeState) -> Verdict {
         let node = nodeState.identity.node
         if let refusal = automation.refusalIfHeldOrPaused(node) {
             return .wait(waitBuilder.wait(for: refusal, since: now))

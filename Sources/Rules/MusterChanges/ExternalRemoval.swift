@@ -33,7 +33,7 @@ struct ExternalRemoval: RuleComponent {
         // The node was excluded by a forced recovery of its group. That is deliberate, so stop its
         // server at once.
         if breaks.contains(where: { $0.at == removedAt }) { return nil }
-        if let group = groups.keys.first(where: isParticipating) {
+        if let group = groups.keys.first(where: reportsLeadingOrFollowing) {
             return waitBuilder.wait(for: .removalContradicted(in: group, node), since: removedAt)
         }
         // Do not stop the server while one of its groups may have no majority, because that group
@@ -45,14 +45,14 @@ struct ExternalRemoval: RuleComponent {
             return waitBuilder.wait(for: refusal, since: removedAt)
         }
         // Give the server one lease to report a leader: during an election or after a restart, a
-        // member looks like a removed server. If a group was reported as deleted, wait longer,
-        // because that report may be wrong.
+        // member looks like a removed server. If a group's history was reset after the removal,
+        // wait longer, because the report of that reset may be wrong.
         let runningSince = max(nodeState.started, nodeState.livenessSince, removedAt)
-        let heard = (hasRecentSelfReport ? removedAt : runningSince) + policy.lease
-        let deletion = breaks.last { $0.at > removedAt }.map {
+        let leaderReportDeadline = (hasRecentSelfReport ? removedAt : runningSince) + policy.lease
+        let resetCorrectionDeadline = breaks.last { $0.at > removedAt }.map {
             $0.at + ClusterState.reportDelayMax + policy.lease * 2
         }
-        let end = max(heard, deletion ?? heard)
+        let end = max(leaderReportDeadline, resetCorrectionDeadline ?? leaderReportDeadline)
         if situation.hasReached(end) { return nil }
         return Wait(
             .unreported(breaks.suffix(1).map(\.group) + groups.keys), until: .time(end))
@@ -79,7 +79,7 @@ struct ExternalRemoval: RuleComponent {
         return observed.refusalIfQuorumIsLost ?? observed.refusalForMissingLeader
     }
 
-    private func isParticipating(in group: GroupID) -> Bool {
+    private func reportsLeadingOrFollowing(in group: GroupID) -> Bool {
         switch ObservedGroup(situation, group).selfReportedState(node) {
         case .follower: true
         case .leader: FollowerReports(situation, group).isNamedAsLeader(node)

@@ -93,7 +93,8 @@ package struct Joins: ComponentWithAllocator {
             groups: groups, in: situation)
     }
 
-    /// The seats of a join; nil if it has nothing to do.
+    /// The seats that the join needs; nil if the join is unnecessary. With replica placement, a
+    /// necessary join has no seats, because it only admits the node.
     func seatsIfNeeded(by join: Change) -> [Seat]? {
         let wanted = NodeChange(allocator, join).wantedSeats
         return strategy.isUnnecessary(join, wanting: wanted) ? nil : wanted
@@ -131,7 +132,8 @@ package struct Joins: ComponentWithAllocator {
             ?? admission.refusalIfRoleIsUnavailable(role, of: node, in: selection)
     }
 
-    /// Starts a join. A disk that was removed is always cleared first.
+    /// The events that start a join. The disk is cleared first if `clearsDisk` is set or the disk
+    /// was removed, but never while the node is a member.
     private func eventsToStart(_ join: Change, with wanted: [Seat], clearsDisk: Bool = false)
         -> NonEmptyEvents
     {

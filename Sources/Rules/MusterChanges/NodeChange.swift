@@ -8,14 +8,21 @@ package import MusterVerdicts
 
 /// The join, removal, replacement or change of role of one node, across all its groups.
 ///
-/// A node has one change at a time. Beyond the life cycle of every `MembershipGoal`, a change
-/// differs from a replica move in three ways:
+/// A change has the life cycle of every `MembershipGoal`. It differs from a replica move in three
+/// ways:
 ///
 /// - If a group is created meanwhile, the change asks for a seat there too.
 /// - If a step fails, it *stalls*: it is rolled back, and is planned again later
 ///   (`ChangeRecovery`).
 /// - When its node has left all groups, it stops the node's servers and records the removal
 ///   (`ChangeCompletion`).
+///
+/// Three things always hold:
+///
+/// - A node has at most one change at a time.
+/// - A change only asks for seats. The planner issues the commands for them.
+/// - Automation retries a stalled change from the current state, and only after its rollback has
+///   finished.
 ///
 /// `ChangeTriggers` begins the changes that nobody has asked for. `Joins`, `Removals`,
 /// `Replacements` and `RoleChanges` say what each kind needs before it begins.
@@ -59,9 +66,12 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
         refusalIfNoLongerNeeded(ownedSeats) ?? (change.isStalled ? refusalToTryAgain : nil)
     }
 
-    /// What to do if the change is stalled, its node has another disk, or a step has failed.
+    /// What to do if the node's second member has to leave first, the change is stalled, its
+    /// joining node has another disk, or a step has failed. Nil if none of these applies.
     package func verdictAfterFailure(_ ownedSeats: [Seat]) -> Verdict? {
-        if let first = SecondMemberRemoval(allocator).verdict(before: change) { return first }
+        if let first = SecondMemberRemoval(allocator).verdictStartingRemoval(before: change) {
+            return first
+        }
         if change.isStalled { return recovery.verdictWhileStalled(ownedSeats) }
         return recovery.verdictIfOnAnotherDisk(ownedSeats)
             ?? recovery.verdictAfterFailedStep(ownedSeats)
@@ -107,8 +117,9 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
 
     /// Whether any group still lists the member that this change removes.
     var isOldMemberInAnyGroup: Bool {
-        // A group may list the same node with another disk. In the following cases that member does
-        // not count: it may be the successor, or another change or a move will remove it.
+        // A group may list the same node with another disk. Ignore that member in a replacement,
+        // where it may be the successor. Also ignore it if this change's disk is already recorded
+        // as removed, or if replicas are placed: another change or a move then removes it.
         let countsOnlyOwnDisk =
             change.kind == .replace || tombstones[change.store] != nil
             || !cluster.allocation.replacesLostDisksInPlace
@@ -155,14 +166,15 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
     private func seats(onlyAdditional: Bool) -> [Seat] {
         guard strategy.requestsSeatsDirectly(change) else { return [] }
         // Only a new request adds a node to a group from which somebody has removed it.
-        let mayReturn = change.kind != .join || !change.requests.isEmpty && !onlyAdditional
-        let excludedGroups = mayReturn ? [] : nodes.look(node) { $0.removedFrom } ?? []
+        let mayRejoinAfterRemoval =
+            change.kind != .join || !change.requests.isEmpty && !onlyAdditional
+        let excludedGroups = mayRejoinAfterRemoval ? [] : nodes.look(node) { $0.removedFrom } ?? []
         var names = groups.keys
         if case .list(let list) = change.groups { names = list.sorted() }
         let (owner, wanted) = (owner, WantedSeats(situation))
         return names.filter { group in
-            let isAskedFor = onlyAdditional && seats[node, group]?.owner == owner
-            return !isAskedFor && !excludedGroups.contains(group)
+            let alreadyHasSeat = onlyAdditional && seats[node, group]?.owner == owner
+            return !alreadyHasSeat && !excludedGroups.contains(group)
                 && groups.look(group, { $0.move == nil }) == true
         }.flatMap { wanted.seats(for: change, in: $0, owner: owner) }
     }
@@ -193,8 +205,8 @@ package struct NodeChange: MembershipGoal, ComponentWithAllocator {
             return .tombstoned(node, tombstone.reason.rawValue)
         case .remove, .leave:
             if let reason = SecondMemberRemoval(allocator).reasonToEnd(change) { return reason }
-            let isAwaited = !change.resumed.requests.isEmpty
-            return isHeardAgain && !isAwaited && !seats.hasBegunRemoval(node)
+            let hasWaitingRequests = !change.resumed.requests.isEmpty
+            return isHeardAgain && !hasWaitingRequests && !seats.hasBegunRemoval(node)
                 ? .inContactAgain(node) : nil
         case .replace:
             // The new disk has lost log entries too. End this replacement, so that another can

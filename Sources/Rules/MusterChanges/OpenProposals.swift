@@ -59,7 +59,8 @@ package struct OpenProposals: ComponentWithAllocator {
         }
     }
 
-    /// Whether the proposal replaces a node that is up and has lost its disk.
+    /// Whether the proposal replaces a node because of lost data, not because of silence. Such a
+    /// proposal either replaces the node in place, or is about a leaving node that is up.
     private func isAboutLostDisk(_ proposal: Proposal, _ nodeState: NodeState) -> Bool {
         proposal.action == .replace(node: proposal.node, with: proposal.node)
             || nodeState.leaving && nodeState.liveness == .up

@@ -106,14 +106,15 @@ package struct Removals: ComponentWithAllocator {
             reason == .leave ? .leave : .remove, of: node, on: diskToRemove(of: node),
             role: nodes[node]?.role ?? .voter, because: reason, for: request, in: situation)
         if reason == .policy {
-            removal.riskedGroups = SecondMemberRemoval(allocator).groupsGivenUp(for: node)
+            removal.riskedGroups = SecondMemberRemoval(allocator).groupsWithAcceptedLoss(for: node)
         }
         if let earlier { removal.correlation = earlier.correlation }
         // A retry keeps the overrides of the original request.
         if let earlier, earlier.kind.isRemoval {
             (removal.overrides, removal.riskedGroups) = (earlier.overrides, earlier.riskedGroups)
         }
-        // The copies of a second member are checked at its step, as those of a former disk.
+        // Skip this check for the automatic removal of a second member. Its `remove` step checks
+        // the copies instead, with the rules for a former disk (`SecondMemberCopies`).
         if request != nil || SecondMembers(cluster).owner(of: node, on: removal.store) == nil {
             try throwIfRefused(strategy.refusalToBegin(removal: removal, for: request))
         }
@@ -130,7 +131,7 @@ package struct Removals: ComponentWithAllocator {
             return replacement
         }
         if let refusal { throw RefusalError(refusal, proofs) }
-        let before =
+        let precedingEvents =
             (request?.acceptanceEvents.all ?? [])
             + eventsSupersedingChange(of: node, by: removal.kind)
         // Keep the finished seats of the earlier attempt. They show that the node has left some
@@ -142,7 +143,7 @@ package struct Removals: ComponentWithAllocator {
         let nodeChange = NodeChange(allocator, removal)
         return .act(
             nodeChange.eventsToStart(with: done + nodeChange.wantedSeats, proofs: proofs)
-                .prepending(before))
+                .prepending(precedingEvents))
     }
 
     /// The events that cancel the node's running change, such as a join, in favour of a removal or

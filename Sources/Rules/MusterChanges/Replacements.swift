@@ -45,11 +45,11 @@ package struct Replacements: ComponentWithAllocator {
                     ? request.acceptanceEvents(joiningChangeOf: node)
                     : NodeChange(allocator, change).eventsAttachingRequest(request)
             }
-            let givesWay =
+            let canBeSuperseded =
                 change.kind == .remove
                 || change.kind == .replace && !seats.mayHaveLeftAnyGroup(change.node)
                 || change.isInPlace && successor == node
-            if owner != node || !change.isStalled || !givesWay {
+            if owner != node || !change.isStalled || !canBeSuperseded {
                 throw RefusalError(.busy(node, with: change, at: now))
             }
         }
@@ -86,8 +86,8 @@ package struct Replacements: ComponentWithAllocator {
         }
     }
 
-    /// Whether the request needs no new change. That is so if automation will add the node again by
-    /// itself, as soon as the request has accepted the loss of the node's last copies.
+    /// Whether the request only has to accept the loss of the node's last copies, and needs no new
+    /// change. That is so if automation will add the node again once the loss is accepted.
     private func onlyAcceptsLossOfLastCopies(
         _ request: Request, of nodeState: NodeState, _ successor: NodeID?
     ) -> Bool {
@@ -132,7 +132,7 @@ package struct Replacements: ComponentWithAllocator {
             because: reason, for: request, in: situation)
         change.newcomer = Change.NodeOnDisk(node: name, store: successor.identity.store)
         if reason == .policy {
-            change.riskedGroups = SecondMemberRemoval(allocator).groupsGivenUp(for: node)
+            change.riskedGroups = SecondMemberRemoval(allocator).groupsWithAcceptedLoss(for: node)
         }
         let join = changes[name]
         if let join, !join.isStalled { change.requests += join.requests }
@@ -145,14 +145,15 @@ package struct Replacements: ComponentWithAllocator {
         }
         if let refusal = proofs.compactMap(\.refusal).first { throw RefusalError(refusal, proofs) }
 
-        var before =
+        var precedingEvents =
             (request?.acceptanceEvents.all ?? [])
             + removals.eventsSupersedingChange(of: node, by: .replace)
         if let join {
-            before.append(.change(.superseded(name, by: .replace)))
-            before += join.isStalled ? [.change(.ended(name, nil))] : []
+            precedingEvents.append(.change(.superseded(name, by: .replace)))
+            precedingEvents += join.isStalled ? [.change(.ended(name, nil))] : []
         }
-        return NodeChange(allocator, change).eventsToStart(proofs: proofs).prepending(before)
+        return NodeChange(allocator, change).eventsToStart(proofs: proofs).prepending(
+            precedingEvents)
     }
 
     /// Chooses the successor, and throws if it is unfit. If `wanted` is nil, the best spare node is
@@ -160,10 +161,10 @@ package struct Replacements: ComponentWithAllocator {
     private func chooseSuccessor(
         _ wanted: NodeID?, of node: NodeID, on store: StoreID, for request: Request?
     ) throws(RefusalError) -> NodeState {
-        let isBack =
+        let hasReturnedWithoutData =
             nodes[node].map { $0.identity.store != store || cluster.hasLostEntries($0) } ?? false
         guard
-            let name = wanted ?? (isBack ? node : nil)
+            let name = wanted ?? (hasReturnedWithoutData ? node : nil)
                 ?? successorAdmission.bestSuccessor(for: node, byRequest: request != nil),
             let successor = nodes[name]
         else { throw RefusalError(.noReplacement(node)) }

@@ -57,11 +57,13 @@ package struct RequestsOnExistingChanges: ComponentWithAllocator {
         )
         // If the node is down, record the cancellation, so that automation does not try to remove
         // it again during this outage.
-        let after = nodes[node]?.liveness == .down && change.kind != .join ? [removalCancelled] : []
+        let cancellationEvents =
+            nodes[node]?.liveness == .down && change.kind != .join ? [removalCancelled] : []
         switch change.kind {
         case .promote, .demote, .transfer: return nodeChange.eventsToEnd(reason)
-        // It is too late to cancel once the successor votes in some groups, because automation
-        // would never add it to the remaining groups.
+        // It is too late to cancel once the successor votes in only some groups, because automation
+        // would never add it to the others. It is also too late once the old member may have left a
+        // group.
         case .replace
         where cluster.hasPromotedSuccessor(change.withProgress(ownedSeats))
             && ownedSeats.contains(where: \.step.name.isEntry),
@@ -72,18 +74,21 @@ package struct RequestsOnExistingChanges: ComponentWithAllocator {
                 change.isStalled
                 ? nodeChange.eventsToEnd(reason)
                 : ChangeRecovery(nodeChange).eventsUndoingChange(reason)
-            return ending.appending(after)
+            return ending.appending(cancellationEvents)
         case .remove, .leave: break
         }
-        let untouched = ownedSeats.filter { $0.group != nil && !$0.isDone && !$0.hasLeft }
+        let seatsNotYetLeft = ownedSeats.filter { $0.group != nil && !$0.isDone && !$0.hasLeft }
         // Always allow cancelling the removal of a group's only voter, because that removal could
         // never finish.
-        let isOnlyVoter = untouched.contains { $0.group.flatMap { groups[$0]?.voters } == [node] }
+        let isOnlyVoter = seatsNotYetLeft.contains {
+            $0.group.flatMap { groups[$0]?.voters } == [node]
+        }
         guard
-            untouched.count == ownedSeats.count || !untouched.isEmpty && change.reason == .silence
+            seatsNotYetLeft.count == ownedSeats.count
+                || !seatsNotYetLeft.isEmpty && change.reason == .silence
                 || isOnlyVoter
         else { throw RefusalError(.tooLate(node)) }
-        return eventsCancellingRemovalAndRejoining(change, reason).appending(after)
+        return eventsCancellingRemovalAndRejoining(change, reason).appending(cancellationEvents)
     }
 
     /// The events that cancel a removal and let the node rejoin the groups that it has already
@@ -115,7 +120,7 @@ package struct RequestsOnExistingChanges: ComponentWithAllocator {
     {
         try throwIfRefused(requestAdmission.refusalIfUnknown(node))
         let (plan, refusal) = try nextAttempt(of: node, request)
-        let answered = plan.all.flatMap { event -> [Event] in
+        let planWithAnswer = plan.all.flatMap { event -> [Event] in
             switch event {
             case .change(.started(var updated, let proofs)):
                 updated.principal = request.principal
@@ -127,9 +132,10 @@ package struct RequestsOnExistingChanges: ComponentWithAllocator {
             default: return [event]
             }
         }
-        // Refuse the request if the plan neither starts nor ends the change, for example because it
-        // only proposes a replacement.
-        guard answered.count > plan.all.count, let events = NonEmptyEvents(answered) else {
+        // An answer was added above only if the plan starts or ends the change. If none was added,
+        // as for a mere proposal, refuse the request.
+        guard planWithAnswer.count > plan.all.count, let events = NonEmptyEvents(planWithAnswer)
+        else {
             throw RefusalError(refusal)
         }
         return events

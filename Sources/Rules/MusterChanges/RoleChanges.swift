@@ -95,8 +95,8 @@ package struct RoleChanges: ComponentWithAllocator {
         guard let owner = cluster.nodeWithChange(blocking: node), let change = changes[owner] else {
             return nil
         }
-        let givesWay = change.isStalled ? change.kind.givesWayToRemoval : change.kind == kind
-        return owner == node && givesWay ? nil : .busy(node, with: change, at: now)
+        let allowsRequest = change.isStalled ? change.kind.givesWayToRemoval : change.kind == kind
+        return owner == node && allowsRequest ? nil : .busy(node, with: change, at: now)
     }
 
     private func proofs(

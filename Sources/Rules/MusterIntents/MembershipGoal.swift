@@ -18,9 +18,12 @@ package import MusterVerdicts
 ///                                          it is no longer needed
 /// ```
 ///
-/// The state keeps a goal only until the goal is reached or abandoned. A goal that ends leaves no
-/// plan to undo: it only gives up its seats. The conditions that end a goal early are also checked
-/// before it begins, so a goal cannot begin and end in an endless loop.
+/// Three things always hold:
+///
+/// - The state keeps a goal only until the goal is reached or abandoned.
+/// - A goal that ends leaves no plan to undo: it only gives up its seats.
+/// - Automation checks the conditions that end a goal early before it begins the goal, so a goal
+///   cannot begin and end in an endless loop.
 ///
 /// For example, the join of n4 asks for the seat "n4 votes in g1". If g2 is created meanwhile, the
 /// join asks for a seat there too. When n4 votes in both, the join ends and its request is
@@ -70,8 +73,10 @@ extension MembershipGoal {
         if let refusal = refusalIfObsolete(ownedSeats) { return .act(eventsToEnd(refusal)) }
         if let event = eventRecordingAcceptedLoss { return .act(NonEmptyEvents(event)) }
         if let next = verdictAfterFailure(ownedSeats) { return next }
-        if let late = NonEmptyEvents(change.eventsRequestingSeats(additionalSeats(ownedSeats))) {
-            return .act(late)
+        if let seatRequests = NonEmptyEvents(
+            change.eventsRequestingSeats(additionalSeats(ownedSeats)))
+        {
+            return .act(seatRequests)
         }
         return waitForSeats(ownedSeats) ?? verdictAfterSeatsAreDone(ownedSeats)
     }
@@ -91,7 +96,8 @@ extension MembershipGoal {
             ?? backoffAfterRepeatedFailures
     }
 
-    /// Why the goal should end, or should not start; nil if it is still valid.
+    /// Why the goal should end, or should not start; nil if it is still valid. Also nil while a
+    /// server that the goal has started may add itself as a voter (rule 6.15).
     ///
     /// - Parameter ownedSeats: the goal's seats, or those that it would start with.
     package func refusalIfObsolete(_ ownedSeats: [Seat]) -> Refusal? {
@@ -106,12 +112,13 @@ extension MembershipGoal {
         guard var series = earlier, series.aim == aim, situation.hasPolicy,
             !hasJoiningNodeRestarted(since: series.last)
         else { return nil }
-        // This target node has not been tried yet, so do not count the failures of other targets.
+        // This target node has not been tried yet, so shorten the backoff: subtract one failure for
+        // each target that was tried.
         if !series.tried.contains(change.joiningNode.node) {
             series.count -= min(series.count, UInt32(series.tried.count))
         }
-        let again = series.last + series.pause(policy)
-        return now < again ? Wait(.repeated(series), until: .time(again)) : nil
+        let retryAt = series.last + series.pause(policy)
+        return now < retryAt ? Wait(.repeated(series), until: .time(retryAt)) : nil
     }
 
     /// Whether the joining node has restarted after `since`. A restart may have fixed its fault, so

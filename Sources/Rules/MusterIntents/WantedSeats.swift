@@ -155,22 +155,24 @@ package struct WantedSeats: RuleComponent {
             .prove(operation, of: subject, in: group, askedBy: change.node, overrides: overrides)
     }
 
+    /// Returns the seat with its first step, which follows from the group's members and from the
+    /// node's previous seat in the group.
     private func withFirstStep(_ new: Seat, in group: GroupID, isPromotion: Bool) -> Seat {
         var seat = new
-        let before = seats[seat.node, group]?.step
+        let previousStep = seats[seat.node, group]?.step
         seat.step.name =
             SeatPlan(seat, ObservedGroup(situation, group, askedBy: seat.node)).nextStep
         // A requested promotion skips the earlier steps, because the learner is already running.
         if isPromotion && !seat.isDone { seat.step.name = .promote }
         // If an earlier attempt added this voter but it has not caught up, continue with `catchUp`.
         if seat.isDone, seat.want == .voter, seat.step.added, cluster.isVoter(seat.node, in: group),
-            before?.name == .catchUp
+            previousStep?.name == .catchUp
         {
             seat.step.name = .catchUp
         }
         // Keep a step whose command is in progress, because the command's outcome still has to be
         // tracked.
-        if let before, before.hasCommand { seat.step = before }
+        if let previousStep, previousStep.hasCommand { seat.step = previousStep }
         return seat
     }
 

@@ -60,8 +60,8 @@ struct JoinSteps: PlannerComponent {
             return waitBuilder.waitForSeat(other)
         }
         if capabilities.needsDataCopyBeforeStart {
-            // Wait for a fresh leader's report, to learn how far its log is compacted. For an
-            // existing member, wait one lease longer, in case its agent reports that the server
+            // Wait for a fresh report from the leader, to learn how far its log is compacted. For
+            // an existing member, wait one lease longer, in case its agent reports that the server
             // already runs.
             let isMember = observedGroup.view(of: node) != nil
             let since = isMember ? step.since + policy.lease : step.since

@@ -75,10 +75,11 @@ struct LeaveSteps: PlannerComponent {
 
     private var departingDisk: DepartingDisk { options.diskOfNodeChange.withDisk(node, on: store) }
 
-    /// Rule 1.12: the node's dead second member leaves first. Otherwise it would get the node's name
-    /// in the middle of this change.
+    /// Rule 1.12: the refusal while the group lists a dead second member of the node. If the node
+    /// left first, the second member would be listed under the node's name in the middle of this
+    /// change.
     private var refusalIfSecondMemberGoesFirst: Refusal? {
-        guard options.alwaysChecksProtectedGroups else { return nil }
+        guard options.waitsForSecondMemberToLeave else { return nil }
         let dead = SecondMembers(cluster).all(of: node).map(\.node).first {
             observedGroup.recordedState.has($0)
                 && ServerLiveness(situation).refusalIfLeaderReaches($0) == nil

@@ -100,12 +100,12 @@ struct PendingCommand: PlannerComponent {
         {
             return false
         }
-        // The command cannot take effect after a new term has begun, or after the group was
-        // recreated. If the engine has no terms, the agent makes them up, so require a different
-        // leader too.
-        let isSameLeadership =
+        // The command cannot take effect after a new term has begun, or after the group's history
+        // was reset. If the engine has no terms, the agent makes them up, so a higher term counts
+        // only together with a different leader.
+        let isSameLeaderWithoutTerms =
             leaderReport.view.missing[.term] && leaderReport.leader.node == require.leader
-        if leaderReport.term > require.term && !isSameLeadership
+        if leaderReport.term > require.term && !isSameLeaderWithoutTerms
             || cluster.predatesHistoryReset(issuedCommand)
         {
             return true
@@ -182,8 +182,8 @@ struct PendingCommand: PlannerComponent {
     {
         if canRepeat && step.attempt < attemptsMax { return [] }
         if !step.name.leads(to: SeatPlan(seat, observedGroup).nextStep) { return [] }
-        let why = canRepeat ? Refusal.attemptsUsedUp : Refusal.commandRejected
-        var refusal = why(in: group, node, step.attempt, command.action.name)
+        let makeRefusal = canRepeat ? Refusal.attemptsUsedUp : Refusal.commandRejected
+        var refusal = makeRefusal(in: group, node, step.attempt, command.action.name)
         if options.recordsAgentMessage, !agentMessage.isEmpty {
             refusal.said = agentMessage.cut(toBytes: 300)
         }

@@ -20,7 +20,7 @@ package import MusterVerdicts
 ///   time.
 /// - The seats of a group are evaluated in a fixed order: what makes the group stronger comes
 ///   first.
-/// - A seat that cannot take its step says why, and keeps no other seat waiting.
+/// - A seat that cannot take its step says why, and the seats after it are still evaluated.
 ///
 /// For example, n4 replaces n3 while the dead n2 is removed. If n4 has caught up, its promotion is
 /// tried first. If that is refused, the dead n2 leaves. The healthy n3 leaves last.
@@ -30,7 +30,7 @@ package struct Planner: RuleComponent {
     package init(_ situation: Situation) { self.situation = situation }
 
     /// Evaluates the seats of one group in order of priority, and passes each verdict to
-    /// `listener`.
+    /// `listener`. Stops when `listener` returns false.
     package func evaluate(
         _ wanted: [(seat: Seat, options: SeatOptions)], _ listener: VerdictListener
     ) {

@@ -16,8 +16,8 @@ struct ReplacementOrder: PlannerComponent {
 
     init(_ context: SeatContext) { self.context = context }
 
-    /// A replacement has one seat for the old member and one for the successor. This is the other
-    /// seat if the current seat has to wait for it; nil otherwise.
+    /// The replacement's other seat (old member or successor), if this seat must wait for it;
+    /// otherwise nil.
     var seatThatGoesFirst: Seat? {
         guard let name = seat.instead, name != node, let other = seats[name, group],
             other.owner == seat.owner, !other.isDone
@@ -47,8 +47,9 @@ struct ReplacementOrder: PlannerComponent {
         let joinsAsVoter =
             new.step.name == .learner && capabilities.learnersMax == 0
             || new.step.name == .start && capabilities.votesOnStart
-        // Even an engine that normally has no learners has one if somebody has added it manually.
-        // That learner has to start and catch up before the old member may leave.
+        // The successor takes all steps before the one that gives it a vote while the old member
+        // stays. If somebody has added it manually as a learner, starting it gives it no vote, even
+        // on an engine that normally has no learners.
         let getsItsVoteNext = new.step.name == .promote || joinsAsVoter && !isMember
         if !getsItsVoteNext { return true }
         if options.oldMemberLeavesFirst || !isOldHealthy { return false }

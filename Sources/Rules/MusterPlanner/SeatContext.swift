@@ -42,13 +42,14 @@ extension PlannerComponent {
     /// The disk that the current step acts on. While a rejoining node's old member is being
     /// removed, that is the former disk.
     var store: StoreID {
-        let lost =
+        let memberOnFormerDisk =
             seat.want.isEntry && step.name == .remove
             ? observedGroup.recordedState.member(node) : nil
-        return step.outstanding?.command.store ?? lost?.store ?? seat.store
+        return step.outstanding?.command.store ?? memberOnFormerDisk?.store ?? seat.store
     }
 
-    /// When the step stops waiting for a node that restarts.
+    /// When the step stops waiting for a restart. After this time it starts the node's server
+    /// again, and no longer waits for a third voter that has restarted during the step.
     var restartDeadline: Timestamp { step.since + policy.catchUpTimeout }
 
     /// When the learner last reduced its lag or received snapshot data; the start of the step if it

@@ -18,10 +18,11 @@ package struct SeatOptions {
     package var waitsWhileAutomationIsPaused = false
     /// Whether the refusal after a failed command keeps what the agent has said about the failure.
     package var recordsAgentMessage = false
-    /// Whether protected groups are checked before a removal, even if the node's server stays in the
-    /// engine's cluster.
-    package var alwaysChecksProtectedGroups = true
-    /// Whether the stop of the server is given up if the node is a member or its agent is away.
+    /// Whether the node's removal from the group waits until its dead second member has left (rule
+    /// 1.12).
+    package var waitsForSecondMemberToLeave = true
+    /// Whether the `stop` step fails, instead of waiting, if the node is still a member or its
+    /// agent cannot receive the command.
     package var mayAbandonStop = false
 
     /// Whether the node is new to the group, so that its identity is checked and its server may

@@ -92,9 +92,9 @@ package struct SeatPlan {
             ? [.learner, .start, .catchUp, .promote]
             : [.seed, .start, .learner, .catchUp, .promote]
         if let position = order.firstIndex(of: name),
-            let here = order.firstIndex(of: seat.step.name)
+            let currentPosition = order.firstIndex(of: seat.step.name)
         {
-            return position < here
+            return position < currentPosition
         }
         return name == .start && group.recordedState.has(seat.node, on: seat.store)
             && group.isRunning(seat.node)

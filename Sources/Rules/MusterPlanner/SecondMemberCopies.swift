@@ -5,13 +5,15 @@ internal import MusterVerdicts
 
 /// Rules 1.12 and 4.12: can the protected groups do without a dead second member?
 ///
-/// The member is a former disk of its owner. It serves no copy, so only last copies keep it in its
-/// group. The journal has those, and the consent to lose them, under the name of the owner.
+/// A second member is a former disk of a node, its *owner*. It serves no data, so its removal is
+/// refused only if the disk may have the last copy of a protected group. The journal records such
+/// last copies, and an operator's acceptance of their loss, under the owner's name.
 struct SecondMemberCopies: PlannerComponent {
     let context: SeatContext
     private let owner: NodeState
 
-    /// Nil unless the seat is that of a second member on a former disk, which no leader reaches.
+    /// Nil unless the seat is about a second member that is on a former disk and that no leader
+    /// reaches.
     init?(_ context: SeatContext) {
         let (situation, seat) = (context.situation, context.seat)
         guard let owner = SecondMembers(situation.cluster).owner(of: seat.node, on: seat.store),
@@ -22,7 +24,8 @@ struct SecondMemberCopies: PlannerComponent {
         self.owner = owner
     }
 
-    /// The losses that an operator has accepted for this member, or by name for its owner.
+    /// The losses that an operator has accepted for this removal, plus the groups that an operator
+    /// has named as acceptable losses for the owner.
     var acceptedRisks: AcceptedRisks {
         let givenUp = owner.lastCopies?.risks.groups ?? []
         let requested = changes[owner.identity.node]?.risks.groups ?? []
@@ -41,7 +44,8 @@ struct SecondMemberCopies: PlannerComponent {
             ?? Refusal.of(harms, without: node, accepting: acceptedRisks)
     }
 
-    /// The events that record the last copies because of which the engine has refused the command.
+    /// If the engine has refused the command in order to protect last copies, the events that
+    /// record those copies for the owner.
     func events(after failure: CommandFailure, of command: Command) -> [Event] {
         LastCopyGuard(situation, owner).events(after: failure, of: command)
     }

@@ -15,8 +15,9 @@ struct StepCommands: PlannerComponent {
         options.diskOfOwningChange.node == node ? options.diskOfOwningChange.risks : AcceptedRisks()
     }
 
-    /// Rule 4.12: the risks without the blanket override, which does not apply to a former disk.
-    /// If the override has already cleared that disk, the groups that it has destroyed are named instead.
+    /// Rule 4.12: returns `risks` without the override `protected`, because the copies on a former
+    /// disk can be given up only by naming their groups. If the change's disk was already cleared
+    /// under that override, the result names the groups that were lost with it.
     private func lossesAcceptedByName(_ risks: AcceptedRisks) -> AcceptedRisks {
         guard risks.overridesProtection else { return risks }
         let destroyed = (nodes[node]?.lastCopies?.givenUp ?? [])
@@ -54,10 +55,10 @@ struct StepCommands: PlannerComponent {
         else { throw RefusalError(.noLeader(in: group, nil), [proof]) }
         // When a group of one adds its second voter, require only one active voter, because the
         // leader cannot reach the new voter before it is added.
-        let isSecond = proof.change == .addVoter && proof.voters.count == 1
+        let addsSecondVoter = proof.change == .addVoter && proof.voters.count == 1
         let require = Command.Require(
             leader: leader.node, term: leaderReport.term, version: leaderReport.view.version,
-            activeAfterMin: isSecond ? 1 : proof.neededAfter)
+            activeAfterMin: addsSecondVoter ? 1 : proof.neededAfter)
         let command = makeCommand(action, for: leader, within: limit, require)
         return .act(NonEmptyEvents(.command(.issued(command, proofs: [proof]))))
     }
@@ -75,8 +76,8 @@ struct StepCommands: PlannerComponent {
         return .act(NonEmptyEvents(.command(.issued(command, proofs: proofs))))
     }
 
-    /// Issues a command that affects all groups of the node to its own agent. Each group needs a
-    /// proof.
+    /// Issues a command to the node's own agent that affects all groups of the node. Each group
+    /// needs a proof.
     func verdictCommandingWholeNode(_ change: Proof.Change, _ action: Command.Action)
         throws(RefusalError)
         -> Verdict
@@ -105,8 +106,8 @@ struct StepCommands: PlannerComponent {
         if [.stopMember, .prepareNode, .removeMember].contains(action) {
             command.risks = options.diskOfOwningChange.risks.joined(
                 with: givenUp ?? SecondMemberCopies(context)?.acceptedRisks ?? AcceptedRisks())
-            // Rule 4.12: the blanket override does not apply to a former disk. An operator has to
-            // name each group whose last copy may be lost.
+            // Rule 4.12: the override `protected` does not apply to a former disk. An operator has
+            // to name each group whose last copy may be lost.
             if nodes.look(node, { $0.identity.store != store }) == true {
                 command.risks.overridesProtection = false
             }

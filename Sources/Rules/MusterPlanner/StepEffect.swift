@@ -109,10 +109,12 @@ struct StepEffect: PlannerComponent {
             let selfReport = observedGroup.reports.selfReport(node),
             let nodeState = nodes[node]
         else { return false }
-        // Ignore reports from before this step, because the server may have been stopped since. The
-        // first step of a replacement is exempt, because Muster has not stopped the successor.
-        let isFirst = seat.instead != nil && step.since == options.changeStartTime
-        let since = isFirst ? nodeState.started : max(nodeState.started, step.since)
+        // Ignore reports from before the command or, without a command, from before this step: the
+        // server may have been stopped since. In the first step of a replacement, any report since
+        // the node's start counts, because Muster has not stopped the successor.
+        let isFirstStepOfReplacement = seat.instead != nil && step.since == options.changeStartTime
+        let since =
+            isFirstStepOfReplacement ? nodeState.started : max(nodeState.started, step.since)
         return selfReport.heard.appended > (issuedCommand?.issued ?? since)
     }
 
@@ -132,8 +134,9 @@ struct StepEffect: PlannerComponent {
         return [.node(.groupsAdded(nodeState.identity, version: nodeState.groupsVersion, listed))]
     }
 
-    /// Rule 4.3: the event that adjusts the group's target size after a step. A new
-    /// voter raises the number. A leaving voter lowers it only if `stepsThatShrinkGroup` says so.
+    /// Rule 4.3: the event that adjusts the group's target size after a step; empty if the size
+    /// stays. A new voter raises the target size if the staying voters now exceed it. A leaving
+    /// voter lowers it only if the step is in `stepsThatShrinkGroup`.
     private func eventsUpdatingTargetSize(of group: GroupID) -> [Event] {
         guard cluster.allocation.derivesTargetSizeFromMembers else { return [] }
         let desired = observedGroup.recordedState.desired
@@ -149,10 +152,10 @@ struct StepEffect: PlannerComponent {
             else { return [] }
             // Do not lower the target size below the minimum, unless an operator has allowed that.
             // The removed voter still has to be replaced.
-            let isMissing =
+            let wouldFallBelowMinimum =
                 Int(desired) <= cluster.minimumVoters(of: group)
                 && !options.overrides.contains(.belowFloor)
-            return isMissing ? [] : [.group(.desiredChanged(group, desired - 1))]
+            return wouldFallBelowMinimum ? [] : [.group(.desiredChanged(group, desired - 1))]
         case .clear, .seed, .start, .catchUp, .transfer, .stop, .takeBack, .done: return []
         }
     }

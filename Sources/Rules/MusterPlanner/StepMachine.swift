@@ -45,8 +45,8 @@ struct StepMachine: PlannerComponent {
             return .act(eventsFailingStep(refusal))
         }
         if seat.want == .out, let first = replacement.seatThatGoesFirst {
-            // If the step has a recorded reason for being blocked, restart the step to clear that
-            // outdated reason.
+            // The old member now waits only for its successor. If the journal still has another
+            // reason for the wait, restart the step to clear that reason.
             return step.blocked == nil
                 ? waitBuilder.waitForSeat(first) : verdictSwitchingToStep(step.name)
         }
@@ -67,8 +67,9 @@ struct StepMachine: PlannerComponent {
             return verdictWhileBlocked(by: RefusalError(refusal))
         }
         if let first = replacement.seatThatGoesFirst {
-            // The old member waits for the successor's server, so restart that server if it has
-            // stopped.
+            // This successor waits for the old member to leave, which may in turn need the
+            // successor's server to run. Restart that server if it has stopped, or both would wait
+            // forever.
             return mayRestartServer && hasServerStopped
                 ? verdictSwitchingToStep(.start) : waitBuilder.waitForSeat(first)
         }
@@ -78,10 +79,10 @@ struct StepMachine: PlannerComponent {
             let needsServer = error.refusal.code == .notHealthy || error.refusal.code == .notSeeded
             // Start the server again if it has stopped, or after a timeout. The timeout is needed
             // because an agent that watches the wrong server never reports the stop.
-            let starts =
+            let restartsServer =
                 needsServer && mayRestartServer
                 && (hasServerStopped || situation.hasReached(restartDeadline))
-            return starts ? verdictSwitchingToStep(.start) : verdictWhileBlocked(by: error)
+            return restartsServer ? verdictSwitchingToStep(.start) : verdictWhileBlocked(by: error)
         }
     }
 
@@ -107,12 +108,13 @@ struct StepMachine: PlannerComponent {
         }
     }
 
-    /// Waits because the step was refused. While a learner catches up, the timeout counts from its
-    /// last progress.
+    /// Waits because the step was refused. For `catchUp`, the wait counts from the learner's last
+    /// progress. For other steps, it keeps its start time as long as the refusals have the same
+    /// remedy.
     private func verdictWhileBlocked(by refused: RefusalError) -> Verdict {
         let hasSameRemedy = step.blocked?.code.remedy == refused.refusal.code.remedy
-        let before = hasSameRemedy ? step.blockedSince : nil
-        let since = step.name == .catchUp ? lastProgressTime : before ?? now
+        let earlierWaitStart = hasSameRemedy ? step.blockedSince : nil
+        let since = step.name == .catchUp ? lastProgressTime : earlierWaitStart ?? now
         return waitBuilder.recordedWait(refused, in: .step(node, group), since: since, of: seat)
     }
 
@@ -126,8 +128,8 @@ struct StepMachine: PlannerComponent {
             ? .act(StepEffect(context).eventsFinishingStep()) : verdictSwitchingToStep(next)
     }
 
-    /// Rule 7.7: no command is issued while the node is held, or while automation is paused. The
-    /// server of a node that has left is stopped nevertheless.
+    /// Rule 7.7: the refusal if the node is held without an override, or if automation is paused
+    /// and the pause applies to this seat. A `stop` step is never refused here.
     private var refusalIfHeldOrPaused: Refusal? {
         if step.name == .stop { return nil }
         if cluster.isHeld(node, at: now) && options.overrides.contains(.held) { return nil }

@@ -39,7 +39,7 @@ struct CopySlots {
             urgency = Urgency(of: move, in: state, cluster)
             toleratedFailures = cluster.toleratedFailures(among: state.voters)
             // Preempting a move stops its copy by removing the learner. A move may remove only a
-            // learner that it has added, so other moves cannot be preempted.
+            // learner that it has added itself, so it can be preempted only after adding one.
             canBePreempted =
                 move.change.requests.isEmpty && seat.step.added && seat.step.name != .promote
                 && !move.isTooLateToCancel(in: group, cluster)
@@ -133,8 +133,8 @@ struct CopySlots {
     /// Whether the group's queued move may start copying now.
     func mayStartCopy(_ group: GroupID) -> Bool { groupsAllowedToStart[group] != nil }
 
-    /// Whether the group's move can be cancelled to free its copy slot: no request waits for the
-    /// move, and it is not about to finish.
+    /// Whether the group's move can be cancelled to free its copy slot: the move has added its
+    /// learner, is not about to finish, and has no waiting request.
     static func canBePreempted(in group: GroupID, _ cluster: ClusterState) -> Bool {
         cluster.seats.of(group).contains { ReplicaCopy($0, in: cluster)?.canBePreempted == true }
     }

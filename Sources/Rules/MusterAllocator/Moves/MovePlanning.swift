@@ -175,8 +175,9 @@ struct MovePlanning: ComponentWithAllocator {
         return Wait(.noTarget(group), until: hasToLeave || lacksDiskSpace ? .person : .request)
     }
 
-    /// Waits for the first of these nodes to finish its backoff or probation after failed copies;
-    /// nil if no node is in either.
+    /// Waits for the node whose backoff after failed copies ends first. If that backoff is over,
+    /// waits for the single copy that the node gets on probation. Nil if none of these nodes is
+    /// backing off or on probation.
     private func waitForNodeBackoff(in hosts: [(key: NodeID, value: Placement.Host)]) -> Wait? {
         let distrusted = hosts.compactMap { node, host in
             host.trust.allowsNewMove ? nil : nodes[node]?.failedCopies.map { (node: node, why: $0) }

@@ -69,14 +69,15 @@ package struct MoveScheduler: ComponentWithAllocator {
             return automation.verdictProposingOrReporting(.placement, node, .place, proofs: [])
         }
         if let suspension = planning.waitWhileSuspended { return .wait(suspension) }
-        let open =
+        let unfinishedItems =
             repairs.waits.map { WorkItem.replicas($0.group) }
             + cluster.movingGroups.map(WorkItem.move)
         let wait =
             rebalancing.waitBeforeRebalancing ?? Wait(forMovesOf: cluster.movingGroups)
             ?? planning.waitUnlessAutomationMayAct ?? (plan.waits + repairs.waits).first?.wait
         guard let wait else { return .settled }
-        return .wait(open.isEmpty ? wait : Wait(wait.reason, until: .others(open)))
+        return .wait(
+            unfinishedItems.isEmpty ? wait : Wait(wait.reason, until: .others(unfinishedItems)))
     }
 
     /// Schedules a wake-up for the end of each node's backoff or probation, so that rebalancing can

@@ -90,11 +90,12 @@ struct Rebalancing: ComponentWithAllocator {
         }
     }
 
-    /// Plans a move to a node whose server is awaited, because a server on a new disk starts only with
-    /// its first replica. Nil if no such move can start. This also runs while nodes are down.
+    /// Plans a move that gives a node its first replica, if protected groups wait for that node's
+    /// server: on a new disk, a server starts only when it gets a replica. Nil if no such move can
+    /// start. Unlike load balancing, this also runs while nodes are down.
     ///
-    /// The smallest group that keeps its spread over zones is chosen. If there is none, the smallest
-    /// group gives up its spread until the server runs, and a later move restores it.
+    /// Prefers the smallest group whose spread over zones does not get worse by the move. If there
+    /// is none, takes the smallest group anyway. Later rebalancing restores its spread.
     private func planFirstReplica(_ planning: MovePlanning) -> MovePlanning.Plan? {
         let awaited = nodes.keys.filter(cluster.isUnstartedServerAwaited(on:))
         if awaited.isEmpty { return nil }

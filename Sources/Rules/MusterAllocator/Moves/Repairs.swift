@@ -17,7 +17,7 @@ struct Repairs: ComponentWithAllocator {
     /// block the target nodes.
     func plan(atMost limit: Int, for initiator: MovePlanning.Initiator) -> MovePlanning.Plan {
         let (mayHaveMisplacedMember, defaultReplicas) = (
-            misplacedMemberHints, cluster.replicas
+            misplacedMemberFlagsByGroup, cluster.replicas
         )
         let groups = groups
         func needsRepair(_ state: borrowing GroupState, _ index: Int) -> Bool {
@@ -107,22 +107,24 @@ struct Repairs: ComponentWithAllocator {
         -> Placement.ChosenMove?
     {
         let learners = state.externallyAddedLearners(placement)
-        let next = learners.first {
+        let promotableLearner = learners.first {
             placement.canPromoteLearner($0)
                 && placement.hosts[$0.node]?.hasDiskSpace(for: state.bytes) == true
         }
         let repair = moveRepairingVoters(
-            of: state, placement, with: next?.node, ignoresBackoff: ignoresBackoff)
+            of: state, placement, with: promotableLearner?.node, ignoresBackoff: ignoresBackoff)
         // Remove every externally added learner that the repair will not promote. A learner on the
         // target node is removed too, if the learner's disk was lost.
-        if let other = learners.first(where: { $0 != next || $0.node != repair?.target }) {
+        if let other = learners.first(where: {
+            $0 != promotableLearner || $0.node != repair?.target
+        }) {
             return .init(source: other.node, target: nil, why: .surplus)
         }
         return repair
     }
 
-    /// Whether the index shows that each group without a move has its number of voters, and no
-    /// learner.
+    /// Whether `GroupIndex` shows that each group without a move has its target number of voters,
+    /// and no learner. False if the index cannot tell.
     private var allGroupsHaveTargetSize: Bool {
         guard cluster.index.isKept, situation.hasPolicy else { return false }
         return cluster.index.sizes.keys.allSatisfy { size in
@@ -134,7 +136,7 @@ struct Repairs: ComponentWithAllocator {
 
     /// For each group, whether it may have a member on a leaving node or on a lost disk. The search
     /// starts from those few nodes, which is cheaper than checking every group.
-    private var misplacedMemberHints: [Bool] {
+    private var misplacedMemberFlagsByGroup: [Bool] {
         var marks = Array(repeating: !cluster.index.isKept, count: groups.count)
         guard cluster.index.isKept else { return marks }
         for (node, host) in placement.hosts

@@ -43,9 +43,9 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         func presentDisk(of node: NodeID) -> StoreID {
             cluster.nodes[node]?.identity.store ?? Identifier(high: 0, low: 0)
         }
-        let isAsked =
+        let isRequested =
             request != nil || choice.source.map(cluster.isDrainOrRemovalRequested) ?? false
-        let reason: Change.Reason = isAsked ? .request : .policy
+        let reason: Change.Reason = isRequested ? .request : .policy
         if choice.why == .leaders, let new = choice.target {
             return Change(
                 .transfer, of: new, on: presentDisk(of: new), role: .voter, because: .policy,
@@ -92,12 +92,13 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
     }
 
     /// Waits while a membership command is in progress, because its outcome affects what the group
-    /// needs. A queued repair also waits for its copy slot, so that thousands of them are not
-    /// evaluated again and again.
+    /// needs. A queued repair also waits for its copy slot, unless a node has failed meanwhile.
+    /// That avoids evaluating thousands of queued repairs again and again.
     package func waitBeforeEvaluation(_ ownedSeats: [Seat]) -> Verdict? {
-        if let commanded = ownedSeats.first(where: { $0.step.outstanding?.command.require != nil })
-        {
-            return waitBuilder.waitForSeat(commanded)
+        if let seatChangingMembers = ownedSeats.first(where: {
+            $0.step.outstanding?.command.require != nil
+        }) {
+            return waitBuilder.waitForSeat(seatChangingMembers)
         }
         let needsEvaluation =
             move.why.isBalance || allocator.mayProceedWithMove(group) || hasNodeFailedMeanwhile
@@ -177,8 +178,9 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         if change.kind == .transfer, placementHost(change.node)?.canReceiveReplicas != true {
             return .ended(in: group, change.node, .unfitToLead)
         }
-        // Another voter has left since the move began, so the group now needs both the source and
-        // the target. The target has to catch up first, or the end of the move would remove it again.
+        // End the move if another voter has left since it began, so that the group needs both the
+        // source and the target. Let the target catch up first: ending the move earlier would
+        // remove the target again.
         if let new = move.newNode, let old = move.oldNode, new != old,
             !ownedSeats.contains(where: { $0.node == new && $0.step.name == .catchUp }),
             cluster.isVoter(new, in: group), cluster.isVoter(old, in: group),
@@ -232,9 +234,10 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             && allocator.copySlots.preemptedGroups.contains(group)
     }
 
-    /// An unwanted learner whose slot this move needs; nil if there is none. Its removal is a move
-    /// too, and a group has one move at a time. A requested move gives way only when the learner's
-    /// node is being removed, which `muster status` advises.
+    /// An unwanted learner whose slot this move needs; nil if there is none. This move then has to
+    /// end, because removing the learner takes another move, and a group has one move at a time. A
+    /// requested move ends only if the learner's node is being removed. `muster status` advises
+    /// that removal.
     private func learnerToRemoveFirst(_ ownedSeats: [Seat]) -> NodeID? {
         guard ownedSeats.contains(where: { $0.step.blocked?.code == .learnerSlot }) else {
             return nil
@@ -244,7 +247,8 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         }
     }
 
-    /// Why the move should give way, or why automation no longer needs it; nil if it goes on.
+    /// Why the move should end in favour of another move, or why automation no longer needs it; nil
+    /// if it continues.
     private func refusalIfNoLongerNeeded(_ ownedSeats: [Seat]) -> Refusal? {
         if let learner = learnerToRemoveFirst(ownedSeats) {
             return .ended(in: group, learner, .learnerLeavesFirst)
@@ -263,8 +267,8 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
             let otherVoters = groups[group]?.voters.count { $0 != move.newNode } ?? 0
             return otherVoters >= cluster.replicas(of: group)
                 ? .ended(in: group, change.node, .enoughReplicas) : nil
-        // A node with failed copies gets only one copy at a time. Cancel this rebalancing move,
-        // because a repair may need that node.
+        // Cancel a rebalancing move to a node with failed copies while rebalancing has to wait.
+        // Such a node gets only one copy at a time, and a repair may need it.
         case .zones, .load:
             guard let new = move.newNode, nodes[new]?.failedCopies != nil,
                 Rebalancing(allocator).waitBeforeRebalancing != nil,
@@ -308,21 +312,27 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         }
         if (state.configuration?.members ?? []).allSatisfy({ canVote($0.node) }) { return nil }
         let codes = ownedSeats.compactMap(\.step.blocked?.code)
-        let canWait =
+        let canPostponeMove =
             !ownedSeats.contains(where: \.hasLeft)
             && move.oldNode.map(canVote) ?? move.why.isBalance
-        let lacksVoters: [Refusal.Code] = [.criticalNewcomer, .allVotersNeeded, .quorumAfter]
-        guard canWait || codes.contains(where: lacksVoters.contains) else { return nil }
+        let codesForMissingVoters: [Refusal.Code] = [
+            .criticalNewcomer, .allVotersNeeded, .quorumAfter,
+        ]
+        guard canPostponeMove || codes.contains(where: codesForMissingVoters.contains) else {
+            return nil
+        }
         // Choose the repair as if this move had been cancelled. Otherwise the move and the repair
         // could keep cancelling each other.
-        var without = placement
+        var placementWithoutMove = placement
         for seat in seats.of(.move(group)) where cluster.isInProgress(seat) {
-            without.adjustReplicaCount(seat.node, -cluster.changeInVoterCount(of: seat))
+            placementWithoutMove.adjustReplicaCount(
+                seat.node, -cluster.changeInVoterCount(of: seat))
         }
         // Offer this move's target to the repair explicitly. The target may look unavailable only
         // because this move has reserved it.
         let target = move.isTargetVoter(in: group, cluster) ? nil : move.newNode
-        let old = Repairs(allocator).moveRepairingVoters(of: state, without, with: target)?.source
+        let old = Repairs(allocator).moveRepairingVoters(
+            of: state, placementWithoutMove, with: target)?.source
         return old != move.oldNode && old.map(canVote) == false ? old : nil
     }
 }

@@ -3,8 +3,8 @@ internal import MusterState
 
 /// Rules 8.2 and 8.8: which replica or leadership of a complete group should move to another node?
 ///
-/// A replica never moves to a zone that has more replicas of its group than its present zone has.
-/// Only the first replica of a node may be exempt.
+/// A replica never moves to a zone that has more of the group's other replicas than its present
+/// zone has. The only exception is `moveOfFirstReplica`, which gets a node's server started.
 ///
 /// For example, n1 has 10 replicas and the new node n4 has none. If all nodes are in one zone, a
 /// group on n1, n2 and n3 moves one replica from its most loaded node to n4.
@@ -23,7 +23,8 @@ package struct BalanceChooser {
     )
         -> Placement.ChosenMove?
     {
-        if replicaNodes.count != replicas || placement.isBalanced && areZonesDistinct(replicaNodes)
+        if replicaNodes.count != replicas
+            || placement.isBalanced && isFullySpreadOverZones(replicaNodes)
         {
             return nil
         }
@@ -71,8 +72,9 @@ package struct BalanceChooser {
         return nil
     }
 
-    /// A move to one of the `targets` that neither has nor gets a replica; nil if none can take it.
-    /// The source is in the group's most crowded zone, and has the highest load there.
+    /// A move to a node in `targets` that has no replica and is not receiving one; nil if no such
+    /// node can take the replica. The source is the most loaded node in the group's most crowded
+    /// zone.
     ///
     /// - Parameter keepsSpread: whether the spread over zones must not get worse.
     func moveOfFirstReplica(
@@ -106,14 +108,14 @@ package struct BalanceChooser {
         return zones.count { $0 == from } - zones.count { $0 == to }
     }
 
-    /// Whether every replica of the group has a zone of its own.
-    private func areZonesDistinct(_ replicaNodes: [NodeID]) -> Bool {
+    /// Whether every replica of the group has a zone of its own, or the cluster has only one zone.
+    private func isFullySpreadOverZones(_ replicaNodes: [NodeID]) -> Bool {
         if !placement.hasSeveralZones { return true }
         let zones = replicaNodes.map(placement.zone)
         return zones.indices.allSatisfy { !zones[..<$0].contains(zones[$0]) }
     }
 
-    /// Whether the nodes lead so similar numbers of groups that no leadership has to move.
+    /// Whether leaderships are spread evenly enough that none has to move.
     var areLeadersBalanced: Bool {
         let most = placement.hosts.values.map(\.leaderCount).max() ?? 0
         return !placement.hosts.hasValue {

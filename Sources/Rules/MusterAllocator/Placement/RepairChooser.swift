@@ -43,8 +43,8 @@ package struct RepairChooser {
         if kept < replicas {
             // If the group is short of members and the leaving member still votes, add a replica
             // first and remove that member later.
-            let isNeeded = replicaNodes.count < replicas && lost.map(canVote) ?? false
-            let old = isNeeded ? nil : lost
+            let keepsLeavingMember = replicaNodes.count < replicas && lost.map(canVote) ?? false
+            let old = keepsLeavingMember ? nil : lost
             let remainingReplicas = replicaNodes.filter { $0 != old }
             let new =
                 learner
