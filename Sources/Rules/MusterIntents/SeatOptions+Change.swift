@@ -17,7 +17,7 @@ extension SeatOptions {
         // The cleanup after an ended change continues even while automation is paused.
         waitsWhileAutomationIsPaused = change.isAutomatic && seat.owner != nil
         mayAbandonStop = seat.owner == nil
-        waitsForSecondMemberToLeave = seat.owner == .change(seat.node)
+        removesWholeNode = seat.owner == .change(seat.node)
         // Keep the agent's message about a failed move. Operators see it later, as the reason why
         // placement avoids the node.
         if case .move? = seat.owner { recordsAgentMessage = true }

@@ -79,7 +79,7 @@ struct LeaveSteps: PlannerComponent {
     /// left first, the second member would be listed under the node's name in the middle of this
     /// change.
     private var refusalIfSecondMemberGoesFirst: Refusal? {
-        guard options.waitsForSecondMemberToLeave else { return nil }
+        guard options.removesWholeNode else { return nil }
         let dead = SecondMembers(cluster).all(of: node).map(\.node).first {
             observedGroup.recordedState.has($0)
                 && ServerLiveness(situation).refusalIfLeaderReaches($0) == nil
@@ -90,7 +90,7 @@ struct LeaveSteps: PlannerComponent {
     /// The refusal if protected groups need the node's copies. They are not checked if the node
     /// only loses one replica, and its server keeps running.
     private var refusalByProtectedGroups: Refusal? {
-        if seat.owner == .change(node) {
+        if options.removesWholeNode {
             if let copies = SecondMemberCopies(context) { return copies.refusalToRemove }
             return protectedCopies.refusalToIssueCommand(for: options.diskOfOwningChange)
         }

@@ -18,9 +18,8 @@ package struct SeatOptions {
     package var waitsWhileAutomationIsPaused = false
     /// Whether the refusal after a failed command keeps what the agent has said about the failure.
     package var recordsAgentMessage = false
-    /// Whether the node's removal from the group waits until its dead second member has left (rule
-    /// 1.12).
-    package var waitsForSecondMemberToLeave = true
+    /// Whether a removal takes the whole node out of the cluster, and not only one of its replicas.
+    package var removesWholeNode = true
     /// Whether the `stop` step fails, instead of waiting, if the node is still a member or its
     /// agent cannot receive the command.
     package var mayAbandonStop = false

@@ -50,7 +50,11 @@ package struct FindingView: ResultObject {
     /// The steps against the cause, and then the other ways out of its effects.
     private var remedies: [Remedy] {
         let ownNodes = Set(nodes)
-        let ofEffects = finding.effects.filter { $0.weight == .trouble }.flatMap { effect in
+        // Other nodes with the same restored data are accepted together with the first one.
+        let effects = finding.effects.filter {
+            $0.weight == .trouble && !($0.symptom.code == .foreignData && !cause.advice.isEmpty)
+        }
+        let ofEffects = effects.flatMap { effect in
             // A forced recovery can lose writes, so the return of the other voters has to stand before it.
             let needsOtherNodes = effect.isLoss && !ownNodes.isSuperset(of: effect.symptom.nodes)
             return effect.wording.steps.filter { needsOtherNodes || !$0.isGuess }

@@ -57,7 +57,8 @@ struct NodeWords {
             Wording(
                 "member \(node) does not count: \(refusal.sentence)",
                 (Messages.background(refusal, context.state, context.snapshot.evidence).map {
-                    ["\($0)"]
+                    // The finding about a separate group has its own steps for the disk.
+                    [context.state.nodes[node]?.strays.isEmpty == false ? .guess($0) : "\($0)"]
                 } ?? []) + requests)
         case .emptyDiskAwaitsRequest:
             Wording(

@@ -32,18 +32,27 @@ struct ProtectedGroupWords {
                 "the copies of \(subject(groups)) have a weaker proof: they count unless the agent or its hooks report a lag",
                 ["upgrade these, or let `observe` print \"proved\":true"])
         case .lastCopyOnEarlierDisk(let refusal, let hasRunOnNewDisk):
-            Wording(
-                refusal.sentence
-                    + (hasRunOnNewDisk
-                        ? ". Its server has run on the new disk, so first let clients fetch what it has received there"
-                        : ""),
-                context.requests)
+            lastCopy(refusal, hasRunOnNewDisk: hasRunOnNewDisk)
         case .awaitUnstartedServer(let node, let groups):
             Wording(
                 "\(node) has a new disk, and Muster starts its server only with its first replica; until then, "
                     + "these protected groups lack a copy: \(groups.named)", context.requests)
         case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
         }
+    }
+
+    /// The step that keeps the data stands before the request that gives it up.
+    private func lastCopy(_ refusal: Refusal, hasRunOnNewDisk: Bool) -> Wording {
+        let rescue: [Remedy] =
+            hasRunOnNewDisk
+            ? [
+                "its server has run on the new disk, so first let clients fetch what it has received there"
+            ] : []
+        return Wording(
+            "\(refusal.nodes.spaced) has started with another disk, and its earlier disk has the last copy of \(refusal.text)",
+            rescue + [
+                "if that disk is only not mounted, stop the server and the agent, mount it, and start both"
+            ] + context.requests)
     }
 
     private func subject(_ groups: [ProtectedGroups]) -> String {

@@ -21,9 +21,8 @@ struct Narrator {
         case .step(let event): work.happenings(event)
         case .command(let event): work.happenings(event)
         case .move(let event): work.happenings(event)
-        case .old(.sagaRollingBack(let node, let refusal)):
-            [.says("the change of \(node) was rolled back", refusal)]
-        case .seats, .old: []
+        case .old(let old): old.rule == nil ? [] : [verbatim(event)]
+        case .seats: []
         }
     }
 

@@ -40,7 +40,7 @@ package struct NodeSummary {
             state.nodes[name]?.stopAnnounced == true ? "it was stopped" : "its agent is silent"
         return switch view.record.liveness {
         case .unknown: "its agent was never heard"
-        case .up: "has counted as up since \(since)"
+        case .up: "its agent has been heard since \(since)"
         case .suspect: "has been suspected to be down since \(since)"
         case .down: "has counted as down since \(since), because \(cause)"
         }
