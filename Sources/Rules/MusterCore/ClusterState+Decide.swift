@@ -13,8 +13,8 @@ extension ClusterState {
         decider(evidence, at: at).decide(input)
     }
 
-    /// The events that follow from an input, with the part of the evidence that was read. That part
-    /// alone gives the same result, so a decision stores it.
+    /// The events that follow from an input, with the part of the evidence that was read. A
+    /// decision stores only that part, because it is enough to reproduce the events.
     ///
     /// - Returns: nil as evidence if nothing was read, or if there are no events.
     package consuming func decideRecordingReads(

@@ -44,8 +44,8 @@ struct CommandOutcomes: RuleComponent {
             outstanding.command.executor == report.executor
         else { return [] }
         let reported = Event.command(.reported(report.command, seat.node, seat.group))
-        // The command has already timed out. Only note the agent's report: the leader's next view
-        // decides whether the command took effect.
+        // The command's outcome is already in doubt, for example after a timeout. Only record that
+        // the agent has reported: the leader's next view decides whether the command took effect.
         if case .inDoubt = seat.step.phase { return [reported] }
         if case .unknown = outcome, outstanding.command.require != nil {
             return [.command(.inDoubt(report.command, seat.node, seat.group)), reported]

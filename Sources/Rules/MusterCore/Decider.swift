@@ -24,9 +24,13 @@ internal import MusterVerdicts
 /// | planner | what is the next step from the observed group to the wanted one? | `MusterPlanner` |
 /// | safety | does this step or stop keep every majority and every last copy? | `MusterSafety` |
 ///
-/// An input is a fact, a request or a wake-up. A fact is only recorded. What follows from it is
-/// decided by wake-ups: after each decision the manager goes through `subjectsToEvaluate`, and
-/// the first subject with something to do gives the next decision.
+/// The module's invariants: deciding changes no state, the same arguments always give the same
+/// events, and a log record that was already decided gives no events. `ClusterInvariants` checks
+/// what must be true of the state after each decision.
+///
+/// An input is a fact, a request or a wake-up. A fact is only recorded. Its consequences are
+/// decided by wake-ups: after each decision the manager goes through `subjectsToEvaluate`, and the
+/// first subject with something to do gives the next decision.
 ///
 /// For example, the fact that n4 has started gives `nodeStarted`. The wake-up for the change of n4
 /// then begins its join, and each later wake-up for the seats of g1 takes one step.
@@ -44,7 +48,8 @@ struct Decider: ComponentWithAllocator {
     func decide(_ input: Input) -> [Event] {
         // An input that was decided before has no effect, however often it is read.
         if case .record(let position, _) = input.source,
-            let passed = cluster.next[position.partition], position.offset < passed
+            let firstUndecidedOffset = cluster.next[position.partition],
+            position.offset < firstUndecidedOffset
         {
             return []
         }
@@ -68,8 +73,8 @@ struct Decider: ComponentWithAllocator {
             events = VerdictRecorder(situation).events(for: verdict)
             return events.isEmpty
         }
-        // Record the migration even if nothing else happens. Until then, the manager evaluates only
-        // `.liveness`.
+        // Record the migration on a `.liveness` wake-up even if there are no other events. The
+        // manager evaluates no other subject until the migration is recorded.
         if subject == .liveness, let migrationEvent { return [migrationEvent] + events }
         return prependingMigrationEvent(events)
     }
@@ -156,10 +161,11 @@ struct Decider: ComponentWithAllocator {
             _ = listener(.change(node), .act(events))
             return
         }
-        let permitted = nodes.look(node) { $0.hasPermit } == true ? nodes[node] : nil
+        let nodeWithPermit = nodes.look(node) { $0.hasPermit } == true ? nodes[node] : nil
         guard
             listener(
-                .hold(node), permitted.map { PermitProgress(situation, $0).verdict } ?? .settled),
+                .hold(node),
+                nodeWithPermit.map { PermitProgress(situation, $0).verdict } ?? .settled),
             situation.hasPolicy,
             listener(.proposals(node), OpenProposals(allocator).verdict(onProposalsFor: node))
         else { return }
@@ -211,16 +217,16 @@ struct Decider: ComponentWithAllocator {
                 .move(group), move.map { ReplicaMove(allocator, $0, in: group).verdict } ?? .settled
             )
         else { return }
-        let working = seats.of(group).filter { seat in
+        let seatsToPlan = seats.of(group).filter { seat in
             cluster.needsPlanning(seat) && (owner == nil || seat.owner == owner)
                 && (seat.owner != .move(group) || allocator.mayProceedWithMove(group))
         }
         Planner(situation).evaluate(
-            working.map { ($0, SeatOptions(of: $0, in: cluster)) }, listener)
+            seatsToPlan.map { ($0, SeatOptions(of: $0, in: cluster)) }, listener)
     }
 
-    /// Returns `verdict`, unless it starts a change that would be cancelled at once or is backing
-    /// off after failures. In that case it returns a wait.
+    /// Returns a wait if `verdict` starts a change too early: the change would be cancelled at
+    /// once, or its backoff after failures has not ended. Returns any other verdict unchanged.
     private func delayingPrematureChange(_ verdict: Verdict) -> Verdict {
         guard case .act(let events) = verdict else { return verdict }
         for case .change(.started(let change, _)) in events.all {

@@ -11,7 +11,8 @@ internal import MusterVerdicts
 /// The manager first checks whether it is cut off itself, and only then whether nodes are down. So
 /// a manager that receives no heartbeats removes no node.
 struct PeriodicChecks: RuleComponent {
-    /// The maximum number of events about nodes in one decision. The next wake-up continues.
+    /// A decision checks no further nodes once it has this many events. The next wake-up checks the
+    /// remaining nodes.
     private static let nodeEventsPerDecisionMax = 64
 
     let situation: Situation

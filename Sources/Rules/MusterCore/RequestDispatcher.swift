@@ -19,7 +19,8 @@ internal import MusterVerdicts
 ///                └────────┴── waits       for evidence that is about to come
 /// ```
 ///
-/// A request with an id that the state knows has no effect, so a sender may repeat it.
+/// A request has no effect if its id is already recorded in the state, so a sender may safely
+/// repeat a request.
 struct RequestDispatcher: ComponentWithAllocator {
     let allocator: Allocator
 

@@ -53,15 +53,17 @@ struct VerdictRecorder: RuleComponent {
 
     /// Whether a refusal is new and should be recorded.
     ///
-    /// Once the wait is overdue, a refusal that only says that a report is late is not recorded. It
-    /// could alternate with the lasting refusal forever, and fill the journal.
+    /// Once the wait is overdue, a refusal that the next report may clear no longer replaces the
+    /// recorded refusal, unless a change in flight causes it. Otherwise each late report could make
+    /// the two refusals alternate, and fill the journal.
     private func shouldRecord(
         _ refusal: Refusal, after recorded: Refusal?, since: Timestamp, anyGroup: Bool = false
     ) -> Bool {
         if refusal.isSaid(by: recorded, anyGroup: anyGroup) {
             return DeliberateBug.reasonRecordedAgain.isOn
         }
-        let isLate = refusal.code.mayClearWithNextReport && !refusal.code.isCausedByChangeInFlight
-        return recorded == nil || !isLate || now < waitBuilder.overdueTime(since)
+        let isCausedByLateReport =
+            refusal.code.mayClearWithNextReport && !refusal.code.isCausedByChangeInFlight
+        return recorded == nil || !isCausedByLateReport || now < waitBuilder.overdueTime(since)
     }
 }

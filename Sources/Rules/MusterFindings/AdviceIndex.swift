@@ -22,7 +22,8 @@ struct AdviceIndex {
         return entries.filter { $0.subject == subject }.map(\.advice)
     }
 
-    /// Empty for stuck work that belongs to no group.
+    /// The name under which the subject's advice is filed; empty for stuck work that belongs to no
+    /// group.
     private static func nodeOrGroupName(of subject: ProblemAdvice.Subject) -> String {
         switch subject {
         case .node(let node), .removal(let node), .change(let node), .server(let node),

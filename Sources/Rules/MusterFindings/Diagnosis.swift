@@ -4,9 +4,13 @@ internal import MusterState
 
 /// What is wrong with this cluster?
 ///
-/// A diagnosis is computed from the state, the evidence and the verdicts. Nothing is remembered, so no
-/// symptom outlives its cause. Each search in `Symptoms` lists what it sees, and does not ask why.
-/// `Finding` then puts each effect under its cause.
+/// A diagnosis is computed from the state, the evidence and the verdicts. Each search in the folder
+/// `Symptoms` lists what it sees, without looking for causes. `Finding` then puts each effect under
+/// its cause.
+///
+/// The module's invariants: nothing is remembered between diagnoses, so no symptom outlives its
+/// cause. Each symptom belongs to exactly one finding, except that an inferred cause may be
+/// dropped.
 ///
 /// For example, the machine n3 of three fails. The searches find three symptoms, which become one finding:
 ///

@@ -9,7 +9,7 @@ package import MusterModel
 /// Each symptom belongs to exactly one finding. Only an inferred cause can be dropped: if it explains
 /// nothing, or if an earlier finding explains it.
 ///
-/// An item is a symptom, or a value that carries one, such as the symptom with its sentences.
+/// `Item` is `Symptom`, or a type that contains a symptom, for example together with its sentences.
 package struct Finding<Item> {
     package let cause: Item
     /// The nodes of the cause, without those that other findings explain.
@@ -45,7 +45,8 @@ package struct Finding<Item> {
         return sortedWithWorstFirst(findings, by: symptomOf)
     }
 
-    /// An inferred cause begins as a notice, and gets its severity from the symptoms that it explains.
+    /// Begins a finding. If the cause is inferred, the finding begins as a notice, and later gets
+    /// its severity from the symptoms that it explains.
     private init(cause: Item, _ symptom: Symptom, on nodes: [NodeID]) {
         self.cause = cause
         self.nodes = nodes
@@ -60,8 +61,9 @@ package struct Finding<Item> {
         severity = min(severity, symptom.severity)
     }
 
-    /// Keeps an inferred cause visible if it explains only some nodes of a symptom, which may then be
-    /// listed in another finding.
+    /// Raises the finding's severity to that of `cause` or `effect`, whichever is milder. A symptom
+    /// that `cause` explains only in part may be listed in another finding. An inferred cause would
+    /// then remain a notice without effects, and be dropped.
     private mutating func raiseSeverity(because cause: Symptom, contributesTo effect: Symptom) {
         let milderSeverity = max(cause.severity, effect.severity)
         severity = min(severity, milderSeverity)

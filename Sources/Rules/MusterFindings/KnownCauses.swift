@@ -39,7 +39,8 @@ struct KnownCauses {
         /// The nodes on which the symptom is the cause itself.
         var unexplainedNodes: [NodeID] = []
 
-        /// The finding explains all nodes of the symptom. If the finding is nil, no node is explained.
+        /// An explanation in which `finding` explains all nodes of the symptom. If `finding` is
+        /// nil, all nodes are unexplained.
         fileprivate static func attributing(_ symptom: Symptom, to finding: Int?) -> Explanation {
             guard let finding else { return Explanation(unexplainedNodes: symptom.nodesToExplain) }
             return Explanation(finding: finding, explainedNodes: symptom.nodesToExplain)
@@ -134,8 +135,9 @@ struct KnownCauses {
         return holds.first.map { .attributing(symptom, to: $0) }
     }
 
-    /// Restoring one wrong backup gives several nodes the same foreign data. They share a finding, which
-    /// names each of them as a cause.
+    /// Adds the symptom to an earlier finding about data of the same foreign cluster, because one
+    /// wrong backup may have been restored on several nodes. The symptom's nodes stay unexplained,
+    /// so that the finding names them as causes too.
     private static func explanationBySameForeignData(of symptom: Symptom, _ recorded: ClusterCauses)
         -> Explanation?
     {
@@ -172,18 +174,20 @@ struct KnownCauses {
         return .attributing(symptom, to: isEveryGroupExplained ? findings.first : nil)
     }
 
-    /// An explained link names no node: the node that reports the link may be healthy, so the link must
-    /// not explain later symptoms of that node.
+    /// Explains a broken link by an unplanned fault at either end. If there is such a fault, the
+    /// explanation lists no nodes. The reporting node may be healthy, so the link must not be
+    /// recorded as a cause of that node's later symptoms.
     private static func explanation(ofBrokenLink symptom: Symptom, _ recorded: ClusterCauses)
         -> Explanation
     {
-        let causes = likeliestNodeCausesExceptMaintenance(of: symptom, recorded)
+        let causes = likeliestUnplannedCauses(of: symptom, recorded)
         let cause = causes.first { $0.code == .networkPartition } ?? causes.first
         return cause.map { Explanation(finding: $0.finding) } ?? .attributing(symptom, to: nil)
     }
 
-    /// A fault is an effect only if all its nodes are explained, so that no second cause is hidden.
-    /// Trouble is never listed under a planned outage, whose finding says that nobody has to act.
+    /// Explains a fault by earlier causes on its nodes. The fault becomes an effect only if every
+    /// node has such a cause, so that no second cause is hidden. A symptom of severity `trouble` or
+    /// `loss` is never listed under a planned outage, whose finding says that nobody has to act.
     private static func explanation(ofNodeFault symptom: Symptom, _ recorded: ClusterCauses)
         -> Explanation
     {
@@ -207,7 +211,7 @@ struct KnownCauses {
     private static func explanation(ofBlockedWork symptom: Symptom, _ recorded: ClusterCauses)
         -> Explanation
     {
-        if let cause = likeliestNodeCausesExceptMaintenance(of: symptom, recorded).first {
+        if let cause = likeliestUnplannedCauses(of: symptom, recorded).first {
             return .attributing(symptom, to: cause.finding)
         }
         let lacksEvidence = symptom.refusal?.code.remedy == .evidence
@@ -217,7 +221,7 @@ struct KnownCauses {
 
     // MARK: Causes on a node
 
-    private static func likeliestNodeCausesExceptMaintenance(
+    private static func likeliestUnplannedCauses(
         of symptom: Symptom, _ recorded: ClusterCauses
     ) -> [Cause] {
         symptom.involvedNodes

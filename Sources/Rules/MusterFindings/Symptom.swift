@@ -12,8 +12,9 @@ package struct Symptom: Sendable {
     package internal(set) var cluster: ClusterID?
     /// The nodes that are at fault, or that work waits for.
     package internal(set) var nodes: [NodeID]
-    /// For blocked work, the nodes on which the work fails; empty if they are not known. Only their
-    /// faults explain the failure: a dead node is why its replacement began, not why it is stuck.
+    /// For blocked work, the nodes on which the work fails; empty if they are not known. If they
+    /// are known, only their faults can explain the symptom. For example, a replacement whose
+    /// successor does not catch up is not explained by the old member being down.
     private(set) var failingNodes: [NodeID] = []
     /// The affected groups. The condition describes the first one.
     package internal(set) var groups: [GroupID]

@@ -120,7 +120,8 @@ package struct MaintenanceHolds: RuleComponent {
             since: now, until: now + length, principal: request.principal, reason: request.reason)
     }
 
-    /// The refusal if a group would have no majority of healthy voters that are not held.
+    /// The refusal if a group in which the node votes cannot be shown to keep a healthy majority
+    /// without the node. Held voters do not count as healthy.
     private func refusalIfGroupNeeds(_ node: NodeID, for request: WaitingRequest?) -> Refusal? {
         for id in groups.keys where cluster.isVoter(node, in: id) {
             let conditions = StopConditions(ObservedGroup(situation, id, askedBy: node))

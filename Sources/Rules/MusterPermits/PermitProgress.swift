@@ -73,6 +73,8 @@ package struct PermitProgress: RuleComponent {
         return eventsWhileStabilizing(permit, finish)
     }
 
+    /// The events for a permit whose owner has finished. The settling time begins when the node has
+    /// caught up, and is reset if the node stops again. After that time, the permit ends.
     private func eventsWhileStabilizing(_ permit: Permit, _ finish: Permit.Finish) -> [Event] {
         let boot = server.stopAnswer(after: finish.at)?.machine.start
         let hasBooted = !finish.needsBoot || boot != nil && boot != permit.machineStart
@@ -104,8 +106,9 @@ package struct PermitProgress: RuleComponent {
             && !isStoppedOrShuttingDown(after: moment)
     }
 
-    /// Whether the node's agent is unavailable, its server is not seen running, or its machine is
-    /// shutting down.
+    /// Whether the agent's answer after `moment` shows that the machine is shutting down, or fails
+    /// to show a running server. Without such an answer, the result is true only if the agent is
+    /// unavailable.
     private func isStoppedOrShuttingDown(after moment: Timestamp) -> Bool {
         guard let answer = server.stopAnswer(after: moment) else {
             return server.isAgentUnavailable
@@ -113,8 +116,9 @@ package struct PermitProgress: RuleComponent {
         return answer.machine.shutsDown || server.state(after: moment).runningProcess == nil
     }
 
-    /// Whether the node is healthy in all its groups. The reports must be newer than its last stop,
-    /// and than the owner's request to finish.
+    /// Whether the node is healthy in all groups in which it votes, and lags in no protected group.
+    /// The leaders must have reached the node after both its last stop and the owner's request to
+    /// finish.
     private func hasCaughtUp(for permit: Permit) -> Bool {
         let since = max(permit.lastStop ?? .zero, permit.finish?.at ?? .zero)
         if ProtectedCopies(situation).groups(on: node).contains(where: { $0.behind.contains(node) })

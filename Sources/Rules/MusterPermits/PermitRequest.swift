@@ -38,13 +38,13 @@ package struct PermitRequest: RuleComponent {
             interval: try MaintenanceHolds(situation).validatedInterval(of: length, for: request),
             ending: ending)
         (permit.granted, permit.sender) = (cluster.head.sequence.next, request.sender)
-        let earlier = ending == .back ? permits.first(where: isRenewalOf) : nil
-        if earlier == nil, permits.count >= Permits.countMax {
+        let renewedPermit = ending == .back ? permits.first(where: isRenewalOf) : nil
+        if renewedPermit == nil, permits.count >= Permits.countMax {
             try throwIfRefused(automation.refusalIfHeld(node))
         }
-        permit.interval.until = max(permit.interval.until, earlier?.interval.until ?? .zero)
+        permit.interval.until = max(permit.interval.until, renewedPermit?.interval.until ?? .zero)
         let grant = try StopProof(situation, request, nodeState).grantIfSafe(permit)
-        return (earlier?.eventsToEnd(on: node, .renewed) ?? []) + [
+        return (renewedPermit?.eventsToEnd(on: node, .renewed) ?? []) + [
             .node(.stopAllowed(node, grant: grant))
         ]
             + eventsTransferringLeaderships
@@ -121,7 +121,8 @@ package struct PermitRequest: RuleComponent {
         throw RefusalError(.anothersPermit(node, 1, other.interval.principal.text))
     }
 
-    /// Starts the transfers of the node's leaderships, as far as they are possible now.
+    /// The events that start transferring the node's leaderships. A group is skipped if it has no
+    /// suitable new leader now, or if a move or transfer is already running in it.
     private var eventsTransferringLeaderships: [Event] {
         guard situation.hasPolicy, !cluster.isPaused(at: now),
             [policy.join, policy.promotion, policy.removal, policy.replacement].contains(.act)
@@ -129,10 +130,10 @@ package struct PermitRequest: RuleComponent {
         var groupsByTarget = SortedMap<NodeID, [GroupID]>()
         for group in cluster.groups(of: node) where cluster.groups[group]?.move == nil {
             let observed = ObservedGroup(situation, group, askedBy: node)
-            let isUnderWay = observed.wantedSeats.contains {
+            let isTransferInProgress = observed.wantedSeats.contains {
                 cluster.changes[$0.node]?.kind == .transfer
             }
-            guard observed.leader?.node == node, !isUnderWay else { continue }
+            guard observed.leader?.node == node, !isTransferInProgress else { continue }
             let target = LeadershipTargets(observed).candidates(insteadOf: node)
                 .filter {
                     cluster.nodeWithChange(blocking: $0) == nil

@@ -5,9 +5,8 @@ internal import MusterVerdicts
 
 /// What do reports from after a given time say about a node's server?
 ///
-/// A current agent answers a `StopQuestion` with a fresh observation, and only that answer is used.
-/// For agents that do not answer such questions, the state is derived from their heartbeats and
-/// reports.
+/// If the agent supports `StopQuestion`, it answers with a fresh observation, and only that answer
+/// is used. For other agents, the state is derived from their heartbeats and reports.
 struct ServerObservation: RuleComponent {
     let situation: Situation
     private let nodeState: NodeState
@@ -61,8 +60,8 @@ struct ServerObservation: RuleComponent {
         if nodeEvidence.answersQuestions {
             return stopAnswer(after: moment).map { nodeEvidence.heard.appended - $0.age }
         }
-        // Prefer the time of the last group report, because a heartbeat only repeats what the agent
-        // observed earlier.
+        // Use the time of the agent's recent report on its first group, if any. A heartbeat may be
+        // newer than the observation that it repeats.
         let selfReport = nodeState.groups.first.flatMap {
             ObservedGroup(situation, $0.group).recentSelfReport(of: node)
         }

@@ -5,6 +5,9 @@ internal import MusterVerdicts
 
 /// Rule 7.11: may this node stop now, and at any later time until its permit ends?
 ///
+/// The module's invariants: every permit is granted with a proof of its own, and every permit
+/// expires. A node with a permit counts as held, so the proof for another node does not rely on it.
+///
 /// The proof has three parts, and each can refuse:
 ///
 /// 1. Each group in which the node votes has a healthy majority of other voters that are not held.
@@ -88,10 +91,10 @@ struct StopProof: RuleComponent {
         if let group = unreported ?? ServerLiveness(situation).deletedGroupStillRunning(on: node) {
             return .noLeader(in: group, Term(0))
         }
-        let isUnseen = nodeState.problems.contains {
+        let isServerUnobservedOrFailing = nodeState.problems.contains {
             $0.code == .unobserved || $0.code == .accessRefused || $0.code.meansServerFailure
         }
-        return cluster.groups.isEmpty && isUnseen ? .noLeader(Term(0)) : nil
+        return cluster.groups.isEmpty && isServerUnobservedOrFailing ? .noLeader(Term(0)) : nil
     }
 
     /// The refusal if the node may be a voter in a group that has split off from the recorded
@@ -116,8 +119,8 @@ struct StopProof: RuleComponent {
         request.overrides.contains(.alreadyDown) && server.isStopped
     }
 
-    /// The refusal of the first group that cannot spare the node. Its text also lists the other
-    /// affected groups.
+    /// The refusal of the first group that cannot spare the node. A lasting refusal is preferred to
+    /// a refusal that new reports may soon clear, and also lists the other affected groups.
     private func refusalIfNeeded(by groups: [StopConditions]) -> Refusal? {
         let allowIfAlreadyDown = request.overrides.contains(.alreadyDown)
         let refusals = groups.compactMap {
@@ -134,9 +137,9 @@ struct StopProof: RuleComponent {
         return first
     }
 
-    /// Muster predicts an outage for some groups. If the engine's own check reports a different
-    /// harm for such a group, the engine's result wins. Returns `harm` without those groups; nil if
-    /// no group remains.
+    /// Returns `harm` without the groups for which the engine's own check reports a different harm;
+    /// nil if no group remains. The engine's result replaces only a predicted pause, so any other
+    /// harm is returned unchanged.
     private func harmNotSupersededBy(_ check: EngineCheck, _ harm: Harm) -> Harm? {
         guard harm.effect == .pause else { return harm }
         let named = check.harms.filter { $0.effect != .pause || $0.kind != harm.kind }

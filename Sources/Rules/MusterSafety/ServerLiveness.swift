@@ -27,8 +27,8 @@ package struct ServerLiveness: RuleComponent {
                 }
     }
 
-    /// Whether the server of the node does not run, so that it has nothing in memory and serves no
-    /// copy.
+    /// Whether the node's server is known not to run. Such a server has lost what it kept in
+    /// memory, and serves no copy.
     func isDead(_ node: NodeID) -> Bool {
         guard let nodeState = nodes[node] else { return false }
         return isStopped(nodeState)

@@ -84,9 +84,9 @@ struct Adviser: ComponentWithAllocator {
         return suggestions
     }
 
-    /// Adds an override to the request. The override for protected groups would also put unknown
-    /// groups at risk. So the advice names the affected groups instead, if a manager would accept
-    /// that request.
+    /// Returns the request with the override added. For a removal or replacement, the override
+    /// `protected` is avoided, because it also puts unknown groups at risk: the returned request
+    /// names the affected groups instead, if a manager would accept that.
     func addingOverride(_ override: Request.Override, in refusedRequest: Advice) -> Advice {
         var advice = refusedRequest
         advice.purpose = override.purposeWithWarning(
@@ -165,10 +165,11 @@ struct Adviser: ComponentWithAllocator {
     /// Whether permanent learners occupy, or are about to occupy, all learner slots of a group that
     /// the node would join.
     private func lacksLearnerSlot(_ node: NodeID) -> Bool {
-        let lasting = nodes.filter { $0.key != node && $0.value.role != .voter }.map(\.key)
-        if lasting.isEmpty { return false }
+        let permanentLearners = nodes.filter { $0.key != node && $0.value.role != .voter }.map(
+            \.key)
+        if permanentLearners.isEmpty { return false }
         return groups.contains { group, state in
-            let taken = lasting.count { other in
+            let taken = permanentLearners.count { other in
                 state.member(other)?.role == .learner
                     || seats[other, group]?.want == .voterOrLearner
             }
@@ -179,8 +180,8 @@ struct Adviser: ComponentWithAllocator {
 
     /// Suggests adding or promoting a voter in the first of these groups; empty if no such request
     /// would be accepted.
-    func adviceToAddVoter(in relying: [GroupID]) -> [Advice] {
-        guard let group = relying.first else { return [] }
+    func adviceToAddVoter(in dependentGroups: [GroupID]) -> [Advice] {
+        guard let group = dependentGroups.first else { return [] }
         let others = nodes.filter {
             cluster.isMember($0.key) && !cluster.isVoter($0.key, in: group)
         }

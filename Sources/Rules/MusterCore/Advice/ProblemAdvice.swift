@@ -49,9 +49,9 @@ extension ClusterState {
             .allAdvice(given: verdicts ?? ClusterVerdicts(self, evidence, at: moment))
     }
 
-    /// For a node with an empty disk: the first group that lists the node without saying with which
-    /// disk. Muster cannot tell whether that member has lost its data. Nil if there is no such
-    /// group.
+    /// The first group that lists the node without naming its disk, if the node is up with an empty
+    /// disk and takes part in no change; otherwise nil. Muster cannot tell whether such a member
+    /// has lost its data.
     package func groupWithUnknownMemberDisk(of node: NodeID) -> GroupID? {
         guard let nodeState = nodes[node], nodeState.blank, nodeState.groups.isEmpty,
             nodeState.liveness == .up,

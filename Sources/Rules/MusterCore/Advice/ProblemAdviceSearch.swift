@@ -100,7 +100,8 @@ struct ProblemAdviceSearch {
         -> Bool
     {
         let node = nodeState.identity.node
-        // A node that has just joined with a new disk still has the announcement of that empty disk.
+        // Require a restart on this disk. A node that has joined during its first run has data by
+        // now, but its announcement still describes an empty disk.
         let hasRestartedOnThisDisk = nodeState.returned != nil && nodeState.identity.start.value > 1
         guard nodeState.liveness == .up, cluster.nodeWithChange(blocking: node) == nil,
             hasRestartedOnThisDisk,
@@ -136,7 +137,8 @@ struct ProblemAdviceSearch {
         return adviser.addingOverrideIfNeeded(advice)
     }
 
-    /// Advice for a member whose server does not work; empty if the server works.
+    /// Advice for a member whose server has changed its address or does not work; empty for any
+    /// other node.
     private func adviceOnServer(
         of node: NodeID
     ) -> [Advice] {
@@ -144,7 +146,7 @@ struct ProblemAdviceSearch {
             let purpose = "write the address at which its server listens to the list"
             return [Advice(.readdress(node: node), to: purpose)].filter(adviser.wouldBeAccepted)
         }
-        guard hasBrokenServer(node), let asked = adviceToDrainOrRemove(node: node) else {
+        guard hasBrokenServer(node), let drainOrRemoval = adviceToDrainOrRemove(node: node) else {
             return []
         }
         // Suggest clearing the disk first, because damaged data may be why the server fails.
@@ -152,7 +154,7 @@ struct ProblemAdviceSearch {
         return requestOrRemedies(for: inPlace).filter {
             $0.action == inPlace.action && $0.overrides.isEmpty
         }
-            + requestOrRemedies(for: asked)
+            + requestOrRemedies(for: drainOrRemoval)
     }
 
     private func hasBrokenServer(_ node: NodeID) -> Bool {

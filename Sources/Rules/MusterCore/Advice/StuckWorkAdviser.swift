@@ -26,12 +26,12 @@ struct StuckWorkAdviser: ComponentWithAllocator {
         let others = nodes.filter { node, nodeState in
             tombstones[nodeState.identity.store] != nil && !cluster.isMember(node)
         }
-        let returns = others.lazy.map { node, _ in
+        let rejoinRequests = others.lazy.map { node, _ in
             Advice(
                 .add(node: node, role: .voter, groups: .all, wipe: nil),
                 to: "bring \(node.text) back in its place")
         }
-        return returns.first(where: adviser.wouldBeAccepted).map { [$0] } ?? []
+        return rejoinRequests.first(where: adviser.wouldBeAccepted).map { [$0] } ?? []
     }
 
     /// The requests that would unblock the work item, best first.
@@ -62,7 +62,8 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                         .remove(node: node),
                         to: "remove \(node.text), so that it can join with a cleared disk")
                 ].map(adviser.addingOverrideIfNeeded)
-            // A removed disk has added itself again, and has got data that no other node has.
+            // The server on a removed disk has rejoined by itself, and protected groups now need
+            // its copies. So a request to clear the disk has to accept that harm.
             case .change(let node)
             where refusal?.override == .protected
                 && nodes[node].map(cluster.hasRejoinedWithRemovedDisk) == true:

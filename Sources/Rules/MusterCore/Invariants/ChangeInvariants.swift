@@ -1,7 +1,8 @@
 internal import MusterModel
 internal import MusterState
 
-/// Invariants of changes, seats and commands. A group has at most one change in progress.
+/// Checks the invariants of changes, seats and commands, for example that a group has at most one
+/// membership command in progress.
 struct ChangeInvariants {
     private let cluster: ClusterState
 
@@ -20,11 +21,12 @@ struct ChangeInvariants {
     /// Checks that the successor in a running replacement takes part in no other change of a node.
     func checkSuccessorHasNoOtherChange(_ change: Change, _ violations: inout InvariantViolations) {
         guard let newcomer = change.newcomer?.node, !change.isStalled else { return }
-        let isElsewhere = cluster.changes.contains { other, their in
+        let takesPartInOtherChange = cluster.changes.contains { other, otherChange in
             other != change.node
-                && (other == newcomer || their.newcomer?.node == newcomer && !their.isStalled)
+                && (other == newcomer
+                    || otherChange.newcomer?.node == newcomer && !otherChange.isStalled)
         }
-        violations.expect(!isElsewhere, "\(newcomer) takes part in two changes")
+        violations.expect(!takesPartInOtherChange, "\(newcomer) takes part in two changes")
     }
 
     func check(_ seat: Seat, _ violations: inout InvariantViolations) {
@@ -36,8 +38,9 @@ struct ChangeInvariants {
         violations.expect(
             seat.isDone || (group == nil) == (step.name == .clear || step.name == .stop),
             "\(seatName) has the step \(step.name)")
-        let isAsked = cluster.owningChange(of: seat.owner)?.joins(seat.node) ?? (seat.owner == nil)
-        violations.expect(isAsked, "no change asks for the seat of \(seatName)")
+        let hasValidOwner =
+            cluster.owningChange(of: seat.owner)?.joins(seat.node) ?? (seat.owner == nil)
+        violations.expect(hasValidOwner, "no change asks for the seat of \(seatName)")
         violations.expect(step.attempt >= 1, "attempt 0 of \(step.name) of \(seatName)")
         violations.expect(
             step.since <= cluster.at, "\(step.name) of \(seatName) begins later than now")
@@ -97,8 +100,9 @@ struct ChangeInvariants {
             guard let group = change.command.group, let require = change.command.require else {
                 continue
             }
-            // A command from before the group was recreated or restored does not block further
-            // changes.
+            // A command that changes members normally closes the configuration version that it
+            // requires, which blocks further changes. That no longer holds if the group was
+            // recreated or restored after the command was issued.
             if cluster.predatesHistoryReset(change) { continue }
             violations.expect(
                 cluster.groups[group]?.closedAt == require.version,

@@ -109,10 +109,11 @@ struct ClusterInvariants {
             violations.expect(
                 (proposal.action.node ?? proposal.node) == proposal.node,
                 "\(what) is about another node")
-            let isTwice = cluster.proposals[..<index].contains {
+            let isDuplicate = cluster.proposals[..<index].contains {
                 $0.rule == proposal.rule && $0.node == proposal.node
             }
-            violations.expect(!isTwice, "two proposals of \(proposal.rule) for \(proposal.node)")
+            violations.expect(
+                !isDuplicate, "two proposals of \(proposal.rule) for \(proposal.node)")
         }
         for interval in (cluster.pause.map { [$0] } ?? []) + cluster.nodes.values.flatMap(\.holds) {
             let length = interval.until - interval.since

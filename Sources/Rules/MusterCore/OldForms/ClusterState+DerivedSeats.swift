@@ -17,9 +17,9 @@ extension ClusterState {
     /// decision.
     @inline(never)
     func deciderMigratingLegacySteps(_ evidence: Evidence, at moment: Timestamp) -> Decider {
-        var bare = self
-        bare.apply(OldEvent.seatsDerived([]))
-        let wanted = WantedSeats(bare.decider(Evidence(), at: at).situation)
+        var migrated = self
+        migrated.apply(OldEvent.seatsDerived([]))
+        let wanted = WantedSeats(migrated.decider(Evidence(), at: at).situation)
         // A stalled and a running change may have the same successor. Put running changes last, so
         // that their seats win.
         let ordered = changes.values.filter(\.isStalled) + changes.values.filter { !$0.isStalled }
@@ -27,9 +27,9 @@ extension ClusterState {
             ordered.flatMap { wanted.seatsForLegacySteps($0, .change($0.node)) }
             + movesByGroup.flatMap { wanted.seatsForLegacySteps($1.change, .move($0)) }
         let event = OldEvent.seatsDerived(Seats(seats).all)
-        bare.apply(event)
+        migrated.apply(event)
         return Decider(
-            Situation(bare, evidence: evidence, at: moment), migrationEvent: .old(event))
+            Situation(migrated, evidence: evidence, at: moment), migrationEvent: .old(event))
     }
 }
 

@@ -45,7 +45,8 @@ package struct ClusterInspection {
         ServerLiveness(situation).refusalIfLeaderReaches(node)?.nodes.last
     }
 
-    /// Whether another member's server has recently reported that it follows this node.
+    /// Whether the node is the recorded leader of some group, and a recent report still names it as
+    /// that group's leader. The node's own confirmed claim can count too.
     package func isFollowed(_ node: NodeID) -> Bool {
         situation.cluster.groups(of: node).contains { id in
             situation.cluster.groups[id]?.leader == node
@@ -73,7 +74,7 @@ package struct ClusterInspection {
 }
 
 extension ClusterState {
-    /// Prepares questions about the groups, as the evidence shows them at `moment`.
+    /// An inspection of the groups, as the evidence shows them at `moment`.
     package func inspection(evidence: Evidence, at moment: Timestamp) -> ClusterInspection {
         ClusterInspection(situation: decider(evidence, at: moment).situation)
     }

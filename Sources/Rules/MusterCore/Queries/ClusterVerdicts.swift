@@ -47,8 +47,8 @@ package struct ClusterVerdicts: Sendable {
         return self[.change(node)].wait?.recordedRefusal
     }
 
-    /// How many groups have a repair that starts now or at a known time. The result is at least 1
-    /// if any move starts now.
+    /// How many groups have a repair that starts now or at a known time. If placement is in the
+    /// mode `act` and has something to do now, the result is at least 1, even without a repair.
     package var dueMoveCount: Int {
         let repairs = unfinishedItems.count { workItem in
             guard case .replicas = workItem else { return false }
@@ -138,9 +138,9 @@ package struct ClusterVerdicts: Sendable {
     /// `toleratedFailureCount`.
     private func reportableFailureCount(of workItem: WorkItem) -> UInt32? {
         if case .replicas = workItem,
-            case .targetHasFailures(_, let distrust)? = self[workItem].wait?.reason
+            case .targetHasFailures(_, let failures)? = self[workItem].wait?.reason
         {
-            return distrust.count > Self.toleratedFailureCount ? distrust.count : nil
+            return failures.count > Self.toleratedFailureCount ? failures.count : nil
         }
         guard case .seat(let node, let group) = workItem, let step = state.seats[node, group]?.step,
             step.attempt - 1 > Self.toleratedFailureCount

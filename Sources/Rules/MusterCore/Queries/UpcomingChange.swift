@@ -12,8 +12,8 @@ package struct UpcomingChange: Hashable, Sendable {
 }
 
 extension ClusterState {
-    /// The changes that automation would start after a decision: removals of silent nodes, and
-    /// changes that it could so far only propose.
+    /// The changes that automation would start after a decision: removals of silent nodes, and open
+    /// proposals whose kind of automation is then in the mode `act`.
     ///
     /// - Parameter events: the events of that decision, which are not applied to this state yet.
     package func upcomingChanges(after events: [Event], at moment: Timestamp) -> [UpcomingChange] {
@@ -39,11 +39,12 @@ extension ClusterState {
             else { return nil }
             return UpcomingChange(node: node, rule: .removal, due: due)
         }
-        let withheld = proposals.filter { proposal in
+        let proposalsToCarryOut = proposals.filter { proposal in
             policy.mode(proposal.rule) == .act && !isHeld(proposal.node, at: at)
                 && !silent.contains { $0.node == proposal.node }
         }
-        return silent + withheld.map { UpcomingChange(node: $0.node, rule: $0.rule, due: nil) }
+        return silent
+            + proposalsToCarryOut.map { UpcomingChange(node: $0.node, rule: $0.rule, due: nil) }
     }
 }
 

@@ -11,6 +11,7 @@ package struct AvoidedNode: Sendable {
 
     package let node: NodeID
     package let kind: Kind
+    /// The failed moves because of which the node is avoided.
     package let distrust: PlacementFailures
     package let isOnTrial: Bool
 

@@ -1,8 +1,11 @@
 internal import MusterModel
 
-/// The pairs of running servers that have no contact. Which nodes are cut off from the rest?
+/// Collects the pairs of running servers that have no contact, and infers which nodes are cut off
+/// from the rest.
 ///
-/// Both ends report a broken link. If n3 is cut off, then n1 and n2 miss one node each, and n3 misses two.
+/// A broken link does not show which end is at fault, so the links of each node are counted. For
+/// example, if n3 is cut off from n1 and n2, then n3 has two broken links, and the others have one
+/// each.
 struct BrokenLinks {
     private var unreachedByNode = SortedMap<NodeID, SortedMap<NodeID, Bool>>()
     /// The voters that the leader of a working group does not reach.

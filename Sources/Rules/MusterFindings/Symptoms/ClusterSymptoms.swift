@@ -14,7 +14,7 @@ package enum ClusterCondition: Sendable {
     case noServer
     case paused(Interval)
     case proposals(first: Proposal, others: Int)
-    /// A working manager would have recorded this event at least `by` ago.
+    /// A manager should have recorded this event, which is overdue by at least the given duration.
     case decisionOverdue(Event, by: Duration)
     case sharedAddress(String)
     case avoided(AvoidedNode)
@@ -27,7 +27,8 @@ struct ClusterSymptoms {
 
     private var state: ClusterState { examined.state }
 
-    /// A manager decides within seconds. If a decision is due for longer, no manager works.
+    /// How long a decision may be due before it is reported as late. A working manager decides
+    /// within seconds.
     private static let decisionDelayMax: Duration = .seconds(20)
 
     var symptomsOfSuspendedRemovals: [Symptom] {
@@ -57,8 +58,8 @@ struct ClusterSymptoms {
             + symptomsOfSharedAddresses
     }
 
-    /// Covers a cluster whose silent nodes have no symptoms of their own, for example because none
-    /// of them is a member yet.
+    /// The symptom if no node is up, not counting removed nodes. It is needed when the silent nodes
+    /// have no symptoms of their own, for example because none of them is a member yet.
     var symptomIfNoNodeIsUp: Symptom? {
         let nodes = state.nodes.keys.filter { state.membership(of: $0) != .removed }
         guard !nodes.isEmpty, nodes.allSatisfy({ state.nodes[$0]?.liveness != .up }) else {

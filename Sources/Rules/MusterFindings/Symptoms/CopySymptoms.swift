@@ -7,12 +7,16 @@ internal import MusterVerdicts
 package enum CopyCondition: Sendable {
     case engineGroupAtRisk(EngineGroupHealth)
     case engineGroupTooSmall(EngineGroupHealth)
+    /// The engine has assigned these groups fewer copies than they want.
     case unplaced([ProtectedGroups])
+    /// These groups have fewer working copies than they need.
     case tooFewKeepUp([ProtectedGroups])
+    /// These groups have the working copies that they need, but further copies lag.
     case behind([ProtectedGroups])
     case unproved([ProtectedGroups])
     case lastCopyOnEarlierDisk(Refusal, hasRunOnNewDisk: Bool)
     case awaitUnstartedServer(NodeID, [ProtectedGroups])
+    /// These groups will lose a copy, because the node is being removed.
     case leaveWithNode(NodeID, [ProtectedGroups])
 }
 
@@ -44,7 +48,8 @@ struct CopySymptoms {
                 \.self)
     }
 
-    /// Nil if the group can spare a member.
+    /// The symptom of an internal group of the engine that has no majority or tolerates no further
+    /// failure; nil if the group can spare a member.
     private func symptom(of group: EngineGroupHealth) -> Symptom? {
         if group.spare > 0 { return nil }
         if group.missing.isEmpty, group.spare == 0 {
@@ -65,7 +70,8 @@ struct CopySymptoms {
         let behind = lacking.filter { !$0.behind.isEmpty && $0.copies.count >= $0.needed }
         // A group with a single copy needs no proof, because that copy cannot lag behind another.
         let unproved = userGroups.filter { !$0.isProved && $0.copies.count + $0.behind.count > 1 }
-        // While a node comes or goes, the engine may be about to place copies.
+        // Unplaced copies are only a notice while a change is running, because the engine may be
+        // about to place them.
         let isChanging = state.changes.hasValue { !$0.isStalled }
         func symptomOfLaggingCopies(_ groups: [ProtectedGroups], _ condition: CopyCondition)
             -> Symptom?
@@ -99,8 +105,9 @@ struct CopySymptoms {
         }
     }
 
-    /// Muster starts the server on a new disk only when the node gets its first replica. Until
-    /// then, the protected groups that had a copy on the node's earlier disk lack that copy.
+    /// The symptom of protected groups that lack a copy because the node's server is not started
+    /// yet. Their copy was on the node's earlier disk. On a new disk, Muster starts the server only
+    /// when the node gets its first replica.
     private func symptomOfUnstartedServer(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
         guard state.isServerDown(on: node), state.waitsForFirstReplica(node),

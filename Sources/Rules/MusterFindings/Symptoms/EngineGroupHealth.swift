@@ -3,10 +3,10 @@ internal import MusterState
 
 /// The health of a group that the engine needs for itself, such as RabbitMQ's metadata store.
 ///
-/// Every agent reports the group as its server sees it. The worst report counts, as it does when
-/// Muster proves that a removal is safe. But a server that is cut off sees all others as missing,
-/// so a report without a majority counts only if no report has a majority. The last reports of
-/// stopped servers count only if no server runs.
+/// Every agent reports the group as its server sees it. Among the reports that show a majority, the
+/// worst is used. The other reports are ignored, because a server that is cut off sees all others
+/// as missing. If no report shows a majority, the best report is used. The last reports of stopped
+/// servers count only if no server is seen running.
 package struct EngineGroupHealth: Sendable {
     package let name: String
     package let needed: Int

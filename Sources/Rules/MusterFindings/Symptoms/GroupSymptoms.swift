@@ -28,7 +28,7 @@ package enum GroupCondition: Equatable, Sendable {
     case evenSize(Int)
     case dependsOnZone(String, inZone: [NodeID], voters: Int)
     case weakerProofs(MissingEvidence)
-    /// The agents of all members no longer list the group. `by` is one of these members.
+    /// No member's agent lists the group any more. `by` is one of these members.
     case unlisted(by: NodeIdentity)
 
     /// Why a voter does not run. Starting its server helps only in the case `stopped`.
@@ -112,8 +112,9 @@ struct GroupSymptoms {
         ).asking(for: down.map(Handwork.startAgent) + idle.map(Handwork.checkServer))
     }
 
-    /// If all agents of a group are silent, their silence fully explains why its health is unknown. The
-    /// voters without an agent are left out then, because they would begin a second finding.
+    /// The silent voters to name as the reason why a group's health is unknown. If all agents of
+    /// the group are silent, voters without an agent are left out: the silent agents fully explain
+    /// the symptom, and naming further voters would begin a second finding.
     private func votersToBlame(amongSilent silent: [NodeID], of voters: [NodeID]) -> [NodeID] {
         let votersWithAgent = voters.filter { !examined.hasNoAgent($0) }
         let areAllAgentsSilent =
@@ -157,8 +158,8 @@ struct GroupSymptoms {
         ).advising(removal).asking(for: unhealthy.map(Handwork.checkServer))
     }
 
-    /// Nil if the refusal needs no symptom here, for example because it ends with the running
-    /// change.
+    /// The symptom of a working group whose leader's report cannot be used in a proof. Nil if the
+    /// refusal needs no symptom here, for example because the refusal ends with the running change.
     private func symptomOfUnusableReport(of id: GroupID, _ group: GroupState, _ refusal: Refusal)
         -> Symptom?
     {
@@ -212,8 +213,8 @@ struct GroupSymptoms {
         return symptom(.weakerProof, id, .weakerProofs(missing), .notice)
     }
 
-    /// A group counts as deleted if all its members run on their recorded disks, and none of their
-    /// agents lists the group any more.
+    /// The symptom of a group that seems deleted: no leader has reported it recently, and all its
+    /// members with an agent are up on their recorded disks, but list only other groups.
     private func symptomOfDeletion(of id: GroupID, _ group: GroupState) -> Symptom? {
         if let view = examined.evidence.groups[id]?.view,
             state.at - view.heard.appended <= state.lease

@@ -8,7 +8,8 @@ package enum InferredCause: Sendable {
     case manySilent(members: Int)
     /// The servers of these pairs run, but have no contact.
     case partition(links: [Link])
-    /// A member has started without the data that it had, and automation deals with it.
+    /// A member has started without the data that it had. `isBeingRepaired` says whether a change
+    /// or move is working on one of its seats.
     case lostData(isBeingRepaired: Bool)
 
     /// Two nodes, in the order of their names.
@@ -27,8 +28,9 @@ struct InferredCauses {
         [symptomOfManySilentMembers, symptomOfPartition].compactMap(\.self) + symptomsOfLostData
     }
 
-    /// Checks the heartbeats as well as the recorded liveness: while no manager runs, nobody
-    /// records that a node has become silent.
+    /// The symptom if at least half of the members, and at least two, are silent without being
+    /// held. Heartbeats are checked as well as the recorded liveness, because nobody records a
+    /// node's silence while no manager runs.
     private var symptomOfManySilentMembers: Symptom? {
         let members = state.nodes.filter { state.isMember($0.key) }
         let silent = members.filter { $0.value.liveness != .up || !examined.isHeard($0.key) }.map(

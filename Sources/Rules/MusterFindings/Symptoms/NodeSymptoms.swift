@@ -20,7 +20,8 @@ package enum NodeCondition: Sendable {
     case reported(NodeProblem)
 
     case identityConflict(Refusal)
-    /// An agent uses the node's name with this disk, while the known disk is down.
+    /// An agent sends heartbeats under the node's name from this disk, while the node is recorded
+    /// as down on another disk.
     case agentOnOtherDisk(StoreID)
     case leadsSeparateGroup(Stray, acceptance: ConditionForAcceptingStrayView, DiskClearance)
     case foreignData(Refusal, isMember: Bool, DiskClearance)
@@ -46,7 +47,7 @@ package enum NodeCondition: Sendable {
         case open
     }
 
-    /// What would make Muster take a separate group for the real one.
+    /// What has to happen before Muster accepts a separate group in place of the recorded group.
     package enum ConditionForAcceptingStrayView: Sendable {
         case request, namedByMember, earlierVotersWithoutLeader
     }
@@ -243,8 +244,8 @@ struct NodeSymptoms {
 
     // MARK: What people have done
 
-    /// Rule 1.7: if a node returns after Muster gave up its disk, an operator may have to request
-    /// that it joins again.
+    /// Rule 1.7: the symptom of a node that has returned after Muster gave up its disk, and that
+    /// rejoins only at an operator's request.
     private func symptomOfRefusedRejoin(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
         guard state.needsRequestToRejoin(node), let refusal = state.refusalStillInEffect(of: node),

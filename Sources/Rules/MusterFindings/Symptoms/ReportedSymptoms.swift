@@ -8,7 +8,7 @@ struct ReportedSymptoms {
 
     private var state: ClusterState { examined.state }
 
-    /// The most important problem comes first.
+    /// The symptoms of the reported problems, the most important first.
     var all: [Symptom] {
         var found: [(problem: NodeProblem, nodes: [NodeID])] = []
         var indexByKey = SortedMap<String, Int>()
@@ -77,10 +77,10 @@ struct ReportedSymptoms {
 
     /// A key that is equal for the problems that share a symptom.
     ///
-    /// The key ignores digits, because measured values differ between nodes. Free text, and text
-    /// that names its own node, has to match exactly: its digits may belong to a path or a name
-    /// that is wrong for another node. A held server and a failed server get different keys, so
-    /// that the operator is not told to start both.
+    /// The key normally ignores digits in the text, because measured values differ between nodes.
+    /// It keeps the digits of free text, and of text that names its own node: they may be part of a
+    /// path or name that applies only to that node. An outage of a held node gets a different key
+    /// than an unplanned outage, so that the operator is not told to start the held server.
     private func mergeKey(of problem: NodeProblem, on node: NodeID) -> String {
         let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
         let mustMatchExactly = isFreeText || problem.mentions(node)
@@ -98,9 +98,10 @@ struct ReportedSymptoms {
             separator: "\n")
     }
 
-    /// False for a problem that is expected, or that no longer affects the cluster. For example,
-    /// the server of a removed node may be in any condition. Only the other messages of that node's
-    /// agent are shown, such as where the agent keeps files.
+    /// Whether to show the problem to the operator. A problem is hidden if it is expected, or no
+    /// longer affects the cluster. For a removed node, the server's condition does not matter. So
+    /// only problems with the code `other` are shown, such as a note on where its agent keeps
+    /// files.
     private func isWorthShowing(_ problem: NodeProblem, on node: NodeID) -> Bool {
         if problem.code == .serverDown, state.waitsForFirstReplica(node) { return false }
         if !problem.unreached.isEmpty { return !examined.unreachedMembers(of: node).isEmpty }

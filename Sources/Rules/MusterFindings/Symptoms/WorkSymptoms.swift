@@ -6,7 +6,7 @@ internal import MusterVerdicts
 /// What can keep Muster's own work from finishing.
 package enum WorkCondition: Sendable {
     case removalBlocked(NodeID, Refusal)
-    /// The node has asked to leave.
+    /// The node has asked to leave, but its removal is refused.
     case leaveBlocked(NodeID, Refusal)
     /// - Parameter attempts: set if the change has begun unusually often.
     case stalled(Change, Refusal, attempts: AttemptSeries?)
@@ -89,7 +89,7 @@ struct WorkSymptoms {
             (code, handwork) = (.reportContradicted, groups.map(Handwork.restartLeader))
         }
         return Symptom(
-            code, .work(.stuck(work)), isForBalance(work) ? .notice : .trouble,
+            code, .work(.stuck(work)), isRebalancing(work) ? .notice : .trouble,
             nodes: (servers + affectedNodes(of: work) + awaitedNodes(of: work)).distinct,
             groups: groups,
             since: startTime(of: work)
@@ -169,7 +169,7 @@ struct WorkSymptoms {
         }
     }
 
-    private func isForBalance(_ work: StuckWork) -> Bool {
+    private func isRebalancing(_ work: StuckWork) -> Bool {
         switch work.kind {
         case .repeats(let series): series.aim == .balance
         case .fails:

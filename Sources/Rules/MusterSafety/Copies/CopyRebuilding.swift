@@ -37,26 +37,27 @@ package struct CopyRebuilding: RuleComponent {
         return harms.isEmpty ? nil : .copiesPending(harms.subject)
     }
 
-    /// Keeps a removal or replacement open until the engine has rebuilt the removed node's copies;
-    /// nil if nothing is left to rebuild.
+    /// The wait that keeps a removal or replacement open while the engine rebuilds copies, or may
+    /// be about to begin; nil if the change may end.
     package func wait(beforeEndOf change: Change) -> Verdict? {
-        let left = seats.of(.change(change.node)).filter { $0.group != nil }
+        let lastStepTime = seats.of(.change(change.node)).filter { $0.group != nil }
             .map(\.step.since).max()
         // If the disk was removed earlier, this change only stops its server, and no copy has to be
         // rebuilt.
-        guard left != nil || tombstones[change.store] == nil else { return nil }
+        guard lastStepTime != nil || tombstones[change.store] == nil else { return nil }
         let reported = reportsOfRunningNodes.filter { $0.wanted != nil }
         let pending = reported.filter(isRebuildingCopy)
         if !pending.isEmpty {
             return .wait(
                 waitBuilder.wait(
-                    for: refusalWhileRebuilding(copiesOf: pending), since: left ?? change.began))
+                    for: refusalWhileRebuilding(copiesOf: pending),
+                    since: lastStepTime ?? change.began))
         }
         // Wait two leases, so that the engine can choose new servers for the copies and the agents
         // can report them.
         let unplaced = reported.filter { $0.isOn(change.node) && !$0.belongsToEngine }
-        guard let left, !change.isInPlace, !unplaced.isEmpty,
-            case let end = left + policy.lease * 2, !situation.hasReached(end)
+        guard let lastStepTime, !change.isInPlace, !unplaced.isEmpty,
+            case let end = lastStepTime + policy.lease * 2, !situation.hasReached(end)
         else { return nil }
         return .wait(Wait(.refusal(refusalWhileRebuilding(copiesOf: unplaced)), until: .time(end)))
     }

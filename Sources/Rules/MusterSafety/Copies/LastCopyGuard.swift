@@ -37,9 +37,10 @@ package struct LastCopyGuard: RuleComponent {
         recordedMissingDisks + formerDisksWithUncopiedGroups
     }
 
-    /// The node's former disk, with the groups that have no working copy anywhere else; empty if
-    /// there are no such groups. This also finds groups that were first reported after the disk
-    /// changed, which `recordedMissingDisks` lacks.
+    /// The former disk with which a group still lists the node, together with the protected groups
+    /// that have no working copy and whose loss is not accepted yet. Empty if there are none.
+    /// Unlike `recordedMissingDisks`, this includes groups that were first reported after the disk
+    /// changed.
     private var formerDisksWithUncopiedGroups: [LastCopies.Disk] {
         guard cluster.refusalIfMemberOnOtherDisk(nodeState.identity) != nil,
             let store = groups.values.lazy.compactMap({ $0.member(node)?.store })
@@ -124,15 +125,15 @@ package struct LastCopyGuard: RuleComponent {
         disks.compactMap { disk in
             let last = disk.groups.filter { groups in
                 !groups.copies.contains { $0 != node && reportsWorkingCopy($0, of: groups) }
-                    && !hasGotProvedCopy(groups)
+                    && !hasProvedCopyElsewhere(groups)
             }
             return last.isEmpty ? nil : LastCopies.Disk(disk.store, groups: last)
         }
     }
 
-    /// Whether groups that had no known copy when the disk changed, for example during an election,
-    /// now have a proved copy on another node.
-    private func hasGotProvedCopy(_ groups: ProtectedGroups) -> Bool {
+    /// Whether another node now has a proved copy of groups that had no known working copy when the
+    /// disk changed. An election at that time can be why no copy was known.
+    private func hasProvedCopyElsewhere(_ groups: ProtectedGroups) -> Bool {
         guard groups.copies.isEmpty, groups.names.count == groups.count else { return false }
         return groups.behind.contains { other in
             guard other != node, reportsWorkingCopy(other, of: groups) else { return false }

@@ -21,8 +21,8 @@ package struct ProtectedCopies: RuleComponent {
 
     private var serverLiveness: ServerLiveness { ServerLiveness(situation) }
 
-    /// The refusal if protected groups need the disk, so that it may not be removed or cleared, nor
-    /// its server stopped.
+    /// The refusal to remove or clear the disk, or to stop its server, if protected groups still
+    /// need the disk.
     package func refusalToRemove(disk departingDisk: DepartingDisk) -> Refusal? {
         let (node, risks) = (departingDisk.node, departingDisk.risks)
         if let missing = refusalIfLastCopiesAreMissing(on: node, accepting: risks) {
@@ -153,15 +153,17 @@ package struct ProtectedCopies: RuleComponent {
         if let change = changes[other], change.kind.isRemoval || change.kind == .replace {
             // Both nodes are leaving. The node that began first may count on the other's copies, so
             // that they do not block each other.
-            let isLater =
+            let otherBeganLater =
                 since.map { changes[node] != nil && ($0, node) < (change.began, other) } ?? false
-            // A dead node goes first, because the other node cannot leave until its copy is rebuilt.
-            let goesFirst = isLater || since != nil && serverLiveness.isDead(node)
+            // If `node` is dead, it leaves first, whichever change began earlier: `other` cannot
+            // leave until the engine has rebuilt the dead node's copy.
+            let goesFirst = otherBeganLater || since != nil && serverLiveness.isDead(node)
             if !goesFirst || seats.mayHaveLeftAnyGroup(other) { return false }
         }
-        let stillServes = nodeState.inventory?.protected.contains(where: \.outlivesRemoval) == true
+        let servesAfterRemoval =
+            nodeState.inventory?.protected.contains(where: \.outlivesRemoval) == true
         return nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.isHeld(at: now)
-            && (tombstones[nodeState.identity.store] == nil || stillServes)
+            && (tombstones[nodeState.identity.store] == nil || servesAfterRemoval)
             && cluster.refusalIfMemberOnOtherDisk(nodeState.identity) == nil
             && !nodeState.problems.contains(where: \.code.meansServerFailure)
     }

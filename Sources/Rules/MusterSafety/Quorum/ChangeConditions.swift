@@ -154,7 +154,8 @@ package struct ChangeConditions: RuleComponent {
         return cluster.hasRunningServer(Change.NodeOnDisk(node: node, store: store))
     }
 
-    /// The refusal if the group would have no majority without its new voter.
+    /// The refusal if the present healthy voters would be no majority of the larger group, so that
+    /// the group would depend on its new voter. A group of one voter is exempt.
     private func refusalIfQuorumWouldDepend(on node: NodeID, _ proof: Proof) -> Refusal? {
         if proof.voters.count == 1 || proof.healthy.count >= Int(proof.neededAfter) { return nil }
         return .criticalNewcomer(
@@ -214,19 +215,22 @@ package struct ChangeConditions: RuleComponent {
 
     // MARK: Commands for the node's own agent
 
-    /// The disk of a member is never cleared. The disk of any other node may be cleared if it is
-    /// empty or was removed, or if an operator has asked for that.
+    /// The refusal to clear the node's disk. A member's disk is never cleared. Any other disk may
+    /// be cleared if it is empty or was removed, or if an operator has requested the change.
     private func refusalToClearDisk(of node: NodeID) -> Refusal? {
         guard let nodeState = nodes[node] else { return .unknownNode(node) }
         if cluster.isMember(nodeState.identity, of: groupID) {
             return .alreadyMember(in: groupID, node)
         }
-        let isAskedFor = cluster.owningChange(of: seats[node, nil]?.owner)?.principal != nil
+        let isRequestedByOperator =
+            cluster.owningChange(of: seats[node, nil]?.owner)?.principal != nil
         let isRemoved = tombstones[nodeState.identity.store] != nil
-        return isRemoved || nodeState.blank || isAskedFor ? nil : Refusal.alreadyMember(node)
+        return isRemoved || nodeState.blank || isRequestedByOperator
+            ? nil : Refusal.alreadyMember(node)
     }
 
-    /// The server of a member is never stopped.
+    /// The refusal to stop the node's server if the node is unknown, or is still a member with its
+    /// present disk.
     private func refusalToStop(_ node: NodeID) -> Refusal? {
         guard let nodeState = nodes[node] else { return .unknownNode(node) }
         return cluster.isMember(nodeState.identity, of: groupID)

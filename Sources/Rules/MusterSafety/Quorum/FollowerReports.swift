@@ -33,8 +33,9 @@ package struct FollowerReports: RuleComponent {
         majorityLeaderAndTerm(otherThan: node)?.leader
     }
 
-    /// Whether a majority follows another leader than the reporting node. A leader of a later term
-    /// is normally no contradiction, because it may have been elected after the report.
+    /// Whether a majority follows a leader other than `node`, which sent the report. A leader of a
+    /// later term may have been elected after the report. So such a leader counts as a
+    /// contradiction only if the journal also has a later term than the report.
     package func contradicts(_ report: GroupReport, by node: NodeID) -> Bool {
         guard let other = majorityLeaderAndTerm(otherThan: node) else { return false }
         return other.term <= report.term
@@ -82,7 +83,8 @@ package struct FollowerReports: RuleComponent {
             for: AcceptedLeader(leader: leader, term: term))
     }
 
-    /// Whether a member of the cluster names the node as the leader of the group.
+    /// Whether another member of the group names `node` as its leader. If the group's members are
+    /// not recorded yet, any other node that belongs to the cluster counts.
     package func isFollowedByAnotherMember(_ node: NodeID) -> Bool {
         let members =
             groups[group]?.configuration?.members
@@ -99,8 +101,9 @@ package struct FollowerReports: RuleComponent {
         }
     }
 
-    /// Whether `node` is followed by a recorded voter that its view omits. If so, the view is
-    /// wrong, and is not the result of a forced recovery.
+    /// Whether a recorded voter follows `node`, although the stray view of `node` omits that voter.
+    /// After a forced recovery, an omitted voter would not follow `node`, so the view must be
+    /// wrong.
     package func hasFollowerOmittedFrom(_ stray: Stray, of node: NodeID) -> Bool {
         votersWithAgents.contains { voter in
             !stray.configuration.members.contains { $0.node == voter.node }

@@ -31,8 +31,8 @@ package struct GroupAvailability: RuleComponent {
         if group.voters.count - states.count(where: { $0 == .stopped }) < needed { return .lost }
         // No leader has reported recently. A follower shows that a leader may still exist. If there
         // are only candidates, the elections are failing.
-        let isLed = states.contains { $0 == .follower || $0 == .leader }
-        return !isLed && states.contains(.candidate) ? .lost : .unknown
+        let mayHaveLeader = states.contains { $0 == .follower || $0 == .leader }
+        return !mayHaveLeader && states.contains(.candidate) ? .lost : .unknown
     }
 
     /// The newest view of a leader, if it is not outdated.
@@ -44,7 +44,8 @@ package struct GroupAvailability: RuleComponent {
         return latestLeaderReport
     }
 
-    /// The voters that take part in the group according to its leader, in node order.
+    /// The voters that participate and are not known to lag, in node order. Empty if no leader has
+    /// reported recently.
     package var workingVoters: [NodeID] {
         if freshLeaderReport == nil { return [] }
         return group.members.filter {

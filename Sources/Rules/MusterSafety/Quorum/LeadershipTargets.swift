@@ -4,8 +4,9 @@ package import MusterVerdicts
 
 /// Rule 4.6: which voter can take over the leadership of a group?
 ///
-/// A target must be a healthy voter that is not being removed and has not just returned. For
-/// example, if n2 leads five groups and n3 leads two, n3 is tried first.
+/// A target must be a healthy voter that is not being removed and has not just returned. The voter
+/// that leads the fewest groups is preferred. For example, if n2 leads five groups and n3 leads
+/// two, n3 is tried first.
 package struct LeadershipTargets: RuleComponent {
     private let group: ObservedGroup
 

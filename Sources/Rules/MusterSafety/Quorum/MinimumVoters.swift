@@ -24,7 +24,8 @@ struct MinimumVoters: RuleComponent {
         // In a replacement, the planner has already checked that the successor is ready.
         let successor = seats[node, group.id]?.instead
         // With replica placement, the minimum grows with the number of voters, so the promotion of
-        // the successor may have raised it. Cap it, so that the old member can still leave.
+        // the successor may have raised the minimum. Cap the minimum at the number of remaining
+        // voters, so that the old member can still leave.
         if !cluster.allocation.derivesTargetSizeFromMembers, successor != node,
             group.isVoter(successor),
             seats[node, group.id]?.owner == .change(node)
@@ -45,16 +46,16 @@ struct MinimumVoters: RuleComponent {
         // A dead voter adds no fault tolerance. It may leave early if a successor is ready, or if
         // its presence prevents the successor from joining.
         if group.isDead(node) {
-            let mayGo =
+            let mayLeaveEarly =
                 readySuccessors > 0 || group.capabilities().addNeedsAllVoters
                 || successor.map { nodes.shareAddress($0, node) } ?? false
-            expectedNewVoters = mayGo ? ownSuccessors + incomingVoters.count : 0
+            expectedNewVoters = mayLeaveEarly ? ownSuccessors + incomingVoters.count : 0
         }
         return max(0, minimum - min(expectedNewVoters, max(ownSuccessors, minimum - after.voters)))
     }
 
-    /// The refusal if too few voters would remain in the end, because others are leaving too. Such
-    /// a change could never finish.
+    /// The refusal if this removal or demotion, together with those in progress, would take the
+    /// group below its minimum size. The changes could then never all finish.
     func refusalIfConcurrentRemovalsLeaveTooFew(after proof: Proof) -> Refusal? {
         guard proof.change == .removeVoter || proof.change == .demote else { return nil }
         // If the minimum was lowered because a successor is about to vote, the member that it

@@ -68,8 +68,9 @@ package final class ObservedGroup: RuleComponent {
         $0.member.role == .voter && isHealthy($0)
     }
 
-    /// The leader that sent the newest report; nil if its node has restarted since. Also nil if the
-    /// report lists that node as a learner, which means that its agent watches the wrong server.
+    /// The leader that sent the newest report; nil if its node has since restarted or changed its
+    /// disk, or has an identity conflict. Also nil if the report lists that node as a learner,
+    /// which means that its agent watches the wrong server.
     package private(set) lazy var leader: NodeIdentity? = {
         guard let leader = latestLeaderReport?.leader else { return nil }
         let isCurrent = nodes.look(leader.node) {
@@ -126,7 +127,8 @@ package final class ObservedGroup: RuleComponent {
         recentSelfReport(of: node)?.state
     }
 
-    /// The recent report of the node's agent about its server; nil if it is silent.
+    /// The last report of the node's agent about its server; nil if there is none, or if the report
+    /// is older than `reportAgeMax` or comes from another disk.
     package func recentSelfReport(of node: NodeID) -> MemberEvidence.OwnReport? {
         guard let selfReport = reports.selfReport(node),
             now - selfReport.heard.appended <= reportAgeMax,
@@ -179,8 +181,9 @@ package final class ObservedGroup: RuleComponent {
         return match >= commit && !isUnknownToLeader(view)
     }
 
-    /// Whether the leader reports the progress of other followers, but has no sign of this member.
-    /// The word of the member's agent is not enough then, because the agent may watch another server.
+    /// Whether the leader reports a match index for other followers but not for this member, on an
+    /// engine that reports no contact times. Only the member's agent then shows progress. That is
+    /// not enough, because the agent may be watching the wrong server.
     private func isUnknownToLeader(_ view: MemberView) -> Bool {
         guard view.match == nil, missingEvidence[.contactAge] else { return false }
         return members.contains {
@@ -346,7 +349,7 @@ package final class ObservedGroup: RuleComponent {
         return refusalIfTermIsTooNew
     }
 
-    /// The refusal because there is no view of a current leader.
+    /// The refusal to use when no current leader has reported a view.
     package var refusalForMissingLeader: Refusal { .noLeader(in: id, term) }
 
     /// The refusal if the leader has reported only once in its term. It takes two reports to tell

@@ -20,13 +20,18 @@ package import MusterVerdicts
 /// the override `damped`, or if the majority already depends on them and the step only strengthens
 /// the group.
 ///
-/// `ObservedGroup` defines *usable* and *healthy*. The stop of a server that has left the group
-/// needs neither 1 nor 2, because a removed server may be what prevents an election.
+/// `ObservedGroup` defines *usable* and *healthy*. Stopping a server that has left the group needs
+/// neither a leader's view nor a healthy majority, because that server may be what prevents an
+/// election.
 ///
 /// For example, g1 has the voters n1 to n4, and n3 and n4 are down. The removal of n4 fails at 2:
 /// only two of four are healthy, and three are needed. When n3 is back, three of four are healthy
 /// now, and three of three afterwards, so n4 may go. The removal of n2 would also hold then: n1 and
 /// n3 are two of three.
+///
+/// The module has two more invariants. A removal takes no copy that a protected group needs, unless
+/// a request accepts the harm (`ProtectedCopies`). The last copy on a node's former disk is given
+/// up only if a request lists its group by name, by kind or with `*` (`LastCopyGuard`).
 package struct QuorumProver: RuleComponent {
     package let situation: Situation
 

@@ -71,8 +71,9 @@ package struct StopConditions: RuleComponent {
                 || group.latestLeaderReport?.commitBefore == nil)
     }
 
-    /// The refusal if the leader's report cannot show which voters are healthy. An engine that
-    /// manages its own members blocks Muster's changes, but not a stop, so that refusal is ignored.
+    /// The refusal if the leader's report cannot show which voters are healthy. A report is also
+    /// refused as unusable if the engine manages its own members. That refusal is ignored here,
+    /// because a stop changes no members.
     private var refusalIfHealthIsUnknown: Refusal? {
         group.refusalIfViewIsUnusable.flatMap {
             $0.isOfReconciliation ? group.refusalIfTermIsTooNew : $0
