@@ -4,6 +4,14 @@ package import MusterState
 // Conditions that both the searches for symptoms and the tables of nodes and groups need.
 
 extension ClusterState {
+    /// The running members on which a copy of a protected group lags, although other copies work.
+    package var nodesWithLaggingCopies: [NodeID] {
+        let running = nodes.filter { $0.value.liveness == .up && isMember($0.key) }
+        return running.flatMap { $0.value.inventory?.protected ?? [] }
+            .filter { $0.lacksCopies && !$0.copies.isEmpty }.flatMap(\.behind).distinct
+            .filter { node in running.contains { $0.key == node } }
+    }
+
     /// Whether the node's agent is up and reports that its server does not answer. False for a
     /// removed node, which needs no server.
     package func isServerDown(on node: NodeID) -> Bool {

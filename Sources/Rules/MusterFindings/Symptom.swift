@@ -15,7 +15,7 @@ package struct Symptom: Sendable {
     /// For blocked work, the nodes on which the work fails; empty if they are not known. If they
     /// are known, only their faults can explain the symptom. For example, a replacement whose
     /// successor does not catch up is not explained by the old member being down.
-    private(set) var failingNodes: [NodeID] = []
+    package private(set) var failingNodes: [NodeID] = []
     /// The affected groups. The condition describes the first one.
     package internal(set) var groups: [GroupID]
     /// When the symptom began; nil if that is not recorded.

@@ -11,8 +11,9 @@ export function findings(all) {
   return all.length > 0 && h('section.sheet.findings', {'aria-label': 'Findings'}, collapsed(all.map(finding)));
 }
 
-function finding({code, severity, cause, since, effects, risk, actions}) {
+function finding({code, severity, cause, detail, since, effects, risk, actions}) {
   const details = [
+    ['Detail', detail ? [sentence(detail)] : []],
     ['Since', since ? [ago(since)] : []],
     ['Effects', effects.map(effect => [sentence(effect.sentence), ' ', h('code.quiet', null, effect.refusal ?? effect.code)])],
     ['Risk', risk ? [risk] : []],

@@ -31,10 +31,10 @@ struct ClusterWords {
                 [
                     "`\(CommandText("proposals", of: context.named))` lists the changes that wait for an approval\(Messages.preview(first, in: context.named))"
                 ])
-        case .decisionOverdue(let event, let delay):
+        case .decisionOverdue(let delay):
             Wording(
-                "no manager makes decisions for \(context.state.id): one is overdue for more than "
-                    + "\(Messages.length(delay)) (\(Self.words(overdue: event)))",
+                "no manager makes decisions for \(context.state.id), so the states of its nodes may be out of date: a decision is overdue for more than "
+                    + Messages.length(delay),
                 [
                     .guess(
                         "if none runs, start a manager with `muster manager`; otherwise `muster doctor` names the cause"
@@ -71,14 +71,6 @@ struct ClusterWords {
                         ? "wait, and do not start its server by hand: Muster is giving it the data of the others"
                         : "if its disk is only not mounted, stop its server and its agent, mount the disk, and start both"
                 ] + context.requests)
-        }
-    }
-
-    private static func words(overdue event: Event) -> String {
-        switch event {
-        case .node(.suspected(let node, _, _)): "\(node) is suspected"
-        case .node(.down(let node, _, _)): "\(node) is down"
-        default: "removals are frozen"
         }
     }
 

@@ -271,7 +271,7 @@ extension FindingCode {
         case .changeStuck:
             FindingGuide(
                 meaning: "A join, a removal or a move does not finish without help.",
-                risk: "the change stays half done, and can keep others waiting",
+                risk: "the change does not finish, and can keep other changes waiting",
                 action:
                     "Remove the cause that the finding names. Muster tries again by itself, and "
                     + "`muster retry NODE --cluster NAME` does so at once.")

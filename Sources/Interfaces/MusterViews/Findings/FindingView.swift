@@ -69,7 +69,7 @@ package struct FindingView: ResultObject {
         switch severity {
         case .outage: FindingCode.majorityLost.guide.risk
         case .problem: cause.code.guide.risk
-        case .notice: nil
+        case .notice: finding.severity == .planned ? cause.code.guide.risk : nil
         }
     }
 
@@ -94,12 +94,15 @@ package struct FindingView: ResultObject {
             Set($0.symptoms.flatMap(\.groups)).sorted()
         },
         .init("cause", "what is the matter") { $0.headline },
+        .init("detail", "more about the cause; absent: nothing") {
+            $0.finding.cause.wording.detail
+        },
         .init("since", "when it began; absent: that is not recorded") { $0.cause.since },
         .init("effects", "what follows from it, the worst first", title: "effect", path: "sentence")
         {
             $0.effects.map(Effect.init)
         },
-        .init("risk", "what is at risk; absent for a notice") { $0.risk },
+        .init("risk", "what is at risk; absent for most notices") { $0.risk },
         .init("actions", "what to do, the best first", title: "to do", path: "sentence") {
             $0.remedies
         },

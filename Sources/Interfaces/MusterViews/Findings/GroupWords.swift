@@ -25,7 +25,7 @@ struct GroupWords {
             Wording(
                 "has lost its majority and accepts no writes: only \(running.count) of "
                     + "\(counted(running.count + away.count, "voter")) are running, not \(context.symptom.nodes.spaced)",
-                waysBack(of: away) + [recovery(from: running.first)])
+                waysBack(of: away) + [recovery(from: running.first)], detail: troubles)
         case .noElection(let running, let voters):
             Wording(
                 "has lost its majority and accepts no writes: \(running.count) of \(counted(voters, "voter")) "
@@ -82,6 +82,23 @@ struct GroupWords {
         }
     }
 
+    /// Why each node of the symptom does not take part; nil if no report shows that.
+    private var troubles: String? {
+        guard let evidence = context.snapshot.evidence else { return nil }
+        let sentences = context.symptom.nodes.compactMap { node -> String? in
+            switch VoterTrouble(of: node, in: group, context.state, evidence) {
+            case .serverStopped: "the agent of \(node) reports that its server is stopped"
+            case .outOfContact: "the leader gets no answer from \(node)"
+            case .behind(let entries):
+                "\(node) answers its leader, but lags behind"
+                    + (entries.map { " by \($0) log entries" } ?? "")
+                    + ", as with a slow disk or network"
+            case nil: nil
+            }
+        }
+        return sentences.isEmpty ? nil : sentences.joined(separator: "; ")
+    }
+
     private func recovery(from source: NodeID?) -> Remedy {
         Remedy(
             "if disks are lost, recover the group\(source.map { " from \($0)" } ?? "") with the tools of the engine, then run",
@@ -116,7 +133,7 @@ struct GroupWords {
         return Wording(
             "has \(health.healthy.count) of \(health.voters.count) voters healthy (unhealthy: \(context.symptom.nodes.spaced)); "
                 + "one more failure \(Messages.oneMoreFailure(health))",
-            context.serverChecks + context.requests + [dryRun].compactMap(\.self))
+            context.serverChecks + context.requests + [dryRun].compactMap(\.self), detail: troubles)
     }
 
     private func unlisted(by member: NodeIdentity) -> Wording {

@@ -44,7 +44,10 @@ struct NodeWords {
         case .identityConflict(let refusal):
             Wording(
                 "node \(node): \(refusal.sentence)",
-                ["stop the wrong process, and restart the right one"])
+                [
+                    "find the two agents with this name; each has the id of its disk in the file muster-node of its data directory",
+                    "stop the wrong process, and restart the right one; stop the server beside the wrong one too",
+                ], detail: acceptedDisk)
         case .agentOnOtherDisk(let store):
             Wording(
                 "an agent runs as \(node) on disk \(store), but the cluster knows \(node) on a disk that is down",
@@ -81,10 +84,33 @@ struct NodeWords {
             Wording("\(node) is up, but is no member: \(refusal.sentence)", requests)
         case .removedByOthers:
             Wording("\(node) was removed outside of Muster, and Muster accepts that")
-        case .held(let hold): Wording("node \(node) is held \(SymptomWords.until(hold))")
+        case .held(let hold): held(hold)
         case .permitted(let permit):
             Wording("node \(node) is held: " + PermitWords(of: node).standing(permit))
         }
+    }
+
+    private var acceptedDisk: String? {
+        context.state.nodes[node].map { known in
+            "a machine was probably cloned, or two agents have the same --node. The \(node) that Muster has accepted has the "
+                + "disk \(known.identity.store)"
+                + (known.address.isEmpty ? "" : " and the address \(known.address)")
+                + ", and its agent started at \(Messages.moment(known.started))"
+        }
+    }
+
+    private func held(_ hold: Interval) -> Wording {
+        let release = CommandText(.release(node: node), of: context.named)
+        return Wording(
+            "node \(node) is held \(SymptomWords.until(hold))",
+            [
+                Remedy(
+                    "stop no other member meanwhile; when the work is done and \(node) runs again, run",
+                    release)
+            ],
+            detail:
+                "this is planned maintenance, so Muster does not remove \(node), and its absence counts as no problem"
+        )
     }
 
     private func unlessPlanned(_ step: Remedy) -> [Remedy] {
@@ -129,10 +155,14 @@ struct NodeWords {
                 "; after a forced recovery, Muster accepts it as soon as the earlier voters have no leader"
             }
         let repair = disk.sentence(
-            of: node, then: ", and found no new cluster there: Muster then treats it as a new node")
+            of: node,
+            then:
+                ", and do not start it as a new cluster again: Muster then treats it as a new node, and its agent starts it when it joins"
+        )
         return Wording(
             stray.refusal(of: node).sentence + outlook,
-            requests + ["if that group is a mistake, \(repair)"])
+            requests + ["if that group is a mistake, \(repair)"],
+            detail: "that server was probably started as a new cluster, or was recovered by force")
     }
 
     private func foreignData(_ refusal: Refusal, isMember: Bool, _ disk: DiskClearance) -> Wording {
@@ -141,13 +171,23 @@ struct NodeWords {
             return Wording(
                 cause, ["no node with the known data is up, so start one if you can"] + requests)
         }
-        if !requests.isEmpty { return Wording(cause, requests) }
+        let detail =
+            "the engine's id of this cluster was \"\(context.state.engine?.cluster ?? "")\" so far. A server has "
+            + "another id, or a higher epoch, after a restore from a backup or a start as a new cluster"
+        if !requests.isEmpty {
+            return Wording(
+                cause,
+                requests + [
+                    "that accepts all nodes with this data; if the data is a mistake, start their servers with their earlier data directories instead"
+                ],
+                detail: detail)
+        }
         return Wording(
             cause,
             [
-                "its server belongs to the wrong cluster: keep that data, and start the server with another, empty data directory",
-                "if no cluster needs that data, for example after a restore by mistake, \(disk.sentence(of: node))",
-            ])
+                "its server belongs to the wrong cluster: if its earlier data directory still exists, start the server with that",
+                "otherwise, if no other cluster needs this server, \(disk.sentence(of: node, then: ", and do not start it as a new cluster: Muster then treats it as a member that has lost its disk, which joins again with the data of the others"))",
+            ], detail: detail)
     }
 
     private func emptyDisk(in group: GroupID, _ role: Role) -> Wording {

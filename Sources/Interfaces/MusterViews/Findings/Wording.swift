@@ -6,8 +6,11 @@ internal import MusterModel
 struct Wording: Sendable {
     var cause: String
     var steps: [Remedy]
+    /// More about the symptom, for a finding of which it is the cause; nil if there is nothing to add.
+    var detail: String?
 
-    init(_ cause: String, _ steps: [Remedy] = []) {
+    init(_ cause: String, _ steps: [Remedy] = [], detail: String? = nil) {
+        self.detail = detail
         self.cause = cause
         self.steps = steps
     }

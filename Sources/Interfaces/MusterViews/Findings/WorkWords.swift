@@ -23,10 +23,13 @@ struct WorkWords {
                     + (attempts.map {
                         "; it has begun \($0.count) times since \(Messages.moment($0.since))"
                     } ?? ""),
-                context.serverChecks + [
-                    "`\(CommandText.why(change.node, in: state, of: context.named))` shows the details"
-                ]
-                    + context.requests)
+                (context.serverChecks.isEmpty
+                    ? [
+                        Remedy(
+                            "remove the cause; for the details, see",
+                            CommandText.why(change.node, in: state, of: context.named))
+                    ] : context.serverChecks) + context.requests,
+                detail: nextAttempt(of: change))
         case .oldPhase(let change, let phase): Wording("\(name(change)) \(phase.problemText)")
         case .outcomeUnknown(let change, let group, let command):
             Wording(
@@ -51,8 +54,25 @@ struct WorkWords {
         case (.needsPerson, .replicas)
         where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:
             ["start a new node, which can take the replicas"]
+        case _ where work.wait?.refusal?.code == .copiesPending:
+            state.nodesWithLaggingCopies.map { node in
+                Remedy(
+                    "if the copies on \(node) make no progress, restart its server, but only with a permit from",
+                    CommandText("hold", node.text, options: ["--until-back"], of: context.named))
+            }
+        case _ where context.serverChecks.isEmpty && !context.symptom.failingNodes.isEmpty:
+            [
+                "first remove that cause on \(context.symptom.failingNodes.spaced), or start another node"
+            ]
         default: context.serverChecks
         }
+    }
+
+    private func nextAttempt(of change: Change) -> String? {
+        guard case .stalled(_, let retry) = change.phase else { return nil }
+        let isOutside = change.kind == .join && state.groups(of: change.node).isEmpty
+        return (isOutside ? "\(change.node) is in no group now, so nothing depends on it; " : "")
+            + "Muster tries again by itself at \(Messages.moment(retry))"
     }
 
     private func name(_ change: Change) -> String {

@@ -40,7 +40,7 @@ package struct NodeSummary {
             state.nodes[name]?.stopAnnounced == true ? "it was stopped" : "its agent is silent"
         return switch view.record.liveness {
         case .unknown: "its agent was never heard"
-        case .up: "its agent has been heard since \(since)"
+        case .up: "its agent is recorded as up since \(since)"
         case .suspect: "has been suspected to be down since \(since)"
         case .down: "has counted as down since \(since), because \(cause)"
         }
@@ -51,7 +51,7 @@ package struct NodeSummary {
         guard let change else { return nil }
         if case .stalled(let refusal, let retry) = change.phase {
             return
-                "\(Messages.name(change)) is stalled until \(Messages.moment(retry)): \(refusal.sentence)"
+                "\(Messages.name(change)) has failed, and is tried again at \(Messages.moment(retry)): \(refusal.sentence)"
         }
         return "\(Messages.name(change)) is in progress, because \(Messages.reason(change))"
     }
@@ -67,7 +67,10 @@ package struct NodeSummary {
     }
 
     private var refusal: String? {
-        guard change == nil, view.record.refusal != view.removal?.blocked else { return nil }
+        // The finding about a missing last copy says what has to happen before a replacement.
+        guard change == nil, state.nodes[name]?.missesLastCopies != true,
+            view.record.refusal != view.removal?.blocked
+        else { return nil }
         return view.record.refusal?.sentence
     }
 

@@ -30,7 +30,7 @@ package struct ClusterView: ResultObject {
         .init("members", "number of members") { view in
             view.state.allNodes.count { view.state.isMember($0) }
         },
-        .init("up", "number of nodes that are up") {
+        .init("up", "number of nodes that are up", title: "agents up") {
             $0.state.nodes.values.count { $0.liveness == .up }
         },
         .init("serversDown", "number of nodes that are up without their server; absent: none") {
@@ -137,7 +137,7 @@ package struct ClusterHealth: ResultObject {
             .init(
                 "activity", "whether Muster acts or only observes, for people", title: "muster",
                 minor: 1
-            ) { activity($0.state.policy) }, at: 3)
+            ) { $0.isManaged ? activity($0.state.policy) : "no manager" }, at: 3)
         members[1] = .init(
             "mode", "standalone: the cluster has no policy, so Muster issues no commands", .wide,
             labels: ClusterView.Mode.labels
@@ -156,6 +156,10 @@ package struct ClusterHealth: ResultObject {
                 },
             ])
     }()
+
+    private var isManaged: Bool {
+        !problems.contains { [.noManager, .decisionsLate].contains($0.symptom.code) }
+    }
 
     private var degraded: [GroupID] {
         state.groups.filter {

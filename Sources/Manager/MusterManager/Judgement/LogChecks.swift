@@ -155,7 +155,7 @@ struct LogChecks {
                 + ", so no decisions are made: either none runs, or it cannot write to the log",
             steps: [
                 "start one with `muster manager`, or read the output of the one that runs",
-                "`muster doctor --write` tries to write",
+                "`muster doctor --write` tests whether the log, which is Muster's own database, accepts writes",
             ])
     }
 

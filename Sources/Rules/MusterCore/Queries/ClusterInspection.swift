@@ -45,12 +45,11 @@ package struct ClusterInspection {
         ServerLiveness(situation).refusalIfLeaderReaches(node)?.nodes.last
     }
 
-    /// Whether the node is the recorded leader of some group, and a recent report still names it as
-    /// that group's leader. The node's own confirmed claim can count too.
+    /// Whether another member's server has recently reported that it follows this node.
     package func isFollowed(_ node: NodeID) -> Bool {
         situation.cluster.groups(of: node).contains { id in
             situation.cluster.groups[id]?.leader == node
-                && FollowerReports(situation, id).isNamedAsLeader(node)
+                && FollowerReports(situation, id).isFollowedByAnotherMember(node)
         }
     }
 

@@ -14,8 +14,8 @@ package enum ClusterCondition: Sendable {
     case noServer
     case paused(Interval)
     case proposals(first: Proposal, others: Int)
-    /// A manager should have recorded this event, which is overdue by at least the given duration.
-    case decisionOverdue(Event, by: Duration)
+    /// A manager should have noticed a silent node at least this long ago.
+    case decisionOverdue(by: Duration)
     case sharedAddress(String)
     case avoided(AvoidedNode)
     case diskNearlyFull(NodeID, DiskSpace)
@@ -109,8 +109,8 @@ struct ClusterSymptoms {
             default: false
             }
         }
-        return overdue.map {
-            Symptom(.decisionsLate, .cluster(.decisionOverdue($0, by: Self.decisionDelayMax)))
+        return overdue.map { _ in
+            Symptom(.decisionsLate, .cluster(.decisionOverdue(by: Self.decisionDelayMax)))
         }
     }
 
