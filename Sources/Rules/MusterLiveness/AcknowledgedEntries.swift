@@ -41,8 +41,8 @@ package struct AcknowledgedEntries: RuleComponent {
     }
 
     /// The event that records the log indexes which did not fit into the previous decision. Each
-    /// group is recorded only once per silence, because a server with a silent agent may keep
-    /// receiving entries.
+    /// group is recorded only once while the node is silent. Its server may keep receiving entries
+    /// without its agent, and would otherwise cause new decisions without end.
     package func eventsRecordingRemainingIndexes(of nodeState: NodeState) -> [Event] {
         guard nodeState.liveness != .up, nodeState.notes.count >= Self.groupsPerDecisionMax else {
             return []

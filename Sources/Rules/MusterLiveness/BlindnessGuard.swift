@@ -16,7 +16,7 @@ package import MusterVerdicts
 ///  normal ─────────────────────► frozen ◄───────────► recovering ──────────────► normal
 /// ```
 ///
-/// When removals may go on, each pending removal gets its full delay again.
+/// When removals resume, each pending removal gets its full delay again.
 ///
 /// For example, a switch fails, and the manager hears only two of five members. No node is removed
 /// until at least three members have been sending heartbeats for a lease.

@@ -12,10 +12,13 @@ package import MusterVerdicts
 ///                        a heartbeat
 /// ```
 ///
-/// Silence is measured in the log's time, and only while the manager could have heard the node. So
-/// it never counts from before a gap in all heartbeats, or from before a restore of the log.
+/// The invariants of this module are:
 ///
-/// Being down removes nobody. `PendingRemovals` says what else is needed.
+/// - Silence is measured in the log's time, and only while the manager could have heard the node.
+///   So it never counts from before a gap in all heartbeats, or from before a restore of the log.
+/// - Only the node itself can show that it is up. Reports of other nodes only change how soon it
+///   becomes suspect, goes down or is removed.
+/// - Silence alone removes no node. `PendingRemovals` says what else is needed.
 ///
 /// For example, the lease is 10 seconds, and the last heartbeat of n4 came at 10:00:00. n4 is
 /// suspect after 10:00:10, and down after 10:00:30.
@@ -45,13 +48,13 @@ package struct NodeLiveness: RuleComponent {
     /// The change of the node's liveness that is due now.
     package func transition(of nodeState: NodeState) -> Transition {
         let (node, heard) = (nodeState.identity.node, nodeState.lastHeard(evidence))
-        let silent = silentSince(nodeState)
+        let silenceStart = silentSince(nodeState)
         switch nodeState.liveness {
         case .unknown: return .none
         case .up:
-            guard situation.hasPassed(silent + silenceBeforeSuspicion) else { return .none }
+            guard situation.hasPassed(silenceStart + silenceBeforeSuspicion) else { return .none }
             return .fellSilent(NonEmptyEvents(.node(.suspected(node, lastHeard: heard, by: nil))))
-        case .suspect where situation.hasPassed(silent + policy.lease * Policy.downLeases):
+        case .suspect where situation.hasPassed(silenceStart + policy.lease * Policy.downLeases):
             let down = NodeEvent.down(
                 node, lastHeard: heard, isExcused: isSilenceExcused(nodeState))
             return .fellSilent(
@@ -73,11 +76,12 @@ package struct NodeLiveness: RuleComponent {
         }
     }
 
-    /// Rule 3.8: whether the silence of a suspect node adds nothing to its flap score. If no node at
-    /// all is heard, the log is the likely cause, and a few outages would make all nodes unstable.
+    /// Rule 3.8: whether the silence of a suspect node is left out of its flap score, because no
+    /// node at all is being heard, or such an outage has just ended. The log is then the likely
+    /// cause, and a few outages of the log would otherwise mark all nodes as flapping.
     ///
-    /// A node without a score is not excused. One silence does no harm, and older releases can then
-    /// still read the decision.
+    /// A node whose score is zero is not excused, because one silence does not make it flap. Its
+    /// event then carries no excuse, so older releases can still read the decision.
     private func isSilenceExcused(_ nodeState: NodeState) -> Bool {
         guard cluster.freeze != nil, nodeState.flaps.points(at: now) > 0, !nodeState.stopAnnounced
         else { return false }

@@ -116,8 +116,8 @@ package struct PendingRemovals: RuleComponent {
         return .tooShort(.evidenceTooShort(in: id, node, timeOutOfContact, policy.removalDelay))
     }
 
-    /// The refusal unless the leaders have reported during the whole delay that they cannot reach
-    /// the node.
+    /// The refusal if the leaders have not yet reported the node as unreachable for the whole
+    /// removal delay; nil once they have.
     private func refusalIfLeadersHaveNotConfirmed(_ node: NodeID) -> Refusal? {
         let groupsOfNode = cluster.groups(of: node)
         if cluster.allocation.needsEveryLeaderToConfirmSilence {
@@ -127,15 +127,17 @@ package struct PendingRemovals: RuleComponent {
         // leader is enough, if none disagrees. The removal of each replica is still proved
         // separately.
         var confirmingGroups: [GroupID] = []
-        let objection = evidence.withoutRecordingReads {
+        let objectingGroup = evidence.withoutRecordingReads {
             groupsOfNode.first { group in
                 let report = contactReport(of: group, about: node)
                 if report == .outOfContact { confirmingGroups.append(group) }
                 return if case .tooShort = report { true } else { false }
             }
         }
-        if let reason = objection ?? (confirmingGroups.isEmpty ? groupsOfNode.first : nil) {
-            return contactReport(of: reason, about: node).refusal
+        if let refusingGroup = objectingGroup
+            ?? (confirmingGroups.isEmpty ? groupsOfNode.first : nil)
+        {
+            return contactReport(of: refusingGroup, about: node).refusal
         }
         // Read the confirming leaders' reports again, this time with recording, so that the
         // decision stores them.

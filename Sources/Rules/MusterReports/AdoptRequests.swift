@@ -5,8 +5,8 @@ package import MusterVerdicts
 
 /// Rules 1.5, 1.10 and 2.8: what does `muster adopt` accept as the wanted state?
 ///
-/// Without a node, it accepts the present number of voters of each group. With a node, it first
-/// accepts one thing that Muster has refused to believe about that node:
+/// If the request names no node, each group's present number of voters becomes its target size. If
+/// it names a node, Muster accepts the first thing in this table that the node has:
 ///
 /// | the node has | accepted unless |
 /// |---|---|
@@ -68,9 +68,9 @@ package struct AdoptRequests: RuleComponent {
         let proofs = groups.keys.compactMap {
             proofOfRunningMajority(in: $0, against: node, dataIdentity)
         }
-        // The running majority does not prevent undoing an earlier adoption, if enough nodes would
-        // return. Count the running nodes that the earlier adoption excluded: there must be at
-        // least as many as there are running voters with the present data.
+        // Refuse if a majority still runs with the present data, unless this request undoes an
+        // earlier adoption and brings back enough nodes. The running nodes that would return must
+        // be at least as many as the running voters of the first group with such a majority.
         let returning = nodes.values.count {
             $0.engine == dataIdentity && DataAdoption(cluster).wasExcludedByAdoption($0)
                 && isUpWithRecentHeartbeat($0)

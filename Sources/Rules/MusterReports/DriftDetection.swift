@@ -110,8 +110,8 @@ package struct DriftDetection: RuleComponent {
         guard let seat = seats[member.node, group],
             member.isOn(seat.store) || difference == .vanished
         else { return false }
-        // After a replacement has removed the old member, the replacement itself handles all
-        // further differences of the old and the new node.
+        // Once a replacement has removed the old member, no difference in the old member or its
+        // successor counts as drift, because the replacement handles it.
         if let other = seat.instead, seat.step.removed || seats[other, group]?.step.removed == true
         {
             return true

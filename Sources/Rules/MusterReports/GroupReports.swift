@@ -13,8 +13,13 @@ package import MusterVerdicts
 /// 3. The members: if a majority names another leader, the view stays in the evidence, and
 ///    `UnrecordedViews` decides later.
 ///
-/// What passes is recorded as a new leader or a new configuration. So the recorded term and version
-/// never go back because of one node's report.
+/// A report that passes all three is recorded as a new leader or a new configuration. The
+/// invariants of this module are:
+///
+/// - A late report never lowers the recorded term or version. They go back only if the group's
+///   history is reset, or if `UnrecordedViews` corrects them with a view that has lasted a lease.
+/// - A stray view changes nothing in its group until `StrayViews` accepts it.
+/// - The events only record what was observed or adopted. None of them issues a command.
 ///
 /// For example, n1 leads g1 in term 5 and reports the members n1, n2 and n3 with version 5.40. The
 /// state has n1 to n4 with version 5.30. The result is `configurationObserved`. If no command has
@@ -128,10 +133,10 @@ package struct GroupReports: RuleComponent {
 
     /// Whether the report may add a new group to the state.
     ///
-    /// The reporting node must be a member, so that it can later report the group's deletion. The
-    /// node must also have announced the group, or else the report is probably stale. A recreated
-    /// group may not be announced yet, so a confirmed report with an incarnation id needs no
-    /// announcement.
+    /// Unless this is the cluster's first group, a view must list the reporting node, so that the
+    /// node can later report the group's deletion. If the node has announced any groups, this group
+    /// must be among them, or else the report is probably stale. A recreated group may not be
+    /// announced yet, so a confirmed report with an incarnation id needs no announcement.
     private func mayIntroduceGroup(_ groupReport: GroupReport, _ observer: NodeState) -> Bool {
         if groupReport.view != nil, !groups.isEmpty,
             !groupReport.listsMember(observer.identity.node)

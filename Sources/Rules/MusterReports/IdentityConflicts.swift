@@ -6,8 +6,9 @@ package import MusterVerdicts
 ///
 /// A conflict begins if an older process, or one with another disk, still sends heartbeats more
 /// than a lease after the node's latest start. It ends when the node has restarted, and no other
-/// process was heard for a lease. Meanwhile the node is not healthy and gets no commands, because
-/// both processes could vote in its name.
+/// process was heard for a lease. It ends without a restart if the heartbeats were only delayed.
+/// During a conflict, the node is not healthy and gets no commands, because both processes could
+/// vote in its name.
 ///
 /// For example, the machine of n2 is cloned, and both copies run. The conflict lasts until an
 /// operator stops the clone and restarts n2.

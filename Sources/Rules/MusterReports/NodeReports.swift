@@ -48,12 +48,12 @@ package struct NodeReports: RuleComponent {
         let heard = evidence.node(node).flatMap {
             $0.identity.store == nodeState.identity.store ? $0.heard.appended : nil
         }
-        // The recorded disk is in use if it sent a heartbeat or was announced within the last
-        // lease. Compare the append times of the two announcements, because the manager may read
-        // both late.
-        let isAnnounced =
+        // Record a conflict if the recorded disk is still in use: it has sent a heartbeat within
+        // the last lease, or was announced at most a lease before this disk. Compare the append
+        // times of the two announcements, because the manager may read both late.
+        let wasJustAnnounced =
             appendedAt >= nodeState.started && appendedAt - nodeState.started <= policy.lease
-        if isAnnounced || heard.map({ now - $0 <= policy.lease }) ?? false,
+        if wasJustAnnounced || heard.map({ now - $0 <= policy.lease }) ?? false,
             !nodeState.stopAnnounced,
             seats[node, nil]?.step.name != .clear
         {
@@ -117,8 +117,8 @@ package struct NodeReports: RuleComponent {
         let reported =
             up.groups
             + cluster.groupsSentAheadOfAnnouncement(of: up.identity, version: up.groupsVersion)
-        let sameDisk = replaced == nil ? nodes[node] : nil
-        let lostEntries = sameDisk.flatMap {
+        let stateOnSameDisk = replaced == nil ? nodes[node] : nil
+        let lostEntries = stateOnSameDisk.flatMap {
             cluster.refusalIfEntriesAreLost(up.identity, reported, $0, appendedAt: appendedAt)
         }
         if let refusal = foreign ?? cluster.refusalIfMemberOnOtherDisk(up.identity) ?? lostEntries {
@@ -131,8 +131,8 @@ package struct NodeReports: RuleComponent {
 
     // MARK: The groups of a node
 
-    /// A node with many groups sends their list in parts. This returns the event that records one
-    /// part, without the entries that the state already has.
+    /// The event that records one part of a node's list of groups, without the entries that the
+    /// state already has. A node with many groups sends its list in such parts.
     package func events(for listed: ListedGroups, of identity: NodeIdentity, version: UInt64)
         -> [Event]
     {
@@ -141,19 +141,19 @@ package struct NodeReports: RuleComponent {
         {
             return []
         }
-        var pendingList = cluster.groupsSentAheadOfAnnouncement(of: identity, version: version)
+        var recordedGroups = cluster.groupsSentAheadOfAnnouncement(of: identity, version: version)
         if let node = nodes[identity.node], node.identity.store == identity.store {
             if identity.start < node.identity.start { return [] }
             if identity == node.identity {
                 if version < node.groupsVersion { return [] }
-                if version == node.groupsVersion { pendingList = node.groups }
+                if version == node.groupsVersion { recordedGroups = node.groups }
             }
         }
         var unrecorded = listed
         unrecorded.groups = zip(listed.groups, listed.entries).compactMap { listedGroup, group in
-            pendingList.entry(listedGroup.group) == group ? nil : listedGroup
+            recordedGroups.entry(listedGroup.group) == group ? nil : listedGroup
         }
-        unrecorded.gone.removeAll { pendingList.entry($0) == nil }
+        unrecorded.gone.removeAll { recordedGroups.entry($0) == nil }
         if unrecorded.groups.isEmpty && unrecorded.gone.isEmpty { return [] }
         return [.node(.groupsAdded(identity, version: version, unrecorded))]
     }
@@ -173,8 +173,8 @@ package struct NodeReports: RuleComponent {
         return [.node(.syncChanged(identity.node, group, status))]
     }
 
-    /// How often the group's data was copied to the node, including an attempt that has just
-    /// failed.
+    /// The number of attempts to copy the group's data to the node, including the attempt that has
+    /// just failed.
     package func copyAttempts(of group: GroupID, to node: NodeID) -> UInt32 {
         if let step = cluster.step(node, group), step.name == .seed { return step.attempt }
         if case .failed(_, let before)? = nodes[node]?.sync[group] { return before &+ 1 }
@@ -234,8 +234,9 @@ package struct NodeReports: RuleComponent {
         let (before, store) = (
             cluster.inventory(of: nodeState) ?? Inventory(), nodeState.identity.store
         )
-        // The old and the new disk may share an id of the engine. A lookup takes the first match, and
-        // must find the old disk while a group lists it. So old disks come first.
+        // List the ids of former disks first. The engine may use one id for both the old and the
+        // new disk. A lookup takes the first match, and must find the old disk while a group lists
+        // it.
         reported.ids =
             before.ids.filter { $0.store != store }
             + reported.ids.filter { $0.store == store }.prefix(1)

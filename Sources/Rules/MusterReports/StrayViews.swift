@@ -13,7 +13,7 @@ package import MusterVerdicts
 /// ```
 ///              ┌─► ended     the server has stopped or follows, or the group has arrived at that view
 /// recorded ────┤
-///              └─► accepted  by request, or after a lease in which the known voters did not go on
+///              └─► accepted  by request, or after a lease in which the known voters had no other leader
 /// ```
 ///
 /// Until it is accepted, the view is recorded with its node and changes nothing in the group.
@@ -130,7 +130,7 @@ package struct StrayViews: RuleComponent {
         {
             return true
         }
-        // The server leads the known configuration now.
+        // The node has since reported a credible view, so it now leads the recorded group.
         if let leaderReport = group.latestLeaderReport, leaderReport.leader == nodeState.identity,
             leaderReport.heard.appended > stray.since
         {

@@ -9,20 +9,20 @@ package import MusterVerdicts
 ///
 /// | the view | the members | result |
 /// |---|---|---|
-/// | was deferred | do not contradict it any more, or one of them follows its node | it is recorded |
-/// | stands for the deletion of its group | do not report the group any more | the group ends |
-/// | comes from the known leader, and has other members | | it is recorded, although no fact has come |
+/// | could not be recorded when it arrived | do not contradict it any more, or one of them follows its node | it is recorded |
+/// | says that its group was deleted | do not report the group any more | the group ends |
+/// | comes from the known leader, and has other members | | it is recorded, although it came only with heartbeats |
 /// | has a lower term or version than was reported | a majority follows it | it replaces the recorded values |
 /// | any | a majority follows another leader | its node is overruled |
 /// | comes from outside of the configuration | | it is recorded as stray |
 ///
-/// The last four rows need a view that has lasted for a lease. Reports that are merely late have
-/// ended by then.
+/// The last four rows apply only after the view has been reported for more than a lease, so that a
+/// report which is merely late triggers none of them.
 ///
 /// For example, n1 leads in term 5, and the agent of n2 reports term 1000. The views of n1 stop
-/// counting at once, because a later term may be true. n1 and n3 go on reporting term 5, so n2 is
-/// overruled a lease later. That ends when n2 follows the known leader, when another member follows
-/// n2, or when n1 does not lead any more.
+/// counting at once, because the later term may be real. n1 and n3 go on reporting term 5, so n2 is
+/// overruled a lease later. Muster believes n2 again when n2 follows the recorded leader, when
+/// another member follows n2, or when n1 no longer leads.
 package struct UnrecordedViews: RuleComponent {
     package let situation: Situation
 
@@ -64,8 +64,8 @@ package struct UnrecordedViews: RuleComponent {
         {
             return true
         }
-        // The node has to follow the recorded leader, and its false higher term must be gone from
-        // the evidence.
+        // Otherwise, believe the node again only if it follows the recorded leader, and its false
+        // higher term is gone from the evidence.
         let groupEvidence = evidence.group(group)
         return groupEvidence.termMax <= groupState.term
             && groupEvidence.acceptedLeader(of: node)?.agrees(
@@ -84,15 +84,15 @@ package struct UnrecordedViews: RuleComponent {
                 forDeletionOf: view.report.group, view.report.incarnation, by: view.observer,
                 appendedAt: view.since)
         }
-        let hasLasted = view.heard - view.since > lease
-        if view.isDeferred || hasLasted && isFromRecordedLeader(view),
+        let hasOutlastedLease = view.heard - view.since > lease
+        if view.isDeferred || hasOutlastedLease && isFromRecordedLeader(view),
             postdatesLastOverruling(view, about: view.observer.node)
         {
             let report = GroupsReport(observer: view.observer, groups: [view.report])
             let recorded = GroupReports(situation).events(for: report, appendedAt: view.heard)
             if !recorded.isEmpty { return recorded }
         }
-        guard hasLasted, let groupState = groups[view.report.group] else { return [] }
+        guard hasOutlastedLease, let groupState = groups[view.report.group] else { return [] }
         var next = 0
         let sender = cluster.reportSender(view.observer)
         switch cluster.credibility(of: view.report, by: sender, view.heard, next: &next) {

@@ -53,8 +53,9 @@ package struct Automation: RuleComponent {
         cluster.proposals.first { $0.rule == rule && $0.node == node }
     }
 
-    /// Records once that automation would make this change. After that, the verdict waits for an
-    /// operator to request the change.
+    /// The verdict for a change that automation may not make itself. It records the change once, as
+    /// proposed or withheld. After that, it waits for the end of the hold or pause if there is one,
+    /// and otherwise for an operator's request.
     package func verdictProposingOrReporting(
         _ rule: Rule, _ node: NodeID, _ action: Request.Action, proofs: [Proof]
     ) -> Verdict {
@@ -80,7 +81,8 @@ package struct Automation: RuleComponent {
             return cluster.proposals.count < Proposal.countMax
         }
         if existing.action != action { return true }
-        // A proposal stays open while automation is paused or the node is held.
+        // Withdraw an open proposal only if the policy no longer allows proposing. The proposal
+        // stays open while automation is paused or the node is held.
         if existing.withheld == nil { return withheld?.code == .observing }
         return existing.withheld?.code != withheld?.code
     }

@@ -3,7 +3,7 @@ package import MusterModel
 // The events that answer requests.
 
 extension Request {
-    /// The answer if the request has had its whole effect.
+    /// The answer that completes the request successfully.
     package var completionEvents: NonEmptyEvents { NonEmptyEvents(.request(.completed(id, nil))) }
 
     /// The answer to a request that starts a change. The request is completed later, when the

@@ -8,6 +8,9 @@ package import MusterState
 /// situation gives the same decision in every process. That lets `muster verify` repeat each
 /// decision.
 ///
+/// Rules answer with a `Verdict`, whose type enforces two more invariants: a verdict that acts has
+/// at least one event, and a verdict that waits names its reason and what ends the wait.
+///
 /// A situation remembers two things about the rules that use it:
 ///
 /// - The part of the evidence that they have read. A decision stores that part.

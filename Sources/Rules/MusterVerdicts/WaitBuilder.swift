@@ -25,8 +25,8 @@ package struct WaitBuilder: RuleComponent {
     ///   - since: when the wait began, which determines when it is overdue.
     ///   - seat: the seat whose step is refused; nil if the refusal is not about a seat.
     package func wait(for refusal: Refusal, since: Timestamp, of seat: Seat? = nil) -> Wait {
-        // A voter that is held for maintenance does not count towards the quorum, so delays are
-        // expected. The timeout therefore starts when the last hold expires.
+        // Start the timeout no earlier than the end of the last hold among the group's voters. A
+        // held voter does not count towards the quorum, so delays are expected until then.
         let voters = refusal.group.flatMap { groups.look($0) { $0.voters } } ?? []
         let holdExpiries = voters.compactMap { nodes.look($0) { $0.hold?.until } ?? nil }
         let evidence = Wait.EndCondition.evidence(
@@ -136,8 +136,8 @@ package struct WaitBuilder: RuleComponent {
         return nodeState.returned.map { $0 + policy.trustDelay }
     }
 
-    /// The seats or changes that cause the refusal and have to make progress first; nil if there
-    /// are none.
+    /// Ends the wait when a seat or change that causes the refusal makes progress. Nil if there is
+    /// no such seat or change.
     private func untilBlockingWorkProgresses(_ refusal: Refusal, before waiting: Seat?) -> Wait
         .EndCondition?
     {

@@ -6,7 +6,7 @@ package enum WorkItem: Hashable, Sendable {
     /// The check of which nodes send heartbeats, and of whether the manager itself may be cut off.
     case liveness
     /// The removal of a node, before it has begun. The node is silent, or has asked to leave while
-    /// another change of it runs.
+    /// it takes part in another change.
     case removal(NodeID)
     /// The proposed changes of a node that wait for an operator's approval.
     case proposals(NodeID)

@@ -1,18 +1,18 @@
 package import MusterModel
 
 extension ClusterState {
-    /// A node with many groups sends their list in parts, before it announces itself. The state
-    /// keeps such pending lists for at most this many nodes.
-    static let pendingGroupListsMax = 1024
+    /// A node with many groups sends their list in parts, ahead of its announcement. The state
+    /// keeps such lists for at most this many nodes.
+    static let earlyGroupListsMax = 1024
 
     /// The groups that the node has listed in advance of the announcement with this version.
     package func groupsSentAheadOfAnnouncement(of identity: NodeIdentity, version: UInt64)
         -> [NodeGroup]
     {
-        guard let pendingList = announced[identity.node], pendingList.identity == identity,
-            pendingList.version == version
+        guard let sentAhead = announced[identity.node], sentAhead.identity == identity,
+            sentAhead.version == version
         else { return [] }
-        return pendingList.groups
+        return sentAhead.groups
     }
 
     /// Applies one part of a node's list of groups. If the part belongs to an announcement that has
@@ -27,21 +27,21 @@ extension ClusterState {
             nodes.update(node) { $0.groups.apply(added) }
             return
         }
-        let pendingList = groupsSentAheadOfAnnouncement(of: identity, version: version)
-        if announced[node] == nil, announced.count == Self.pendingGroupListsMax {
+        let sentAhead = groupsSentAheadOfAnnouncement(of: identity, version: version)
+        if announced[node] == nil, announced.count == Self.earlyGroupListsMax {
             announced[announced.keys[0]] = nil
         }
-        announced[node] = AnnouncedGroups(identity: identity, version: version, groups: pendingList)
+        announced[node] = AnnouncedGroups(identity: identity, version: version, groups: sentAhead)
         announced.update(node) { $0.groups.apply(added) }
     }
 
     /// Adds the groups that a node has listed in advance to its state, now that its announcement
     /// has arrived.
-    mutating func mergePendingGroupList(into node: NodeID) {
+    mutating func mergeGroupsSentAheadOfAnnouncement(into node: NodeID) {
         guard announced[node] != nil, let nodeState = nodes[node] else { return }
-        let more = groupsSentAheadOfAnnouncement(
+        let sentAhead = groupsSentAheadOfAnnouncement(
             of: nodeState.identity, version: nodeState.groupsVersion)
-        nodes.update(node) { $0.groups.merge(more) }
+        nodes.update(node) { $0.groups.merge(sentAhead) }
         announced[node] = nil
     }
 }

@@ -1,5 +1,19 @@
 package import MusterModel
 
+// What is the state after these events?
+//
+// The state of a cluster is a fold of its journal, and `evolve` is one step of that fold. The
+// invariants of this module are:
+//
+// - The same decisions give the same state in every process. The fold reads only the state and the
+//   decision, and takes its time from the decision.
+// - Applying an event cannot fail. The rules make their checks before they return the event.
+// - The group index, if the state keeps one, agrees with the groups after every decision.
+// - Ingesting a heartbeat or a report changes only the evidence, never the state.
+//
+// For example, a heartbeat of the suspect node n2 enters the evidence at once. In the state, n2
+// stays suspect until a decision with the event `returned` is applied.
+
 extension ClusterState {
     /// Applies an accepted decision. The state changes in no other way.
     ///
@@ -32,17 +46,17 @@ extension ClusterState {
         if !index.isKept, groups.count > GroupIndex.groupsUnindexed { index = GroupIndex(groups) }
     }
 
-    /// Restarts the removal delays after the log was restored from a backup. Nobody knows which
-    /// nodes sent heartbeats between the backup and now.
+    /// Resets the read positions and restarts the removal delays after the log was restored from a
+    /// backup. Nobody knows which nodes sent heartbeats between the backup and now.
     private mutating func restartDelaysAfterRestore() {
         next = SortedMap()
         (restoredAt, gapHandled) = (at, max(gapHandled, at))
         guard let delay = policy?.removalDelay else { return }
         nodes.updateAll { [at] nodeState in
             guard let due = nodeState.removal?.due else { return }
-            let again = RemovalEvent.rescheduled(
+            let rescheduling = RemovalEvent.rescheduled(
                 nodeState.identity.node, due: max(due, at + delay), why: .gap)
-            nodeState.apply(again, at: at)
+            nodeState.apply(rescheduling, at: at)
         }
     }
 
@@ -59,7 +73,8 @@ extension ClusterState {
 
     /// Applies one event.
     ///
-    /// - Parameter id: the id of a command in this event.
+    /// - Parameter id: the id that a command gets if this event issues one. It also carries the
+    ///   sequence number of the decision.
     package mutating func apply(_ event: Event, id: CommandID) {
         switch event {
         case .cluster(let event): apply(event)

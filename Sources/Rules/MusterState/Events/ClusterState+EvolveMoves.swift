@@ -24,8 +24,8 @@ extension ClusterState {
             groups.update(group) { state in
                 state.repetition?.last = now
                 if refusal == nil { state.repetition = nil }
-                // The move ended because its target became ineligible, for example by a hold. That
-                // does not count as a failed attempt.
+                // Do not count the attempt if the move ended because its target became ineligible,
+                // for example by a hold.
                 if refusal?.endingCause != nil, let new = state.move?.newNode,
                     refusal?.nodes == [new],
                     let count = state.repetition?.count, count > 0

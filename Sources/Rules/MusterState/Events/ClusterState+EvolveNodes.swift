@@ -7,8 +7,8 @@ extension ClusterState {
         switch event {
         case .started(let up, let replaced):
             applyStart(up, replaced: replaced)
-            mergePendingGroupList(into: up.identity.node)
-        case .groupsChanged(let node, _, _): mergePendingGroupList(into: node)
+            mergeGroupsSentAheadOfAnnouncement(into: up.identity.node)
+        case .groupsChanged(let node, _, _): mergeGroupsSentAheadOfAnnouncement(into: node)
         case .groupsAdded(let identity, let version, let added):
             applyListedGroups(added, of: identity, version: version)
         case .forgotten(let node):

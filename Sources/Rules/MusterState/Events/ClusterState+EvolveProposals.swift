@@ -24,7 +24,8 @@ extension ClusterState {
         proposals.append(
             Proposal(
                 id: id, rule: rule, node: node, action: action, since: at, withheld: withheld))
-        // The proposal replaces the reason that was recorded for not making this change.
+        // Clear the recorded reason why this change has not been made, because the proposal now
+        // explains that. A promotion step shows why the proposal is withheld, if it is.
         switch rule {
         case .removal, .replacement: nodes.update(node) { $0.removal?.blocked = nil }
         case .promotion:

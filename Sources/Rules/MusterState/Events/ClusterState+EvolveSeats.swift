@@ -27,19 +27,19 @@ extension ClusterState {
         switch event {
         case .started(let node, let group, let name):
             updateStep(node, group, default: Step(name: name, since: now)) { step in
-                let again = name == .seed && step.name == .start
+                let isCopyRepeated = name == .seed && step.name == .start
                 var new = Step(name: name, since: now)
                 new.added = step.added
-                new.misses = step.misses + (again ? 1 : 0)
+                new.misses = step.misses + (isCopyRepeated ? 1 : 0)
                 new.removed = step.removed
                 step = new
             }
         case .blocked(let node, let group, let refusal, _):
-            let isNew = seats[node, group].map {
+            let hasRemedyChanged = seats[node, group].map {
                 $0.step.blocked?.code.remedy != refusal.code.remedy
             }
             updateStep(node, group) { step in
-                if isNew == true { step.blockedSince = now }
+                if hasRemedyChanged == true { step.blockedSince = now }
                 step.blocked = refusal
             }
         case .done(let node, let group, let name, let following):
@@ -76,8 +76,8 @@ extension ClusterState {
                 if proofs.first?.change == .addVoter { step.added = true }
                 if voter { step.voter = true }
             }
-            // This command may cause an election. Do not blame the current leader if it loses the
-            // leadership that placement gave it.
+            // Forget that placement chose the group's leader. This command may cause an election,
+            // and losing that election must not count as a failure of the leader.
             if let group = command.group, groups.look(group, { $0.givenLeadership != nil }) == true
             {
                 groups.update(group) { $0.givenLeadership = nil }
@@ -125,8 +125,8 @@ extension ClusterState {
         nodes.update(node) { $0.addressCorrection = ended }
     }
 
-    /// Prepares the next attempt after a command that had no effect. The group may take membership
-    /// changes again.
+    /// Prepares the next attempt after a command that had no effect. If the command was to change
+    /// the members, this also reopens the group for membership changes.
     private mutating func scheduleRetry(
         _ node: NodeID, _ group: GroupID?, notBefore moment: Timestamp
     ) {

@@ -7,7 +7,7 @@ extension ClusterState {
     /// A group remembers at most this many nodes that failed to take its replica.
     private static let failedTargetsMax = 64
 
-    /// Records the success or failure of a move with its target node.
+    /// Records the success or failure of a move in the state of its target node and its group.
     ///
     /// - Parameter refusal: why the move has failed; nil if it has succeeded.
     mutating func recordOutcome(of move: Move, in group: GroupID, _ refusal: Refusal?) {
@@ -49,8 +49,8 @@ extension ClusterState {
 
     // MARK: Leaderships
 
-    /// Called when placement transfers a leadership to the node. If the node has failed to keep
-    /// leaderships before, this transfer starts its probation.
+    /// Starts the node's probation if it has failed to keep leaderships, and has not passed a
+    /// probation since. Call this when placement begins to transfer a leadership to the node.
     mutating func beginLeadershipProbation(of node: NodeID) {
         clearLeadershipFailuresAfterProbation(of: node)
         nodes.update(node) { [at] in $0.failedLeads?.trial = at }
@@ -97,8 +97,8 @@ extension ClusterState {
     ) {
         let earlier = nodes[node]?[keyPath: kind]
         if let earlier, began <= earlier.last { return }
-        let distrust = PlacementFailures(refusal, at: at, after: earlier, policy ?? Policy())
-        nodes.update(node) { $0[keyPath: kind] = distrust }
+        let failures = PlacementFailures(refusal, at: at, after: earlier, policy ?? Policy())
+        nodes.update(node) { $0[keyPath: kind] = failures }
     }
 }
 
@@ -116,8 +116,8 @@ extension PlacementFailures {
     /// A copy of this record whose backoff ends at `moment`. It is used when the node restarts,
     /// because the restart may have fixed the fault.
     func withBackoffEnded(at moment: Timestamp) -> PlacementFailures {
-        var remaining = self
-        remaining.until = min(until, moment)
-        return remaining
+        var shortened = self
+        shortened.until = min(until, moment)
+        return shortened
     }
 }

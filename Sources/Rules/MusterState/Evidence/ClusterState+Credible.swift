@@ -29,8 +29,8 @@ extension ClusterState {
     /// majority confirms its leader after this time, Muster concludes that the group still exists.
     package static let reportDelayMax = Duration.seconds(60)
 
-    /// Agents with many groups abbreviate reports that repeat an earlier report. To decode them, a
-    /// reader has to start reading the log this much earlier.
+    /// How much earlier a reader has to start reading the log to decode all reports. Agents with
+    /// many groups abbreviate a report that repeats an earlier one, so the reader needs both.
     package var reportLookBack: Duration {
         groups.count < RepeatedReport.groupsMin ? .zero : RepeatedReport.lookBack
     }
@@ -60,6 +60,7 @@ extension ClusterState {
                 // the recorded group.
                 (filtered.groups[index].state, filtered.groups[index].applied) = (.stopped, nil)
             }
+            // Strip the term and the view from this entry. Term 0 marks it as not credible.
             filtered.groups[index].term = Term(0)
             if entries[index].state == .leader {
                 filtered.groups[index].leader =
@@ -111,8 +112,8 @@ extension ClusterState {
             || selfReport.state != .follower && strayView(node, in: group) != nil
     }
 
-    /// Whether reports from this disk of the node count at all: it is the present disk, and has the
-    /// data of this cluster.
+    /// Whether reports from `observer` count at all. False if the state has another disk for the
+    /// node, or if the node has the data of another cluster. True for an unknown node.
     package func acceptsReports(from observer: NodeIdentity) -> Bool {
         nodes.look(observer.node) { nodeState in
             nodeState.identity.store == observer.store
@@ -183,11 +184,14 @@ extension ClusterState {
         if groupState.incarnation != nil {
             return groupReport.isConfirmed ? .newIncarnation : .otherIncarnation
         }
-        // A majority cannot confirm a leader of an older term. So such a report means that the
-        // group was recreated before its incarnation was first recorded.
+        // The group has no recorded incarnation to compare with, so compare the terms. Within one
+        // incarnation, a majority cannot confirm a leader of an older term. Such a report therefore
+        // means that the group was recreated.
         return groupReport.isConfirmed && groupReport.term < groupState.term ? .newIncarnation : nil
     }
 
+    /// Whether the report names an incarnation that is recorded as ended. A confirmed report that
+    /// comes more than `reportDelayMax` after that end is exempt: it shows that the group exists.
     private func isAboutEndedIncarnation(
         _ groupReport: borrowing GroupReport, _ appendedAt: Timestamp
     ) -> Bool {
@@ -210,12 +214,13 @@ extension ClusterState {
         else { return false }
         let members = view.members.lazy.map { $0.member.withDiskFilledIn(from: observer) }
         guard old.isMajorityAbsent(from: members) else { return false }
-        // Most recorded voters are missing from the view. That is plausible if the view is old, or
-        // if the recorded leader has made several changes since its last report.
-        let isKnown =
+        // Most recorded voters are missing from the view. That is plausible if the view has an
+        // older term, or comes from the recorded leader, which may have made several changes since
+        // its last report. Even then, a recorded member must be among the view's voters.
+        let isOldOrFromRecordedLeader =
             groupReport.term < groupState.term
             || groupReport.term == groupState.term && groupState.leader == observer.node
-        return !isKnown || !old.hasAnyMemberAmongVoters(in: members)
+        return !isOldOrFromRecordedLeader || !old.hasAnyMemberAmongVoters(in: members)
     }
 
     /// The recorded view with which the node claims to lead a separate group of this name; nil if

@@ -42,9 +42,9 @@ extension ClusterState {
                 newViews.count < Self.unrecordedViewsPerNodeMax,
                 !predatesHistoryReset(of: group, appendedAt)
             else { continue }
-            // A manager that has just started reads reports that are older than its state. Such a
-            // report may have been right when it was sent. So the disagreement begins no earlier
-            // than the last decision.
+            // Date a new disagreement no earlier than the last decision. A manager that has just
+            // started reads reports that are older than its state, and such a report may have been
+            // right when it was sent.
             let since = before?.firstReportTime(ifContinuedBy: entries[index]) ?? max(moment, at)
             var view = UnrecordedView(
                 observer: report.observer, report: entries[index], since: since)
@@ -59,8 +59,8 @@ extension ClusterState {
         return !newViews.isEmpty
     }
 
-    /// Keeps a member's report that its group was deleted. If other members contradict the report
-    /// now, it can then be reconsidered later.
+    /// Adds a member's report that its group was deleted to the evidence, so that the rules can
+    /// reconsider the report later if other members contradict it now.
     package func ingestGroupDeletion(
         of group: GroupID, _ incarnation: GroupIncarnation?, by member: NodeIdentity,
         _ heard: Evidence.Heard, into evidence: inout Evidence

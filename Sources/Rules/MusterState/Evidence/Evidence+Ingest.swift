@@ -19,13 +19,13 @@ extension Evidence {
     ) -> Bool {
         trackLogClock(heard, lease: lease)
         let node = heartbeat.identity.node
-        let counts: Bool? = nodes.update(node) { old in
+        let isAccepted: Bool? = nodes.update(node) { old in
             old.ingest(heartbeat, heard, isCurrent: isCurrent)
         }
         if !heartbeat.copies.isEmpty, nodes.look(node, { $0.heard }) == heard {
             recordCopyProgress(heartbeat, heard)
         }
-        if let counts { return counts }
+        if let isAccepted { return isAccepted }
         nodes[node] = NodeEvidence(
             identity: heartbeat.identity, boot: heartbeat.boot, heard: heard,
             copies: heartbeat.copies.map {
@@ -117,9 +117,11 @@ extension Evidence {
         ingest(heartbeat, heard, lease: lease, isCurrent: isCurrent)
     }
 
+    /// Updates the newest append time. Records a gap if that time advances by more than a lease,
+    /// and records a heartbeat that shows that the log's clock went back by more than a lease.
     private mutating func trackLogClock(_ heard: Heard, lease: Duration) {
         let isHeartbeat = heard.position.partition.topic == .heartbeats
-        let isFirst = isHeartbeat && !hasHeartbeat
+        let isFirstHeartbeat = isHeartbeat && !hasHeartbeat
         if isHeartbeat { hasHeartbeat = true }
         guard let last = newest else {
             newest = heard
@@ -136,7 +138,7 @@ extension Evidence {
             behind = isEarlier && last.appended - heard.appended > lease ? heard : nil
         }
         if heard.appended <= last.appended { return }
-        if heard.appended - last.appended > lease && !isFirst {
+        if heard.appended - last.appended > lease && !isFirstHeartbeat {
             gap = Gap(from: last.appended, to: heard.appended)
         }
         newest = heard
@@ -303,10 +305,10 @@ extension GroupEvidence {
         for (position, member) in new.members.enumerated() {
             let node = member.member.node
             // Usually the members and their order are the same as before.
-            let isSame = position < old.count && old[position].member.node == node
-            let before = isSame ? old[position] : old.first { $0.member.node == node }
+            let isAtSamePosition = position < old.count && old[position].member.node == node
+            let before = isAtSamePosition ? old[position] : old.first { $0.member.node == node }
             members.update(node, next: &next, default: MemberEvidence()) {
-                $0.trackMembersAcrossViews(
+                $0.trackProgressAndContact(
                     member, before: before, commit: commit, heard, lease: lease,
                     isContinuous: isContinuous)
             }
@@ -315,20 +317,21 @@ extension GroupEvidence {
 }
 
 extension MemberEvidence {
-    fileprivate mutating func trackMembersAcrossViews(
+    fileprivate mutating func trackProgressAndContact(
         _ member: MemberView, before: MemberView?, commit: LogIndex?, _ heard: Evidence.Heard,
         lease: Duration, isContinuous: Bool
     ) {
         let store = member.member.store
-        let isKnown = before.map { $0.member.store == store || $0.member.store == nil } ?? false
-        if !isKnown {
+        let wasListedWithSameDisk =
+            before.map { $0.member.store == store || $0.member.store == nil } ?? false
+        if !wasListedWithSameDisk {
             // The member is new or has a new disk, so the progress recorded under its name does not
             // apply.
             caughtUpSince = nil
             (progressed, trend) = (nil, LagTrend())
         }
         // A new leader starts the snapshot transfer again, so reset the count of bytes.
-        if !isKnown || commit == nil { bytesMost = 0 }
+        if !wasListedWithSameDisk || commit == nil { bytesMost = 0 }
         let inContact = member.contactAge.map { $0 <= lease } ?? false
         if inContact {
             outOfContactSince = nil
@@ -349,8 +352,8 @@ extension MemberEvidence {
         if caughtUpSince != nil || !isReached { trend = LagTrend() }
         guard let match, before?.match.map({ match > $0 }) ?? true, member.match != nil || inContact
         else { return }
-        // Rule 6.6: new entries are no progress if the group writes faster than the member gets
-        // them.
+        // Rule 6.6: the member has received new entries, but that does not count as progress if the
+        // group writes faster than the member receives.
         if let commit, match < commit, !trend.isProgress(commit.value - match.value) { return }
         progressed = heard.appended
     }

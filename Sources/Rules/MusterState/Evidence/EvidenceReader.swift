@@ -58,7 +58,8 @@ package final class EvidenceReader {
         return evidence.gap
     }
 
-    /// The last heartbeat, if the log's clock went back; nil otherwise.
+    /// The latest heartbeat, if its append time shows that the log's clock went back by more than a
+    /// lease; nil otherwise.
     package var heartbeatAfterClockRegression: Evidence.Heard? {
         hasReadAnything = true
         hasReadClockRegression = true

@@ -76,7 +76,7 @@ extension ClusterState {
             return false
         }
         // The group has no recorded leader after an operator has adopted other data. Until it has
-        // one, accept every cluster member and every node with the adopted data.
+        // one, neither a cluster member nor a node with the adopted data is an outsider.
         guard let leader = groupState.leader else {
             return nodes.look(who.node) { $0.engine == engine || isMember(who.node) } != true
         }

@@ -23,7 +23,7 @@ package struct ChangeView: Sendable {
 
 extension Change {
     /// Combines this change with the current steps of its seats. A replacement has two seats in a
-    /// group; the result shows the step of the more active seat.
+    /// group; the result shows the step with the higher `displayPriority`.
     package func withProgress(_ seats: [Seat]) -> ChangeView {
         func displayPriority(_ step: Step) -> Int {
             if step.name == .done { return 0 }

@@ -28,7 +28,7 @@ extension ClusterState {
         return tally
     }
 
-    /// Whether a group has the node as a member on another disk.
+    /// Whether any group lists the node as a member on a disk other than `store`.
     package func isListedWithOtherDisk(_ node: NodeID, than store: StoreID) -> Bool {
         guard index.isKept else {
             return groups.hasValue { $0.member(node)?.isOn(store) == false }

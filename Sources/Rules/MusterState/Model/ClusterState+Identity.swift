@@ -15,22 +15,23 @@ extension ClusterState {
         _ identity: NodeIdentity, _ groups: [NodeGroup], _ nodeState: NodeState,
         appendedAt: Timestamp
     ) -> Refusal? {
-        var byLeader: Refusal?
+        var lossReportedByLeader: Refusal?
         for listedGroup in groups {
             guard let last = listedGroup.last, isMember(identity, of: listedGroup.group),
                 self.groups[listedGroup.group]?.voters != [identity.node],
-                let held = nodeState.noted(listedGroup.group, until: appendedAt), last < held
+                let acknowledged = nodeState.noted(listedGroup.group, until: appendedAt),
+                last < acknowledged
             else { continue }
             if nodeState.hasSelfReportedEntries(
                 after: last, in: listedGroup.group, until: appendedAt)
             {
-                return .storeRegressed(in: listedGroup.group, identity.node, last, held)
+                return .storeRegressed(in: listedGroup.group, identity.node, last, acknowledged)
             }
-            byLeader =
-                byLeader
-                ?? .storeRegressedByLeader(in: listedGroup.group, identity.node, last, held)
+            lossReportedByLeader =
+                lossReportedByLeader
+                ?? .storeRegressedByLeader(in: listedGroup.group, identity.node, last, acknowledged)
         }
-        return byLeader
+        return lossReportedByLeader
     }
 
     /// Rule 2.11: the refusal to clear a node's disk automatically if only a leader claims that the
@@ -77,8 +78,8 @@ extension ClusterState {
             && isMemberWithCurrentDisk(nodeState.identity)
     }
 
-    /// Whether the node has data with which it cannot be a member: the disk has lost entries, a
-    /// group has the node on another disk, or the server does not work.
+    /// Whether the node has data with which it cannot be a member: the disk has lost entries or was
+    /// removed, a group has the node on another disk, or the server does not work.
     package func hasUnusableData(_ nodeState: NodeState) -> Bool {
         if hasEmptyDisk(nodeState) { return false }
         return hasLostEntries(nodeState) || refusalIfMemberOnOtherDisk(nodeState.identity) != nil
@@ -104,8 +105,9 @@ extension ClusterState {
             && groups(of: node).contains { hasRejoinedWithRemovedDisk(node, to: $0) }
     }
 
-    /// Rule 1.7: whether the node runs on a replaced disk, and a later disk of the node was replaced
-    /// too. Only its disks were given up then, and its groups still want the node.
+    /// Rule 1.7: whether the node has returned on a replaced disk, a later disk of the node was
+    /// replaced too, and one of its groups would fall below its target size without the node. In
+    /// that case Muster has given up only the node's disks, and still needs the node itself.
     package func hasDisplacedOwnSuccessor(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
         guard let own = tombstones[nodeState.identity.store], own.reason == .replaced,

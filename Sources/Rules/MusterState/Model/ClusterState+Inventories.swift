@@ -18,8 +18,9 @@ extension ClusterState {
         return inventory
     }
 
-    /// Rule 8.2: whether protected groups lack their copy on a member that has a new disk, no replica
-    /// and no running server.
+    /// Rule 8.2: whether protected groups wait for the node's server to start. That is so if the
+    /// node is a member without data, replicas or a change, its server is down, and a protected
+    /// group lists its copy as lagging.
     package func isUnstartedServerAwaited(on node: NodeID) -> Bool {
         let isUnstarted = nodes.look(node) { nodeState in
             if nodeState.hasData { return false }
@@ -55,18 +56,19 @@ extension ClusterState {
                     ))
             }
         }
-        let recent = reports.filter { !$0.isDown }.map(\.groups)
+        let reportsOfRunningNodes = reports.filter { !$0.isDown }.map(\.groups)
         return reports.filter { reporter, isDown, groups in
-            // Running nodes know better which copies have caught up. The report of a dead node
-            // counts only if no running node reports the same groups, or if it alone had the data.
+            // Prefer the reports of running nodes, which know better which copies have caught up.
+            // The report of a down or stopped node counts only if no running node reports the same
+            // groups, or if it lists at most one working copy.
             if isDown && groups.copies.count > 1 {
-                return !recent.contains(where: groups.mayBeSameGroups)
+                return !reportsOfRunningNodes.contains(where: groups.mayBeSameGroups)
             }
             // A node that is cut off wrongly reports all other copies as lagging. Ignore such a
             // report if another node sees enough working copies, and says that the reporter is the
             // one that lags.
             return groups.hasEnoughCopies
-                || !recent.contains {
+                || !reportsOfRunningNodes.contains {
                     $0.mayBeSameGroups(as: groups) && $0.hasEnoughCopies
                         && $0.behind.contains(reporter)
                 }

@@ -94,8 +94,8 @@ extension ClusterState {
         return max(min(wanted, desired), desired == 0 ? 0 : Proof.quorum(of: desired))
     }
 
-    /// Counts the voters, except second members and those that are being replaced by a node that is
-    /// already a voter.
+    /// Counts the voters, except former disks of a node (see `SecondMembers`) and voters whose
+    /// successor already votes.
     package func countOfUnreplacedVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         voters.count { node in
             if let member = groups[group]?.member(node), SecondMembers(self).contains(member) {
@@ -113,10 +113,12 @@ extension ClusterState {
     package func countOfStayingVoters(_ voters: [NodeID], of group: GroupID) -> Int {
         let staying = voters.filter { node in
             let seat = seats[node, group]
-            let goes = seat.map { $0.isExit && $0.owner != nil && $0.instead == nil } ?? false
+            let leavesWithoutSuccessor =
+                seat.map { $0.isExit && $0.owner != nil && $0.instead == nil } ?? false
             let mayBeLost =
                 nodes.look(node) { $0.liveness == .suspect || $0.removal != nil } ?? false
-            return !goes && !mayBeLost && !hasRejoinedWithRemovedDisk(node, to: group)
+            return !leavesWithoutSuccessor && !mayBeLost
+                && !hasRejoinedWithRemovedDisk(node, to: group)
         }
         return countOfUnreplacedVoters(staying, of: group)
     }
@@ -125,9 +127,9 @@ extension ClusterState {
     /// Also nil for fewer than three voters, because they tolerate no failure anyway.
     package func zoneCriticalForQuorum(of voters: [NodeID]) -> String? {
         if voters.count < 3 { return nil }
-        let spare = voters.count - Proof.quorum(of: voters.count)
+        let toleratedFailures = voters.count - Proof.quorum(of: voters.count)
         return voters.lazy.compactMap { nodes[$0]?.zone }.first { zone in
-            !zone.isEmpty && voters.count { nodes[$0]?.zone == zone } > spare
+            !zone.isEmpty && voters.count { nodes[$0]?.zone == zone } > toleratedFailures
         }
     }
 }

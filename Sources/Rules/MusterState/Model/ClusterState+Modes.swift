@@ -25,8 +25,8 @@ extension ClusterState {
         nodes[node]?.flaps.isFlapping(at: moment) ?? false
     }
 
-    /// Whether the node returned recently, so that it gets no leadership and no promotion (rule
-    /// 3.5).
+    /// Rule 3.5: whether the node returned less than `trustDelay` ago. Such a node gets no
+    /// leadership and no promotion.
     package func hasReturnedRecently(_ node: NodeID, at moment: Timestamp) -> Bool {
         guard let policy, let returned = nodes[node]?.returned else { return false }
         return moment < returned + policy.trustDelay
@@ -34,8 +34,8 @@ extension ClusterState {
 }
 
 extension Policy {
-    /// Whether the policy lets automation neither make nor propose joins, promotions, removals and
-    /// replacements.
+    /// Whether joins, promotions, removals and replacements all have the mode `observe`, so that
+    /// automation neither makes nor proposes them.
     package var isObserveOnly: Bool {
         [join, promotion, removal, replacement].allSatisfy { $0 == .observe }
     }

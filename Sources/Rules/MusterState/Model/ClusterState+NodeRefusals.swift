@@ -10,7 +10,8 @@ extension ClusterState {
         if refused.code == .foreign {
             return refusalIfForeignData(nodeState) == nil ? nil : refused
         }
-        // The node is outside the cluster, so only refusals that prevent a join still apply.
+        // If the node is neither a member nor part of a change, only refusals that prevent a join
+        // still apply.
         if !isMember(node) && nodeWithChange(involving: node) == nil && !refused.code.canPreventJoin
         {
             return nil
@@ -23,18 +24,20 @@ extension ClusterState {
     }
 
     /// The refusal if the node's disk has the wrong data, so that an operator has to clear the disk
-    /// or adopt the data. Nil if the data is right, or Muster is replacing the disk. Nodes that are
-    /// no members are checked only if the cluster has no groups and no live data.
+    /// or adopt the data. Nil if the data is right, or Muster is replacing the disk.
+    ///
+    /// A node that is not a member is checked only if the cluster has no groups, and no node with
+    /// the cluster's data is up, suspect or held.
     package func refusalIfWrongData(of node: NodeID) -> Refusal? {
         guard let nodeState = nodes[node], !nodeState.blank else { return nil }
         guard isMember(node) else {
             guard nodeState.liveness == .up, DataAdoption(self).hasNoGroupsAndNoLiveData else {
                 return nil
             }
-            let mayReturn = nodes.hasValue {
+            let mayNodeWithDataReturn = nodes.hasValue {
                 $0.engine == engine && ($0.liveness == .suspect || $0.hold != nil)
             }
-            return mayReturn ? nil : refusalIfForeignData(nodeState)
+            return mayNodeWithDataReturn ? nil : refusalIfForeignData(nodeState)
         }
         if let foreign = refusalIfForeignData(nodeState) { return foreign }
         if DeliberateBug.problemOutlivesCause.isOn { return nodeState.refused }
@@ -55,9 +58,11 @@ extension ClusterState {
         let wasGivenUp = last.reason == .replaced || last.reason == .silence
         // Also count a node that returned shortly before its removal was recorded, while its
         // replacement was running.
-        let cameLate = nodeState.returned.map { $0 + (policy ?? Policy()).catchUpTimeout > last.at }
+        let returnedAroundRemoval = nodeState.returned.map {
+            $0 + (policy ?? Policy()).catchUpTimeout > last.at
+        }
         return nodeState.regressed != nil
-            || wasGivenUp && (nodeState.started > last.at || cameLate == true)
+            || wasGivenUp && (nodeState.started > last.at || returnedAroundRemoval == true)
     }
 }
 

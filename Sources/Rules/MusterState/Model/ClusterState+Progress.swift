@@ -43,10 +43,10 @@ extension ClusterState {
     /// The commands and cleanups that are still in progress after their change has ended, with one
     /// entry per node.
     package var unfinishedCleanups: [ChangeView] {
-        var left = SortedMap<NodeID, [Seat]>()
+        var ownerlessSeats = SortedMap<NodeID, [Seat]>()
         for seat in seats.all where seat.owner == nil {
-            left.update(seat.node, default: []) { $0.append(seat) }
+            ownerlessSeats.update(seat.node, default: []) { $0.append(seat) }
         }
-        return left.values.map { owningChange(of: $0[0]).withProgress($0) }
+        return ownerlessSeats.values.map { owningChange(of: $0[0]).withProgress($0) }
     }
 }

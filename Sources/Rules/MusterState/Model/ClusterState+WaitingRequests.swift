@@ -9,13 +9,16 @@ extension ClusterState {
     /// The question with which the manager asks the node's agent for a fresh observation of its
     /// server. Nil unless a permit to stop the node exists or was requested.
     package func stopQuestion(for node: NodeID) -> StopQuestion? {
-        let wanted = waiting.filter {
+        let permitRequests = waiting.filter {
             $0.request.action.asksForPermit && $0.request.action.node == node
         }
         guard let nodeState = nodes[node] else { return nil }
-        let watched = nodeState.permits.map { [$0.watchedSince] + $0.all.compactMap(\.finish?.at) }
-        let moments = wanted.map { nodeState.reportsCount(after: $0.since) } + (watched ?? [])
-        return moments.max().map { StopQuestion(asked: $0, needsCheck: !wanted.isEmpty) }
+        let permitTimes = nodeState.permits.map {
+            [$0.watchedSince] + $0.all.compactMap(\.finish?.at)
+        }
+        let moments =
+            permitRequests.map { nodeState.reportsCount(after: $0.since) } + (permitTimes ?? [])
+        return moments.max().map { StopQuestion(asked: $0, needsCheck: !permitRequests.isEmpty) }
     }
 }
 

@@ -3,7 +3,11 @@ package import MusterModel
 // How many replicas each group should have, and which nodes may keep theirs.
 
 extension ClusterState {
-    /// The wanted number of replicas of a group, in a cluster that places them.
+    /// The wanted number of replicas of a group, in a cluster that places replicas.
+    ///
+    /// The engine's setting for the group overrides the policy's number, up to `votersMax`. If that
+    /// setting is only an upper limit, the group exceeds the policy's number only as far as there
+    /// are nodes that may keep a replica.
     ///
     /// - Parameter leaving: a node that is about to give up its replicas.
     package func replicas(of group: borrowing GroupState, without leaving: NodeID? = nil) -> Int {

@@ -49,8 +49,8 @@ extension GroupState.Configuration {
             && others.contains { $0.role == .voter }
     }
 
-    /// Whether a member of this configuration is a voter in `others`, and so may have carried the
-    /// log over.
+    /// Whether any member of this configuration is a voter in `others`. Through such a member,
+    /// `others` may have inherited the log of this configuration.
     func hasAnyMemberAmongVoters(in others: some Collection<Member>) -> Bool {
         others.contains { $0.role == .voter && members.contains(where: $0.isSameDisk) }
     }

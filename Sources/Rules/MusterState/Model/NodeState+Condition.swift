@@ -30,12 +30,13 @@ extension NodeState {
     /// used.
     package func lastHeard(_ evidence: EvidenceReader) -> Timestamp {
         let decided = liveness == .up ? livenessSince : started
-        let sign = max(started, decided)
+        let lastRecorded = max(started, decided)
         let (store, start) = (identity.store, identity.start)
         let heard = evidence.withNodeEvidence(identity.node) {
-            $0.identity.store == store && $0.identity.start >= start ? $0.heard.appended : sign
+            $0.identity.store == store && $0.identity.start >= start
+                ? $0.heard.appended : lastRecorded
         }
-        return max(sign, heard ?? sign)
+        return max(lastRecorded, heard ?? lastRecorded)
     }
 
     /// When the node was last heard, or another node last reported it as up.

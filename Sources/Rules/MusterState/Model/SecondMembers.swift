@@ -2,17 +2,20 @@ package import MusterModel
 
 /// Rule 1.12: which members without an agent are other disks of a known node?
 ///
-/// If a group lists two disks of a node, the present disk has the node's name. The other disk is a
-/// *second member*. Its name belongs to no node, but its disk is in the inventory of its *owner*.
+/// If a group lists two disks of a node, it lists the present disk under the node's name. The other
+/// disk is a *second member*, and is listed under a name that no node has. Its *owner* is the node
+/// whose inventory contains that disk.
 ///
-/// For example, n3 was replaced on an empty folder, as the member 7. Then its volume returns, and
-/// that server adds itself again. The group lists n3 and its second member `unknown-7`.
+/// For example, n3 loses its volume, and rejoins on an empty disk with the engine's id 7. Then the
+/// volume returns, and the server on it adds itself to the group again. The group now lists the
+/// volume as n3, and the other disk as the second member `unknown-7`.
 package struct SecondMembers {
     private let cluster: ClusterState
 
     package init(_ cluster: ClusterState) { self.cluster = cluster }
 
-    /// The node whose disk is listed under `name`; nil if that is no second member.
+    /// The state of the node that owns the second member `name` on the disk `store`; nil if `name`
+    /// is not a second member.
     package func owner(of name: NodeID, on store: StoreID?) -> NodeState? {
         guard let store, cluster.nodes.place(holding: name) == nil else { return nil }
         return cluster.nodes.values.first { nodeState in
@@ -25,7 +28,8 @@ package struct SecondMembers {
         owner(of: member.node, on: member.store) != nil
     }
 
-    /// The node's second members on former disks. A member counts until its removal has ended.
+    /// The node's second members. This includes a member that has left its groups, until the change
+    /// that removes it has ended.
     package func all(of node: NodeID) -> [Change.NodeOnDisk] {
         let formerDisks = cluster.nodes.look(node) { nodeState in
             let present = nodeState.identity.store

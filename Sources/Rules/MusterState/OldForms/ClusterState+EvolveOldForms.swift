@@ -87,6 +87,7 @@ extension ClusterState {
 }
 
 extension Change {
-    /// Whether the change is active: it is neither stalled nor being rolled back.
+    /// Whether the change is active: it is not stalled, and no old release has begun to roll it
+    /// back or has marked it as a cancelled removal.
     var isRunning: Bool { phase == .active && !isCancelledRemoval }
 }

@@ -1,8 +1,7 @@
 package import MusterModel
 
-// Lets an audit compare the decisions of old releases, which had no seats or no causes of endings,
-// with what the present
-// rules decide.
+// Lets an audit compare the decisions of old releases with what the present rules decide. Those
+// releases recorded no `EndingCause`, and some of them had no seats.
 
 extension Decision {
     /// Whether an old release wrote this decision, and its events are equivalent to `decided`, the
