@@ -129,7 +129,7 @@ package struct ChangeTriggers: ComponentWithAllocator {
             return .wait(waitBuilder.wait(for: refusal, since: now))
         }
         if policy.replacement == .act, !nodeState.leaving,
-            cluster.hasDisplacedOwnSuccessor(nodeState)
+            cluster.isStillNeededAfterReturnOnReplacedDisk(nodeState)
         {
             return Replacements(allocator).verdictOnAutomaticReplacement(
                 of: node, with: node, because: .policy)

@@ -88,7 +88,7 @@ struct SecondMemberRemoval: ComponentWithAllocator {
     /// create these groups again on the returned disk, so the acceptance covers that disk too.
     func groupsWithAcceptedLoss(for node: NodeID) -> [String] {
         guard let nodeState = nodes[node], cluster.hasRejoinedWithRemovedDisk(nodeState),
-            cluster.hasDisplacedOwnSuccessor(nodeState)
+            cluster.isStillNeededAfterReturnOnReplacedDisk(nodeState)
         else { return [] }
         return nodeState.lastCopies?.risks.groups ?? []
     }

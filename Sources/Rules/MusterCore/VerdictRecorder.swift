@@ -59,7 +59,7 @@ struct VerdictRecorder: RuleComponent {
     private func shouldRecord(
         _ refusal: Refusal, after recorded: Refusal?, since: Timestamp, anyGroup: Bool = false
     ) -> Bool {
-        if refusal.isSaid(by: recorded, anyGroup: anyGroup) {
+        if refusal.hasSameReason(as: recorded, anyGroup: anyGroup) {
             return DeliberateBug.reasonRecordedAgain.isOn
         }
         let isCausedByLateReport =

@@ -74,7 +74,7 @@ extension ClusterState {
 extension GroupHealth {
     /// The health of a working group as its clients notice it: a voter counts even if it is held, or if
     /// its agent is silent. Nil if the group is not known to work.
-    package var forOperators: GroupHealth? {
+    package var countingParticipatingVoters: GroupHealth? {
         let code = refusalIfReportIsUnusable?.code
         guard condition == .works, code != .foreign else { return nil }
         var health = self

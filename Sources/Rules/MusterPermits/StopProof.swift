@@ -42,7 +42,7 @@ struct StopProof: RuleComponent {
     /// after both the request and the end of the node's last permit.
     private var nodeReportsNeededAfter: Timestamp {
         max(
-            nodeState.reportsCount(after: requestTime),
+            nodeState.earliestUsableReportTime(after: requestTime),
             nodeState.permits?.watchedSince ?? requestTime)
     }
     private var server: ServerObservation { ServerObservation(situation, nodeState) }
@@ -168,7 +168,7 @@ struct StopProof: RuleComponent {
             guard let other = cluster.nodes[nodeWithCopy], other.liveness == .up,
                 !other.stopAnnounced
             else { continue }
-            if other.lastHeard(evidence) <= other.reportsCount(after: requestTime) {
+            if other.lastHeard(evidence) <= other.earliestUsableReportTime(after: requestTime) {
                 silent[nodeWithCopy] = true
             }
         }

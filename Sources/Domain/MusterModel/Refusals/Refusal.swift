@@ -32,7 +32,7 @@ package struct Refusal: Hashable, Sendable {
     /// hold or a pause. The text may differ, except for the reason why a server cannot start.
     ///
     /// - Parameter anyGroup: whether the group may differ, too.
-    package func isSaid(by old: Refusal?, anyGroup: Bool = false) -> Bool {
+    package func hasSameReason(as old: Refusal?, anyGroup: Bool = false) -> Bool {
         guard let old, old.code == code, old.nodes == nodes, anyGroup || old.group == group else {
             return false
         }

@@ -87,7 +87,7 @@ extension NodeState {
     }
 
     /// The moment from which reports show whether it is there: the given one, or the end of its last permit.
-    package func reportsCount(after moment: Timestamp) -> Timestamp {
+    package func earliestUsableReportTime(after moment: Timestamp) -> Timestamp {
         max(moment, lastPermitEnd?.at ?? moment)
     }
 

@@ -36,7 +36,7 @@ package struct ClusterSnapshot {
     /// The health of a group that works, as a person sees it: a voter counts also if its agent is
     /// silent. Nil for any other group; `ClusterProblems` describes it.
     package func health(of group: GroupID) -> GroupHealth? {
-        provable(of: group)?.forOperators
+        provable(of: group)?.countingParticipatingVoters
     }
 
     /// What the rules say about each matter. It is computed with every call.

@@ -29,7 +29,8 @@ package struct GroupView: ResultObject {
     /// The health with the voters that work while their agents are silent. A held voter may stop at any
     /// moment, so it is not added.
     private var working: GroupHealth? {
-        guard var health = known, let participating = health.forOperators?.healthy else {
+        guard var health = known, let participating = health.countingParticipatingVoters?.healthy
+        else {
             return known
         }
         let withoutAgent = participating.filter {

@@ -97,7 +97,7 @@ struct Rebalancing: ComponentWithAllocator {
     /// Prefers the smallest group whose spread over zones does not get worse by the move. If there
     /// is none, takes the smallest group anyway. Later rebalancing restores its spread.
     private func planFirstReplica(_ planning: MovePlanning) -> MovePlanning.Plan? {
-        let awaited = nodes.keys.filter(cluster.isUnstartedServerAwaited(on:))
+        let awaited = nodes.keys.filter(cluster.protectedGroupsAwaitServerStart(on:))
         if awaited.isEmpty { return nil }
         let sizes = (0..<groups.count).map { index in (groups.look(at: index) { $0.bytes }, index) }
         let order = sizes.sorted(by: <).map(\.1)

@@ -127,7 +127,8 @@ struct GroupSymptoms {
     /// The symptom of a working group that cannot be changed, has unhealthy voters, or tolerates no
     /// failure; nil for any other group.
     private func symptomOfVoterHealth(of id: GroupID, _ group: GroupState) -> Symptom? {
-        guard state.policy != nil, let health = examined.health[id]?.forOperators else {
+        guard state.policy != nil, let health = examined.health[id]?.countingParticipatingVoters
+        else {
             return nil
         }
         if let refusal = health.refusalIfReportIsUnusable,

@@ -157,7 +157,7 @@ package struct StopConditions: RuleComponent {
         if latestLeaderReport.heard.appended <= moment { return [latestLeaderReport.leader.node] }
         let remaining = group.healthyVoters.filter { $0 != node }
         let silent = remaining.filter { voter in
-            let moment = nodes[voter]?.reportsCount(after: moment) ?? moment
+            let moment = nodes[voter]?.earliestUsableReportTime(after: moment) ?? moment
             let selfReport = group.recentSelfReport(of: voter)?.heard ?? evidence.node(voter)?.heard
             return selfReport?.appended ?? .zero <= moment
                 || lastContact(with: voter) ?? .zero <= moment

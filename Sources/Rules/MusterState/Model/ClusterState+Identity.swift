@@ -108,7 +108,7 @@ extension ClusterState {
     /// Rule 1.7: whether the node has returned on a replaced disk, a later disk of the node was
     /// replaced too, and one of its groups would fall below its target size without the node. In
     /// that case Muster has given up only the node's disks, and still needs the node itself.
-    package func hasDisplacedOwnSuccessor(_ nodeState: NodeState) -> Bool {
+    package func isStillNeededAfterReturnOnReplacedDisk(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
         guard let own = tombstones[nodeState.identity.store], own.reason == .replaced,
             let newest = newestTombstone(of: node), newest.reason == .replaced, newest.at > own.at

@@ -21,7 +21,7 @@ extension ClusterState {
     /// Rule 8.2: whether protected groups wait for the node's server to start. That is so if the
     /// node is a member without data, replicas or a change, its server is down, and a protected
     /// group lists its copy as lagging.
-    package func isUnstartedServerAwaited(on node: NodeID) -> Bool {
+    package func protectedGroupsAwaitServerStart(on node: NodeID) -> Bool {
         let isUnstarted = nodes.look(node) { nodeState in
             if nodeState.hasData { return false }
             return nodeState.problems.contains { $0.code == .serverDown }

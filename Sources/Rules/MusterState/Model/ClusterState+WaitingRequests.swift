@@ -17,7 +17,8 @@ extension ClusterState {
             [$0.watchedSince] + $0.all.compactMap(\.finish?.at)
         }
         let moments =
-            permitRequests.map { nodeState.reportsCount(after: $0.since) } + (permitTimes ?? [])
+            permitRequests.map { nodeState.earliestUsableReportTime(after: $0.since) }
+            + (permitTimes ?? [])
         return moments.max().map { StopQuestion(asked: $0, needsCheck: !permitRequests.isEmpty) }
     }
 }
