@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -388,6 +389,36 @@ class UnreportedStreamTests(Copies, unittest.TestCase):
         self.assertEqual(self.harms_of_removal(gone), [])
         gone.kill()
         self.assertEqual(self.harms_of_removal(gone), [{"effect": "loss", "kind": "unlisted stream"}])
+
+
+class LeftoverTests(Copies, unittest.TestCase):
+    def test_the_folder_of_a_deleted_stream_is_named_and_holds_up_no_removal(self):
+        self.begin(4)
+        holder = self.node_of(self.ask(lambda client: self.engine.prepare(client, "deleted", 3))["cluster"]["leader"])
+        self.request("$JS.API.CONSUMER.DURABLE.CREATE.deleted.reader",
+                     {"stream_name": "deleted", "config": {"durable_name": "reader", "ack_policy": "explicit"}})
+        self.request("deleted", "left")
+        wait_for("all copies count", lambda: self.working(holder, "APP/deleted/reader") == 3)
+        folder = holder.data / "jetstream/APP/streams/deleted"
+        saved = shutil.copytree(folder, holder.home / "saved")
+        self.request("$JS.API.STREAM.DELETE.deleted")
+        wait_for("NATS deletes the folder", lambda: not folder.exists())
+        holder.server.terminate()
+        holder.server.wait()
+        shutil.copytree(saved, folder)
+        self.start_founder(holder)
+        wait_for("NATS restores the stream", lambda: self.stored(holder, "deleted") == 1)
+
+        self.wait_for_status(holder.name, str(folder))
+        wait_for("the status misses no copies of it", lambda: "APP/deleted" not in self.muster("status", code=None), every=1)
+        self.assertEqual(self.stored(holder, "deleted"), 1)
+        self.assertEqual(json.loads(self.run_hook(holder, "checkStop", MUSTER_STOP="restart").stdout), {"harms": []})
+        other = next(node for node in self.founders if node is not holder)
+        peer = json.loads((holder.data / "muster-state/member.json").read_text())["id"]
+        wait_for("another node has the evidence too", lambda: '"harms":[]' in self.run_hook(
+            other, "checkStop", MUSTER_STOP="removeMember", MUSTER_ID=peer).stdout, every=1)
+        self.muster("remove", self.nodes.pop(other.name).name, "--timeout", "3m")
+        self.assert_nothing_is_lost()
 
 
 class CountTests(Copies, unittest.TestCase):

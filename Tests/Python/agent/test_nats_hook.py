@@ -18,8 +18,11 @@ os.environ.update(MUSTER_NODE="n1", MUSTER_DATA=str(DATA), MUSTER_STATE=str(DATA
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/nats"))
 
+import assignments
+import leftovers
 import listing
 import memory
+import metalog
 import streams
 import syntax
 from survey import Survey, peer_id
@@ -48,16 +51,17 @@ def consumer(server, delivered, acknowledged=0, name="reader", members=SERVERS, 
 class Servers:
     """Stands for the connection. Each look gets the next state, and the last one stays. A state has the stream of each server that answers."""
 
-    def __init__(self, *states, version="2.10.27", members=SERVERS):
-        self.states, self.version, self.members, self.info = list(states), version, members, {"server_id": "NA"}
+    def __init__(self, *states, version="2.10.27", members=SERVERS, lagging=(), accounts=("APP",)):
+        self.states, self.version, self.members = list(states), version, members
+        self.lagging, self.accounts, self.info = lagging, accounts, {"server_id": "NA", "server_name": "n1"}
 
-    def state(self):
-        return {"meta_cluster": {"cluster_size": len(self.members)}}
+    def state(self, **_options):
+        return {"meta_cluster": {"cluster_size": len(self.members)}, "account_details": [{"id": each, "name": each} for each in self.accounts]}
 
     def answers(self, _subject, options, _patience=None):
         state = self.states.pop(0) if options and len(self.states) > 1 else self.states[0]
         for server, detail in state.items():
-            meta = {**cluster(server, "n2", self.members if server == "n2" else ()), "cluster_size": len(self.members)}
+            meta = {**cluster(server, "n2", self.members if server == "n2" else (), self.lagging), "cluster_size": len(self.members)}
             accounts = [{"name": "APP", "id": "APP", "stream_detail": [detail] if detail else []}]
             yield {"server": {"name": server, "ver": self.version}, "data": {"meta_cluster": meta, "account_details": accounts}}
 
@@ -66,7 +70,7 @@ def same(last, **more):
     return {server: stream(server, last, **more) for server in SERVERS}
 
 
-class ProofTests(unittest.TestCase):
+class Observations(unittest.TestCase):
     def setUp(self):
         self.enterContext(mock.patch("time.sleep"))
         self.clock = self.enterContext(mock.patch("time.time", return_value=1000))
@@ -78,8 +82,10 @@ class ProofTests(unittest.TestCase):
         look = survey.look(with_consumers=True)
         groups = streams.groups_of(peer_id(node), survey, look, memory.positions())
         memory.note_positions(survey, look)
-        return memory.with_missing(groups, survey, look)
+        return memory.with_missing(groups, survey, look, leftovers.on_server(peer_id(node), survey, look))
 
+
+class ProofTests(Observations):
     def counting(self, servers, key="APP/orders", node="n1"):
         members = self.observe(servers, node)[key].members
         return [server for server in SERVERS if members.get(peer_id(server))]
@@ -156,6 +162,86 @@ class ProofTests(unittest.TestCase):
         self.assertLess(max(len(json.dumps(each)) for each in (entries, harms)), 1 << 20)
         self.assertEqual((entries[0]["name"], sum(each.get("count", 1) for each in entries)), ("APP/single", 50_001))
         self.assertEqual([(each["effect"], each["count"]) for each in harms], [("loss", 1), ("majority", 25_000)])
+
+
+class LeftoverTests(Observations):
+    """Only n1 has the stream. The log assigns nothing, unless a test says so."""
+
+    def setUp(self):
+        super().setUp()
+        self.log = self.enterContext(mock.patch("assignments.read", return_value=assignments.Assignments([])))
+        self.nothing = dict.fromkeys(SERVERS)
+        self.alone = self.nothing | {"n1": stream("n1", 7, members=["n1"], consumers=[consumer("n1", 0, members=["n1"])])}
+        self.folder = DATA / "jetstream/APP/streams/orders"
+        self.folder.mkdir(parents=True)
+        (self.folder / "meta.inf").touch()
+
+    def assign(self):
+        change = json.dumps({"client": {"acc": "APP"}, "stream": {"name": "orders"}}).encode()
+        self.log.return_value = assignments.Assignments([(metalog.CHANGE, bytes([assignments.ASSIGN_STREAM]) + change)])
+
+    def later(self, servers):
+        self.clock.return_value += memory.SECONDS_OF_DOUBT
+        return self.observe(servers)
+
+    def assert_stays_protected(self, servers):
+        for _ in range(6):
+            self.assertIn("APP/orders", self.later(servers))
+            self.assertEqual(leftovers.warnings(peer_id("n1"), Survey(servers)), [])
+
+    def assert_becomes_leftover(self, servers):
+        self.assertEqual([bool(self.later(servers)) for _ in range(5)], [True, True, False, False, False])
+        (warning,) = leftovers.warnings(peer_id("n1"), Survey(servers))
+        self.assertIn(str(self.folder), warning)
+
+    def test_a_leftover_and_its_consumer_stay_unprotected_when_another_server_stops(self):
+        self.assert_becomes_leftover(Servers(self.alone))
+        del self.alone["n3"]
+        self.assertEqual(self.later(Servers(self.alone)), {})
+        self.assertEqual(memory.only_replicas(), [])
+
+    def test_a_leftover_that_is_not_listed_is_named_until_its_folder_is_gone(self):
+        self.observe(Servers(same(7)))
+        self.observe(Servers(self.nothing))
+        self.assert_becomes_leftover(Servers(self.nothing))
+        shutil.rmtree(self.folder)
+        self.assertEqual(self.later(Servers(self.nothing)), {})
+        self.assertEqual(leftovers.warnings(peer_id("n1"), Survey(Servers(self.nothing))), [])
+
+    def test_a_stream_that_is_being_created_stays_protected(self):
+        for _ in range(2):
+            self.assertIn("APP/orders", self.later(Servers(self.alone)))
+        self.assign()
+        self.assert_stays_protected(Servers(self.alone))
+
+    def test_a_leftover_that_is_created_again_is_protected_at_once(self):
+        self.assert_becomes_leftover(Servers(self.alone))
+        self.assign()
+        self.assert_stays_protected(Servers(self.alone))
+
+    def test_a_stream_whose_other_replica_may_be_down_stays_protected(self):
+        del self.alone["n3"]
+        self.assert_stays_protected(Servers(self.alone))
+
+    def test_a_stream_of_an_account_without_jetstream_stays_protected(self):
+        self.observe(Servers(same(7)))
+        self.assert_stays_protected(Servers(self.nothing, accounts=()))
+
+    def test_a_server_that_is_behind_or_has_no_leader_proves_nothing(self):
+        self.assert_becomes_leftover(Servers(self.alone))
+        self.assert_stays_protected(Servers(self.alone, lagging=["n1"]))
+        del self.alone["n2"]
+        self.assert_stays_protected(Servers(self.alone))
+
+    def test_a_log_that_cannot_be_read_proves_nothing(self):
+        self.log.side_effect = ValueError("it is encrypted")
+        self.assert_stays_protected(Servers(self.alone))
+
+    def test_ordinary_observations_do_not_read_the_log(self):
+        self.observe(Servers(self.alone))
+        self.assert_stays_protected(Servers(same(7)))
+        self.assert_stays_protected(Servers(self.nothing | {"n1": stream("n1", 7, members=["n1"], wanted=1)}))
+        self.log.assert_not_called()
 
 
 class LinkTests(unittest.TestCase):

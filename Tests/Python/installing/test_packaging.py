@@ -125,7 +125,7 @@ class InstallTests(unittest.TestCase):
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
                 *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "snapshots")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
-                    "assignments", "barrier", "config", "listing", "memory", "metalog", "s2", "streams", "survey", "syntax")),
+                    "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):

@@ -258,6 +258,7 @@ def of_installed_hooks() -> list[Step]:
         Step("nats-copies", NATS_COPIES + " SlowLinkTests VolumeTests CountTests"),
         Step("nats-replaced-volume", NATS_COPIES + " ReplacedVolumeTests"),
         Step("nats-unreported", NATS_COPIES + " UnreportedStreamTests"),
+        Step("nats-leftover", NATS_COPIES + " LeftoverTests"),
         Step("nats-setups", NATS_SETUPS + " SettingsTests RemovedServerTests"),
         Step("nats-consumers", NATS_SETUPS + " ManyConsumersTests", lanes=2),
         Step("nats-stops", ORDINARY_STOPS + " NatsTests"),

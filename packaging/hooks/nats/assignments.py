@@ -73,11 +73,20 @@ def account(item: Json) -> str:
 def last_copies(peer: str, survey: Survey) -> dict[str, Group]:
     """The groups of which no other server that answers has a copy, by their keys. Raises ValueError if the log cannot be read."""
     others, names = survey.answering - {peer}, survey.account_names()
+    assigned = read()
+    try:
+        return assigned.only_on(peer, others, names)
+    except (LookupError, TypeError) as problem:
+        raise ValueError(f"the log of the meta group has an assignment of an unknown format: {problem}") from problem
+
+
+def read() -> Assignments:
+    """What the log on this server's disk says. Raises ValueError if it cannot be read."""
     pauses = list(PAUSES)
     while True:
         try:
             (folder,) = barrier.places()
-            return Assignments(metalog.entries(folder)).only_on(peer, others, names)
+            return Assignments(metalog.entries(folder))
         except (OSError, ValueError, LookupError, TypeError) as problem:
             if not pauses:
                 raise ValueError(f"the log of the meta group cannot be read: {problem}") from problem

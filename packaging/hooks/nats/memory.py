@@ -1,14 +1,16 @@
 """What earlier observations of this node have seen of the meta group, the streams and the consumers."""
 import dataclasses
+import pathlib
 import time
 
 import server
 from server import DATA, STATE
-from streams import Group, Positions
+from streams import Group, Positions, without
 from survey import Look, Survey
 
 POSITIONS, GROUPS, MEMBER = STATE / "positions.json", STATE / "groups.json", STATE / "member.json"
-META_GROUP = STATE / "meta-group.json"
+META_GROUP, SUSPECTS = STATE / "meta-group.json", STATE / "suspected-leftovers.json"
+MISSING = STATE / "missing.json"
 # How long a server with a leader must not list a group before the group counts as deleted.
 SECONDS_OF_DOUBT = 10
 # Listing consumers is much work for the servers. Beyond this number, each thousand adds a second between two surveys.
@@ -54,8 +56,8 @@ def note_positions(survey: Survey, look: Look) -> None:
     server.note(POSITIONS, present)
 
 
-def with_missing(groups: dict[str, Group], survey: Survey, look: Look) -> dict[str, Group]:
-    """The groups, and those of the last observation whose end is not certain yet.
+def with_missing(groups: dict[str, Group], survey: Survey, look: Look, leftovers: set[str]) -> dict[str, Group]:
+    """The groups, and those of the last observation whose end is not certain yet. Leftovers and their consumers are left out.
 
     A server lists fewer groups while it starts, and none of an account that has lost JetStream by a mistake in the settings.
     """
@@ -69,9 +71,18 @@ def with_missing(groups: dict[str, Group], survey: Survey, look: Look) -> dict[s
         since = min(now, missed_since.get(key, now))
         if now - since < SECONDS_OF_DOUBT or has_files(key):
             kept[key], missing[key] = Group(**fields), since
+    kept = without(kept, leftovers)
     note = {"start": start, "missedSince": missing, "groups": {key: dataclasses.asdict(group) for key, group in kept.items()}}
     server.note(GROUPS, note, is_durable=kept.keys() != last.get("groups", {}).keys())
+    # A short note of its own, because that of the groups can have megabytes.
+    if missing or MISSING.exists():
+        server.note(MISSING, missing)
     return kept
+
+
+def missing_keys() -> set[str]:
+    """The groups that no server has listed at the last observation, and whose end was not certain."""
+    return set(server.recall(MISSING))
 
 
 def only_replicas() -> list[str]:
@@ -82,12 +93,18 @@ def only_replicas() -> list[str]:
 
 def has_files(key: str) -> bool:
     """Whether it is a stream that is still on the disk. NATS deletes the files with the stream."""
+    return (folder_of(key) / "meta.inf").exists()
+
+
+def folder_of(key: str) -> pathlib.Path:
     account, _, stream = key.rpartition("/")
-    return (DATA / "jetstream" / account / "streams" / stream / "meta.inf").exists()
+    return DATA / "jetstream" / account / "streams" / stream
 
 
 def forget() -> None:
     POSITIONS.unlink(missing_ok=True)
     GROUPS.unlink(missing_ok=True)
+    MISSING.unlink(missing_ok=True)
+    SUSPECTS.unlink(missing_ok=True)
     MEMBER.unlink(missing_ok=True)
     META_GROUP.unlink(missing_ok=True)

@@ -134,6 +134,11 @@ def require_messages(groups: dict[str, Group]) -> None:
             group.members = {peer: counts and stream.members.get(peer, False) for peer, counts in group.members.items()}
 
 
+def without(groups: dict[str, Group], stream_keys: set[str]) -> dict[str, Group]:
+    """The groups other than these streams and their consumers."""
+    return {key: group for key, group in groups.items() if (key.rpartition("/")[0] if group.kind == "consumer" else key) not in stream_keys}
+
+
 def meta_group(survey: Survey, leaves: bool) -> Group:
     """As its leader reports it. After a removal it is smaller."""
     members = {peer: peer in survey.current and peer in survey.answering for peer in {*survey.current, *survey.followers}}
