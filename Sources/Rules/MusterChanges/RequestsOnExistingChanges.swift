@@ -61,8 +61,8 @@ package struct RequestsOnExistingChanges: ComponentWithAllocator {
             nodes[node]?.liveness == .down && change.kind != .join ? [removalCancelled] : []
         switch change.kind {
         case .promote, .demote, .transfer: return nodeChange.eventsToEnd(reason)
-        // It is too late to cancel once the successor votes in only some groups, because automation
-        // would never add it to the others. It is also too late once the old member may have left a
+        // It is too late to cancel in two cases. The successor may vote in some groups but not in
+        // all, and automation would not finish adding it. Or the old member may already have left a
         // group.
         case .replace
         where cluster.hasPromotedSuccessor(change.withProgress(ownedSeats))

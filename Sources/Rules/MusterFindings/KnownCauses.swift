@@ -64,7 +64,7 @@ struct KnownCauses {
         var outages: [Cause] = []
     }
 
-    private var outagesOfLog: [Cause] = []
+    private var eventLogOutages: [Cause] = []
     private var clusters = SortedMap<ClusterID, ClusterCauses>()
 
     func explanation(of symptom: Symptom) -> Explanation {
@@ -89,8 +89,10 @@ struct KnownCauses {
         // cluster count as an outage of the whole log.
         guard let cluster = symptom.cluster, ![.decisionsLate, .clockBehind].contains(symptom.code)
         else {
-            if role == .outageOfManagers, !outagesOfLog.contains(where: { $0.code == cause.code }) {
-                outagesOfLog.append(cause)
+            if role == .outageOfManagers,
+                !eventLogOutages.contains(where: { $0.code == cause.code })
+            {
+                eventLogOutages.append(cause)
             }
             return
         }
@@ -122,7 +124,7 @@ struct KnownCauses {
 
     private func explanationByOutage(of symptom: Symptom, _ recorded: ClusterCauses) -> Explanation?
     {
-        let outages = outagesOfLog + recorded.outages
+        let outages = eventLogOutages + recorded.outages
         let outage = outages.first { symptom.code.follows(fromOutage: $0.code) }
         return outage.map { .attributing(symptom, to: $0.finding) }
     }

@@ -74,8 +74,8 @@ package struct WantedSeats: RuleComponent {
             return [seat(member, .out, instead: change.node)]
         }
         let lacksVoter = state.voters.count < Int(state.desired)
-        // Rule 1.8: a node that is meant to be a learner stays a learner when it rejoins with a new
-        // disk.
+        // The successor must vote if the old member did, or if the group lacks a voter. A missing
+        // voter does not promote an intended learner that rejoins with a new disk (rule 1.8).
         let votes =
             state.member(change.node)?.role == .voter || earlier?.voter == true
             || lacksVoter && (!change.isInPlace || change.role == .voter)

@@ -38,8 +38,8 @@ struct CopySlots {
             (self.group, targetNode, began) = (group, seat.node, move.change.began)
             urgency = Urgency(of: move, in: state, cluster)
             toleratedFailures = cluster.toleratedFailures(among: state.voters)
-            // Preempting a move stops its copy by removing the learner. A move may remove only a
-            // learner that it has added itself, so it can be preempted only after adding one.
+            // Preemption removes the learner, so it is allowed only if this move has added that
+            // learner.
             canBePreempted =
                 move.change.requests.isEmpty && seat.step.added && seat.step.name != .promote
                 && !move.isTooLateToCancel(in: group, cluster)

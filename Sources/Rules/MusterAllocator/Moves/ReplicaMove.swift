@@ -201,7 +201,8 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         if placementHost(new)?.mayKeepReplicas != true {
             return .ended(in: group, new, .targetKeepsNoReplicas)
         }
-        if !ownedSeats.contains(where: \.step.added), let cause = causeNotToBeginCopy(to: nodeState)
+        if !ownedSeats.contains(where: \.step.added),
+            let cause = reasonToCancelBeforeCopy(to: nodeState)
         {
             return .ended(in: group, new, cause)
         }
@@ -222,7 +223,7 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
         return isGone ? .nodeDown(in: group, new) : nil
     }
 
-    private func causeNotToBeginCopy(to target: NodeState) -> EndingCause? {
+    private func reasonToCancelBeforeCopy(to target: NodeState) -> EndingCause? {
         if target.reportsServerFailure { return .targetReportsFailure }
         if target.isHeld(at: now) { return .targetHeld }
         let hasFailedMeanwhile = target.failedCopies.map { $0.last >= change.began } == true

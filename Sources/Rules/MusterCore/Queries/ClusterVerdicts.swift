@@ -30,8 +30,7 @@ package struct ClusterVerdicts: Sendable {
 
     package subscript(workItem: WorkItem) -> Verdict { verdicts[workItem] ?? .settled }
 
-    /// What a seat waits for; nil if it is not waiting. A seat of a queued move has the wait of
-    /// that move.
+    /// What the seat waits for, or nil. If its move is queued, this is what the move waits for.
     package func wait(of seat: Seat) -> Wait? {
         if let verdict = verdicts[WorkItem(seat)] { return verdict.wait }
         guard case .move(let group)? = seat.owner, !seat.isDone else { return nil }

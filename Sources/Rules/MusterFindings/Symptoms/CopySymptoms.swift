@@ -23,7 +23,7 @@ package enum CopyCondition: Sendable {
 /// Finds the protected groups that lack copies.
 struct CopySymptoms {
     private let examined: ExaminedCluster
-    /// The groups with the data of users, as the nodes that are up report them.
+    /// The protected groups that hold user data, as reported by the nodes that are up.
     private let userGroups: [ProtectedGroups]
 
     init(examined: ExaminedCluster) {

@@ -241,7 +241,7 @@ package struct ChangeConditions: RuleComponent {
     /// needs the member to be added first.
     private func refusalToStart(_ node: NodeID) -> Refusal? {
         guard let nodeState = nodes[node] else { return .unknownNode(node) }
-        if cluster.hasMemberOnOtherDisk(group.recordedState, nodeState.identity) {
+        if cluster.isListedWithOtherDisk(group.recordedState, nodeState.identity) {
             return .storeChanged(in: groupID, node)
         }
         let mustBeMember = group.capabilities(for: node).startsAfterAdd

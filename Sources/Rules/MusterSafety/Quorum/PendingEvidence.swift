@@ -37,19 +37,19 @@ package struct PendingEvidence: RuleComponent {
             // the last reports about the group expire, or a leader reports the group again.
             if cluster.breaks.contains(where: { $0.group == group }) { return true }
             return nodes.hasValue { nodeState in
-                canReportOnServer(nodeState)
+                isExpectedToSendGroupReports(nodeState)
                     && nodeState.groups.contains { $0.group == group ?? $0.group }
             }
         }
         let observed = ObservedGroup(situation, group)
         let reporting = members.count { member in
-            member.role == .voter && nodes[member.node].map(canReportOnServer) == true
+            member.role == .voter && nodes[member.node].map(isExpectedToSendGroupReports) == true
                 && observed.selfReportedState(member.node) != .stopped
         }
         return reporting >= Proof.quorum(of: members.count { $0.role == .voter })
     }
 
-    private func canReportOnServer(_ nodeState: borrowing NodeState) -> Bool {
+    private func isExpectedToSendGroupReports(_ nodeState: borrowing NodeState) -> Bool {
         nodeState.liveness == .up && !nodeState.stopAnnounced
             && !nodeState.problems.contains { $0.code.meansServerFailure && $0.group == nil }
     }
@@ -60,7 +60,7 @@ package struct PendingEvidence: RuleComponent {
         let observed = ObservedGroup(situation, group)
         return observed.voters.contains { voter in
             guard !observed.healthyVoters.contains(voter), let nodeState = nodes[voter],
-                canReportOnServer(nodeState), !nodeState.isHeld(at: now),
+                isExpectedToSendGroupReports(nodeState), !nodeState.isHeld(at: now),
                 observed.selfReportedState(voter) != .stopped
             else { return false }
             // The leader may not have reported since the voter came back.

@@ -32,7 +32,7 @@ extension ClusterState {
     }
 
     mutating func endChange(of node: NodeID) {
-        // Record when this attempt ended. For a stalled change, that was recorded when it stalled.
+        // Record the attempt's end time. A stalled change already has one.
         if changes.look(node, { $0.isStalled }) == false {
             nodes.update(node) { [at] in $0.repetition?.last = at }
         }

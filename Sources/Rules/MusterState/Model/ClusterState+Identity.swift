@@ -54,7 +54,7 @@ extension ClusterState {
     }
 
     /// Whether the group lists the node with a different disk than the node has now.
-    package func hasMemberOnOtherDisk(_ group: GroupState, _ identity: NodeIdentity) -> Bool {
+    package func isListedWithOtherDisk(_ group: GroupState, _ identity: NodeIdentity) -> Bool {
         group.member(identity.node).map { !$0.isOn(identity.store) } ?? false
     }
 
