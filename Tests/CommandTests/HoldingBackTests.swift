@@ -54,7 +54,7 @@ struct HoldingBackTests {
         #expect(status.out.contains("the removal of n4 is blocked: "), "\(status.out)")
         #expect(status.out.contains("(\(code))"), "\(status.out)")
         let nodes = try await scene.muster("nodes").out
-        #expect(nodes.contains(#/\nn4 .* blocked .*\w+: /#), "\(nodes)")
+        #expect(nodes.contains(#/\nn4 .* blocked .*\[\w+\]/#), "\(nodes)")
         #expect(nodes.withoutTimes.contains(sentence.withoutTimes), "\(nodes)")
         let page = try await scene.muster("node", "n4").out
         let said = page.split(separator: "\n").first { $0.hasPrefix("blocked by ") }

@@ -1,7 +1,7 @@
-import MusterFindings
 import MusterAPI
 import MusterAllocator
 import MusterCore
+import MusterFindings
 import MusterHTTP
 import MusterModel
 import MusterState

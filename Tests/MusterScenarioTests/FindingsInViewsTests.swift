@@ -1,4 +1,5 @@
 import MusterCommandLine
+import MusterFindings
 import MusterModel
 import MusterViews
 import Testing
@@ -100,6 +101,14 @@ import Testing
         let removal = try #require(RemovalView.of(n4, in: snapshot)?.resultValue)
         #expect(removal["phaseLabel"] == .text("running"))
         #expect(removal["finding"] == nil)
+    }
+
+    @Test func `a removal does not run without a manager`() throws {
+        var snapshot = try snapshot(after: Self.four + "carry off\nrequest remove n4")
+        snapshot.missingManager = Problem(.noManager, "no manager has reported")
+        let removal = try #require(RemovalView.of(n4, in: snapshot)?.resultValue)
+        #expect(removal["phaseLabel"] == .text("blocked"))
+        #expect(removal["finding"] == .text("noManager"))
     }
 
     @Test(arguments: [false, true])

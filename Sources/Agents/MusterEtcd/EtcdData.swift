@@ -26,6 +26,9 @@ struct EtcdData: Hashable, Sendable {
         }
     }
 
+    /// The members whose data a running etcd uses.
+    var runningOwners: [Owner] { logs.values.filter { $0.isInUse == true }.compactMap(\.owner) }
+
     /// The members whose data is here. Copies count too.
     var owners: Set<Owner> { Set(logs.values.compactMap(\.owner)) }
 

@@ -24,8 +24,9 @@ extension EtcdExecutor {
             return NodeProblem(
                 .serverSilent, group: options.group, text,
                 advice:
-                    "etcd answers nothing after its start until a majority of its members runs: "
-                    + "start the others, or restart this one if they run")
+                    "if a majority of the members runs, read this server's output and restart it; otherwise start "
+                    + "the others, because etcd answers nothing after its start until a majority runs"
+            )
         default: return NodeProblem(.other, group: options.group, text)
         }
     }
@@ -49,9 +50,26 @@ extension EtcdExecutor {
         guard folder.mark.member != nil else { throw .blocked(problem) }
         if problem.code != .serverSilent { return lastKnown(nil, problem) }
         // A server that looks for a leader in vain does not answer.
-        var seen = lastKnown(.candidate, await movedAway() ?? problem)
+        var seen = lastKnown(.candidate, await movedAway() ?? problemOfForeignData() ?? problem)
         await checkPeerOfSilentServer(&seen)
         return seen
+    }
+
+    /// A server on restored data never answers while the other members have their old data. Only its disk
+    /// tells that.
+    private func problemOfForeignData() -> NodeProblem? {
+        let running = EtcdData(in: folder.path).runningOwners
+        guard running.count == 1, let known = folder.mark.engine.flatMap({ UInt64($0) }),
+            running[0].cluster != known
+        else { return nil }
+        return NodeProblem(
+            .serverSilent, group: options.group,
+            "etcd does not answer, because it runs on the data of another cluster, as after a restore: "
+                + "its cluster ID is \(String(running[0].cluster, radix: 16)), not \(String(known, radix: 16))",
+            advice:
+                "to restore the whole cluster, restore the same snapshot on the other members too; to repair only "
+                + "this member while the others work, stop this etcd and move its folder \"member\" out of the data directory, so that it can "
+                + "join with their data")
     }
 
     // MARK: What changes slowly

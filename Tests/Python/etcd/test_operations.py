@@ -224,6 +224,21 @@ class OperationsTests(unittest.TestCase):
     def test_a_restore_is_taken_over_although_all_agents_saw_their_empty_directories(self):
         self.restore(seen_empty=["e1", "e2", "e3"])
 
+    def test_a_snapshot_that_is_restored_on_one_member_is_named(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            file, restored, server = etcd.folder / "snapshot", etcd.folder / "restored", etcd.servers[1]
+            options = {"check": True, "timeout": PATIENCE, "capture_output": True, "env": {**os.environ, "ETCDCTL_API": "3"}}
+            subprocess.run(["etcdctl", "--endpoints", server.client, "snapshot", "save", file], **options)
+            subprocess.run([shutil.which("etcdutl") or "etcdctl", "snapshot", "restore", file, "--name", server.name, "--data-dir", restored,
+                            "--initial-cluster", ",".join(f"{each.name}={each.peer}" for each in etcd.servers),
+                            "--initial-cluster-token", "restored", "--initial-advertise-peer-urls", server.peer], **options)
+            server.kill()
+            (server.folder / "member").rename(etcd.folder / "earlier")
+            (restored / "member").rename(server.folder / "member")
+            server.start(etcd.servers, "existing")
+            wait_for("status names the cause", lambda: "data of another cluster" in muster.run("status", "--cluster", "kv", check=False).stdout)
+
     def restore(self, seen_empty):
         """Restores all members while their agents run. The agents of the named nodes look while there is no data."""
         with Members(3) as etcd, Muster() as muster:

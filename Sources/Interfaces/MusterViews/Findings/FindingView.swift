@@ -84,7 +84,7 @@ package struct FindingView: ResultObject {
     package static let form = ResultForm<FindingView>([
         .init("code", "its kind; `muster help CODE` explains it", .hidden) { $0.cause.code },
         .init(
-            "severity", "outage: a group accepts no writes; notice: nothing has to be done", .hidden
+            "severity", "outage: a group has no majority; notice: nothing has to be done", .hidden
         ) { $0.severity },
         .init("cluster", "the affected cluster; absent: the whole log", .hidden) {
             $0.cause.cluster

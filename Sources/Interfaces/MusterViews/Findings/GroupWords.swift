@@ -29,7 +29,8 @@ struct GroupWords {
         case .noElection(let running, let voters):
             Wording(
                 "has lost its majority and accepts no writes: \(running.count) of \(counted(voters, "voter")) "
-                    + "are running (\(running.spaced)), but they have no leader, as in a network partition",
+                    + "are running (\(running.spaced)), but they have no leader"
+                    + (voters > 1 ? ", as in a network partition" : ""),
                 [.guess("check the connections between them"), recovery(from: running.first)])
         case .mayHaveLostWrites(let recovered):
             Wording(
@@ -66,11 +67,12 @@ struct GroupWords {
         case .unhealthyVoters(let health, let withoutAgent): unhealthyVoters(health, withoutAgent)
         case .noSpareVoter(let health):
             Wording("is healthy, but one more failure \(Messages.oneMoreFailure(health))")
-        case .tooFewVoters(let count, let wanted, let isTargetSize, let isBeingRepaired):
+        case .tooFewVoters(let count, let wanted, let isTargetSize, let newVoter):
             Wording(
                 "is degraded: it has \(counted(count, "voter")) and \(isTargetSize ? "had" : "should have") \(wanted)"
-                    + (isBeingRepaired ? "; Muster is adding a voter" : ""),
-                isBeingRepaired ? [] : ["add a node"])
+                    + (newVoter.map { "; Muster is adding \($0) as a voter" } ?? ""),
+                newVoter == nil ? ["add a node"] : [],
+                detail: count <= 2 ? "one more failure stops the group" : nil)
         case .evenSize(let count):
             Wording("has \(Proof.evenSize(count) ?? counted(count, "voter"))")
         case .dependsOnZone(let zone, let inZone, let voters):

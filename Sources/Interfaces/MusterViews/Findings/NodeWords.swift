@@ -32,7 +32,12 @@ struct NodeWords {
                         "start or restart its agent, and check that the agent reaches Muster's log")
                 ))
         case .neverHeard:
-            Wording("member \(node) has never sent a heartbeat", [.guess("start its agent")])
+            Wording(
+                "member \(node) has never sent a heartbeat", [.guess("start its agent")] + requests,
+                detail: requests.isEmpty
+                    ? nil
+                    : "it is a learner that its leader does not reach, and it can keep other nodes from joining"
+            )
         case .forgottenMember:
             Wording(
                 "member \(node) was forgotten, so no change counts on it", ["restart its agent"])

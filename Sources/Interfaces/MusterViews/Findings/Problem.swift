@@ -50,6 +50,11 @@ package struct Problem: Sendable {
 
     /// What fails again and again; nil if the problem is another one.
     package var failing: Failing? {
+        if case .work(.stalled(let change, let refusal, _)) = symptom.condition,
+            refusal.code == .attemptsUsedUp || refusal.code == .commandRejected
+        {
+            return .step(refusal.nodes.first ?? change.node, since: change.began)
+        }
         guard case .work(.stuck(let work)) = symptom.condition else { return nil }
         return switch (work.kind, work.workItem) {
         case (.repeats, let workItem): workItem.group.map(Failing.moves)

@@ -29,9 +29,13 @@ struct WorkObstacles {
         guard let evidence = snapshot.evidence else { return nil }
         (state, verdicts) = (snapshot.state, snapshot.verdicts)
         let found = ClusterProblems(of: state, evidence, now: snapshot.now, isAlone: false)
-        for finding in Finding.all(among: found.problems + found.inferred, by: \.symptom) {
-            if finding.cause.symptom.code == .decisionsLate {
-                lateDecisions = Obstacle(finding: .decisionsLate, problem: finding.cause)
+        let problems =
+            found.problems + found.inferred + [snapshot.missingManager].compactMap(\.self)
+        for finding in Finding.all(among: problems, by: \.symptom) {
+            if case let code = finding.cause.symptom.code,
+                code == .noManager || code == .decisionsLate
+            {
+                lateDecisions = Obstacle(finding: code, problem: finding.cause)
             }
             for problem in [finding.cause] + finding.effects {
                 for item in Self.workItems(of: problem.symptom) where byWorkItem[item] == nil {

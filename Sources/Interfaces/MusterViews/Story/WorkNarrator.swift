@@ -115,7 +115,9 @@ struct WorkNarrator {
             found.append(.closes(.removalDelay(change.node)))
         }
         if change.began < context.decision.at {
-            return found + (isAsked ? [.says("\(context.person) asked again for \(name)")] : [])
+            // Later decisions of a requested change name its requester too.
+            let isRequest = context.scope.request(behind: context.decision) != nil
+            return found + (isRequest ? [.says("\(context.person) asked again for \(name)")] : [])
         }
         if change.reason == .silence { found += proofOfSilence(of: change.node, proofs) }
         return found + [

@@ -17,6 +17,8 @@ package struct ClusterSnapshot {
     /// A reader is always slightly late. With short leases it would otherwise see all nodes as
     /// unhealthy. If no heartbeat arrived for three leases, the time is `now`.
     package let healthTime: Timestamp
+    /// The finding of the log that no manager works; nil if one does, or if the reader has not asked.
+    package var missingManager: Problem?
 
     package init(_ state: ClusterState, _ evidence: Evidence? = nil, now: Timestamp? = nil) {
         let now = now ?? state.at

@@ -106,11 +106,20 @@ package struct NodeView: ResultObject {
         .init("removalDue", "the deadline of the pending removal", title: "due", minor: 1) {
             $0.record.removalDue
         },
-        .init("reason", "the reason why the node may not join, or why its removal is blocked") {
+        .init(
+            "reason", "the reason why the node may not join, or why its removal is blocked", .hidden
+        ) {
             view in
             view.removal?.blocked.map(\.sentenceWithCode)
                 ?? view.record.refusal.map {
                     "\($0.code.rawValue): " + Messages.explained($0, view.state)
+                }
+                ?? view.removal?.obstacleSentence
+        },
+        .init("reasonLabel", "the same for people", title: "reason") { view in
+            view.removal?.blocked.map { "\($0.sentence) [\($0.code.rawValue)]" }
+                ?? view.record.refusal.map {
+                    "\(Messages.explained($0, view.state)) [\($0.code.rawValue)]"
                 }
                 ?? view.removal?.obstacleSentence
         },

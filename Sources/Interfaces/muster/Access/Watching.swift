@@ -1,5 +1,7 @@
 import MusterCommandLine
+import MusterFindings
 import MusterLog
+import MusterManager
 import MusterModel
 import MusterReading
 import MusterViews
@@ -54,11 +56,24 @@ enum Watching {
         guard isUseful?(state) ?? true else { return ClusterSnapshot(state, now: now) }
         do {
             let evidence = try await query.evidence(of: [state], depth, at: now)[state.id]
-            return ClusterSnapshot(state, evidence ?? Evidence(), now: now)
+            var snapshot = ClusterSnapshot(state, evidence ?? Evidence(), now: now)
+            if !state.changes.isEmpty || !state.seats.all.isEmpty {
+                snapshot.missingManager = await missingManager(query)
+            }
+            return snapshot
         } catch LogError.permission where isUseful != nil {
             // This user may read only the journal.
             return ClusterSnapshot(state, now: now)
         }
+    }
+
+    /// Nil also if that cannot be read. The list is useful without it, and `status` reports the error.
+    private static func missingManager(_ query: Query) async -> Problem? {
+        let now = Timestamp(milliseconds: query.context.now())
+        guard let live = try? await LiveManagers.find(in: query.log, now: now), live.isMissing,
+            let last = live.lastReport
+        else { return nil }
+        return Problem(.noManager, "no manager has reported since \(Messages.moment(last))")
     }
 
     private static func isScreen(_ call: Invocation) -> Bool {

@@ -57,7 +57,9 @@ package struct ClusterInspection {
     package func isCutOff(_ node: NodeID, in id: GroupID) -> Bool {
         let group = ObservedGroup(situation, id)
         guard let view = group.view(of: node), let state = group.selfReportedState(node),
-            state != .stopped
+            state != .stopped,
+            // A server that tells its own agent no position may hang.
+            group.recentSelfReport(of: node)?.applied != nil
         else { return false }
         return view.contactAge.map { $0 > situation.cluster.lease } ?? (state == .candidate)
     }

@@ -24,7 +24,7 @@ package enum GroupCondition: Equatable, Sendable {
     ///   would be refused now. Automation never removes such a voter.
     case unhealthyVoters(GroupHealth, withoutAgent: NodeID?)
     case noSpareVoter(GroupHealth)
-    case tooFewVoters(has: Int, wanted: Int, isTargetSize: Bool, isBeingRepaired: Bool)
+    case tooFewVoters(has: Int, wanted: Int, isTargetSize: Bool, newVoter: NodeID?)
     case evenSize(Int)
     case dependsOnZone(String, inZone: [NodeID], voters: Int)
     case weakerProofs(MissingEvidence)
@@ -138,7 +138,9 @@ struct GroupSymptoms {
         }
         let unhealthy = group.voters.filter { !health.healthy.contains($0) }
         if unhealthy.isEmpty {
-            return health.toleratedFailures == 0
+            // A group that has lost a voter has its own symptom.
+            let hasShrunk = group.voters.count < Int(group.desired)
+            return health.toleratedFailures == 0 && !hasShrunk
                 ? symptom(.fragileGroup, id, .noSpareVoter(health), .notice) : nil
         }
         // Automation never removes a voter that has no agent, because only a person knows whether
@@ -189,12 +191,13 @@ struct GroupSymptoms {
             return Proof.evenSize(count) == nil
                 ? nil : symptom(.fragileGroup, id, .evenSize(count), .notice)
         }
-        let isBeingRepaired =
-            state.seats.of(id).contains { $0.want == .voter && state.isInProgress($0) }
-            || state.changes.hasValue { $0.kind == .replace && !$0.isStalled }
+        let replacement = state.changes.values.first { $0.kind == .replace }
+        let newVoter =
+            state.seats.of(id).first { $0.want == .voter && state.isInProgress($0) }?.node
+            ?? replacement?.joiningNode.node
         let condition = GroupCondition.tooFewVoters(
             has: count, wanted: wanted, isTargetSize: wanted == Int(group.desired),
-            isBeingRepaired: isBeingRepaired)
+            newVoter: newVoter)
         return symptom(.tooFewVoters, id, condition, .notice)
     }
 
@@ -274,8 +277,8 @@ struct GroupSymptoms {
             refusal.code.rawValue
         case .unhealthyVoters(let health, _): "unhealthy \(health.voters.count) \(nodes)"
         case .noSpareVoter(let health): "no spare \(health.voters.count)"
-        case .tooFewVoters(let count, let wanted, _, let isBeingRepaired):
-            "few \(count) \(wanted) \(isBeingRepaired)"
+        case .tooFewVoters(let count, let wanted, _, let newVoter):
+            "few \(count) \(wanted) \(newVoter != nil)"
         case .evenSize(let count): "even \(count)"
         case .dependsOnZone(let zone, _, _): "zone \(zone)"
         case .weakerProofs(let missing): missing.sentence

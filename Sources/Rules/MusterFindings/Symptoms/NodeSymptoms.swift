@@ -111,7 +111,20 @@ struct NodeSymptoms {
             .filter { name in
                 !state.groups(of: name).contains { examined.isSecondMember(name, in: $0) }
             }
-            .distinct.map { Symptom(.agentSilent, of: $0, .neverHeard, .notice) }
+            .distinct.map {
+                Symptom(.agentSilent, of: $0, .neverHeard, .notice).advising(
+                    removalOfAbsentLearner($0))
+            }
+    }
+
+    /// A learner whose server never starts keeps its place from every other new member.
+    private func removalOfAbsentLearner(_ node: NodeID) -> [Advice] {
+        guard !state.groups(of: node).contains(where: { state.isVoter(node, in: $0) }),
+            state.changes[node] == nil,
+            examined.inspection.leader(reaching: node) == nil
+        else { return [] }
+        return [Advice(.remove(node: node), to: "remove it, if it will not start")].filter(
+            examined.wouldBeAccepted)
     }
 
     /// Nodes that send heartbeats, but were never announced or are forgotten.

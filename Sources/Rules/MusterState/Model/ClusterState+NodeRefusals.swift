@@ -10,6 +10,10 @@ extension ClusterState {
         if refused.code == .foreign {
             return refusalIfForeignData(nodeState) == nil ? nil : refused
         }
+        // The health of a group has only kept a change from beginning.
+        if changes[node] != nil, refused.group != nil, refused.code.remedy == .evidence {
+            return nil
+        }
         // If the node is neither a member nor part of a change, only refusals that prevent a join
         // still apply.
         if !isMember(node) && nodeWithChange(involving: node) == nil && !refused.code.canPreventJoin
