@@ -20,6 +20,17 @@ import Testing
         #expect(scene.problems == ["memberDown n4", "serverDown n5"])
     }
 
+    @Test func `a warning about a stopped replica is the cause of its unhealthy voter`() throws {
+        let warning = NodeProblem(
+            .other, group: GroupID(unchecked: "g1"), "its replica does not run",
+            advice: "restart it")
+        #expect(
+            try scene(after: "server n5 off", .report(warning, on: "n5")).problems == [
+                "serverDown n5"
+            ])
+        #expect(try scene(after: .report(warning, on: "n5")).problems.isEmpty)
+    }
+
     @Test func `a hold does not explain a full disk`() throws {
         let scene = try scene(
             after: "request hold n5; wait 5s", .report(fullDisk, on: "n5"), "silence n5")

@@ -50,7 +50,7 @@ enum Incident {
         case .held:
             .cluster(
                 fault: ["request hold n3; wait 5s; silence n3; wait 40s"], nodes: ["n3"],
-                says: "`muster release NODE`", remedy: ["restart n3; request release n3"])
+                says: "`muster release n3`", remedy: ["restart n3; request release n3"])
         case .paused:
             .cluster(fault: ["request pause"], says: "`muster resume`", remedy: [.followAdvice])
         case .approvalWaits:
@@ -60,7 +60,7 @@ enum Incident {
         case .duplicateNode:
             .cluster(
                 fault: ["clone n3; wait 30s"], nodes: ["n3"],
-                says: "stop the wrong process, and restart the right one",
+                says: "stop the agent and the server of the copy",
                 remedy: ["unclone n3; wait 15s; restart n3"])
         case .separateGroup:
             .cluster(
@@ -68,7 +68,7 @@ enum Incident {
                 remedy: ["silence n3; together n3; wait 15s; wipe n3"])
         case .foreignData:
             .cluster(
-                fault: ["anew n3 other; wait 30s"], nodes: ["n3"], says: "empty data directory",
+                fault: ["anew n3 other; wait 30s"], nodes: ["n3"], says: "move its data away",
                 remedy: ["silence n3; together n3; wait 15s; wipe n3"])
         case .lastCopyMissing:
             .cluster(

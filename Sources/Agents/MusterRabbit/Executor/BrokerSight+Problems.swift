@@ -104,7 +104,7 @@ extension BrokerSight {
                     + (stopped.count > 1
                         ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
                 advice:
-                    "if a client was deleting the queue, delete it again; otherwise \(restart)"
+                    "if a client was deleting the queue, delete it again; otherwise the broker is at fault, so \(restart)"
             )
         }
     }

@@ -58,7 +58,10 @@ struct ClusterWords {
                 [
                     "check these machines, and start the agents and servers that do not run",
                     "if the agents run, check that they reach Muster's log",
-                ])
+                ],
+                detail: nodes.contains { context.state.nodes[$0]?.liveness == .up }
+                    ? "they still count as up, because no manager has recorded their silence. Managers and agents can be started in any order"
+                    : nil)
         case .partition(let links):
             Wording(
                 "the network is partitioned: \(Self.words(links)), although the servers run",

@@ -38,15 +38,15 @@ extension FindingCode {
         case .noManager:
             FindingGuide(
                 meaning: "No manager runs, or none works on a part of the log.",
-                risk: "failed nodes are not replaced, and requests get no answer; the servers keep "
-                    + "running",
+                risk: "failed nodes are not replaced, and requests get no answer; the servers do "
+                    + "not depend on Muster",
                 action:
                     "Start `muster manager`. If one runs, read its output and run `muster doctor`.")
         case .decisionsLate:
             FindingGuide(
                 meaning: "A decision has been due for more than 20 seconds.",
-                risk: "failed nodes are not replaced, and requests get no answer; the servers keep "
-                    + "running",
+                risk: "failed nodes are not replaced, and requests get no answer; the servers do "
+                    + "not depend on Muster",
                 action: "Check that a manager runs and can write to the log. `muster doctor` names "
                     + "the cause.")
         case .clockBehind:

@@ -51,7 +51,7 @@ struct NodeWords {
                 "node \(node): \(refusal.sentence)",
                 [
                     "find the two agents with this name; each has the id of its disk in the file muster-node of its data directory",
-                    "stop the wrong process, and restart the right one; stop the server beside the wrong one too",
+                    "stop the agent and the server of the copy; then restart the agent of the real \(node), but not its server",
                 ], detail: acceptedDisk)
         case .agentOnOtherDisk(let store):
             Wording(
@@ -71,7 +71,9 @@ struct NodeWords {
         case .emptyDiskAwaitsRequest:
             Wording(
                 "member \(node) has started with an empty disk, and the policy replaces no node",
-                requests)
+                [
+                    "if its disk is only not mounted, stop the server and the agent, mount it, and start both"
+                ] + requests)
         case .ownDiskWithoutData:
             Wording("voter \(node) has started on its own disk, but without its data", requests)
         case .emptyDiskOfUnknownMember(let group, let role): emptyDisk(in: group, role)
@@ -137,14 +139,21 @@ struct NodeWords {
         if !problem.advice.isEmpty {
             steps.append(problem.unreached.isEmpty ? "\(problem.advice)" : .guess(problem.advice))
         }
-        if !requests.isEmpty, problem.addressChange == nil {
-            steps.append(
-                context.state.allocation.movesReplicasIndividually
-                    ? "its replicas stay there while its agent is heard"
-                    : "Muster removes no node whose agent is heard, and the following is only for a server that cannot return"
-            )
+        return Wording(
+            "\(symptom.nodes.spaced): \(problem.text)", steps + requests,
+            detail: detail(of: problem))
+    }
+
+    private func detail(of problem: NodeProblem) -> String? {
+        if problem.code == .accessRefused {
+            return
+                "this is the login with which Muster's agent questions the server, not that of its clients. It is set in the "
+                + "options of the agent on that machine, or in its hooks; restart the agent after a change"
         }
-        return Wording("\(symptom.nodes.spaced): \(problem.text)", steps + requests)
+        guard !requests.isEmpty, problem.addressChange == nil else { return nil }
+        return
+            "while its agent is heard, Muster neither removes the node nor moves its replicas. The commands "
+            + "below are only for a server that cannot return"
     }
 
     private func wording(
@@ -176,14 +185,18 @@ struct NodeWords {
             return Wording(
                 cause, ["no node with the known data is up, so start one if you can"] + requests)
         }
+        let alike = context.state.nodes.filter {
+            $0.value.engine == context.state.nodes[node]?.engine
+        }.map(\.key)
         let detail =
-            "the engine's id of this cluster was \"\(context.state.engine?.cluster ?? "")\" so far. A server has "
-            + "another id, or a higher epoch, after a restore from a backup or a start as a new cluster"
+            "the cluster id on \(alike.spaced) is \"\(refusal.text)\", and Muster expects \"\(context.state.engine?.cluster ?? "")\". A server has "
+            + "another id, or a higher epoch, after a restore from a backup or a start as a new cluster. "
+            + "Such a server may serve clients, but Muster does not manage it"
         if !requests.isEmpty {
             return Wording(
                 cause,
                 requests + [
-                    "that accepts all nodes with this data; if the data is a mistake, start their servers with their earlier data directories instead"
+                    "that command changes no data, and is needed once for all these nodes; if the data is a mistake, start their servers with their earlier data directories instead"
                 ],
                 detail: detail)
         }

@@ -16,7 +16,7 @@ struct WorkWords {
         case .removalBlocked(let node, let refusal):
             blocked("the removal of \(node) is blocked", by: refusal)
         case .leaveBlocked(let node, let refusal):
-            blocked("\(node) asks to be removed, but is needed", by: refusal)
+            blockedLeave(of: node, by: refusal)
         case .stalled(let change, let refusal, let attempts):
             Wording(
                 "\(name(change)) is stalled: \(refusal.sentence)"
@@ -28,7 +28,7 @@ struct WorkWords {
                         Remedy(
                             "remove the cause; for the details, see",
                             CommandText.why(change.node, in: state, of: context.named))
-                    ] : context.serverChecks) + context.requests,
+                    ] : [checkOfNewServer(change.joiningNode.node)]) + context.requests,
                 detail: nextAttempt(of: change))
         case .oldPhase(let change, let phase): Wording("\(name(change)) \(phase.problemText)")
         case .outcomeUnknown(let change, let group, let command):
@@ -45,6 +45,15 @@ struct WorkWords {
     private func blocked(_ subject: String, by refusal: Refusal) -> Wording {
         let wording = Wording(refusal, state, context.symptom.advice, in: context.named)
         return Wording("\(subject): \(wording.cause)", wording.steps)
+    }
+
+    private func blockedLeave(of node: NodeID, by refusal: Refusal) -> Wording {
+        var wording = blocked("\(node) asks to be removed, but is needed", by: refusal)
+        wording.detail =
+            "\(node) has sent that wish itself, as an agent with --leave does when it is stopped. It is still a member"
+        wording.steps.append(
+            "if \(node) should stay, start its agent anew, which withdraws the wish")
+        return wording
     }
 
     private func handwork(for work: StuckWork) -> [Remedy] {
@@ -66,6 +75,14 @@ struct WorkWords {
             ]
         default: context.serverChecks
         }
+    }
+
+    private func checkOfNewServer(_ node: NodeID) -> Remedy {
+        let address = state.nodes[node]?.address.unlessEmpty.map { " at \($0)" } ?? ""
+        return .guess(
+            "check the server of \(node): it does not catch up with the leader. Its output shows whether it has "
+                + "started, and whether the leader reaches it\(address); firewalls and certificates are common causes"
+        )
     }
 
     private func nextAttempt(of change: Change) -> String? {

@@ -24,6 +24,10 @@ extension Messages {
             case .old(let event): event.rule
             case .request, .move: nil
             }
+        if own == nil, event.refusal?.code == .superseded {
+            return
+                "work ends when it is no longer wanted, or when other work has priority; rule 6.1"
+        }
         return own ?? event.refusal?.rule.map { words($0, values) }
     }
 

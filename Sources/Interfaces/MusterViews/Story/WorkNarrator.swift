@@ -64,7 +64,8 @@ struct WorkNarrator {
             ]
         case .ended(let group, nil): return [.closes(.move(group))]
         case .ended(let group, let refusal?):
-            let end = " was given up: \(refusal.sentence)"
+            let end =
+                (refusal.code == .superseded ? " was given up: " : " failed: ") + refusal.sentence
             return [
                 .closes(.move(group)),
                 .tells(.init(start: "the move of", group: group, end: end, refusal: refusal.code)),

@@ -34,7 +34,8 @@ struct ReportedSymptoms {
     }
 
     private func symptom(_ problem: NodeProblem, on nodes: [NodeID]) -> Symptom {
-        let code = Self.findingCode(of: problem)
+        let isAboutStoppedVoters = nodes.allSatisfy { explainsStoppedVoter(problem, on: $0) }
+        let code = isAboutStoppedVoters ? .serverDown : Self.findingCode(of: problem)
         let severity: Symptom.Severity =
             switch code {
             case .serverDown, .serverSilent: examined.severity(ofOutageOf: nodes)
@@ -50,6 +51,17 @@ struct ReportedSymptoms {
         guard mayNeedRequest, severity == .trouble else { return symptom }
         return symptom.advising(
             nodes.lazy.map { examined.advice(on: .server($0)) }.first { !$0.isEmpty } ?? [])
+    }
+
+    /// Whether a warning is about a group in which the node's voter is stopped, although its server runs. The
+    /// warning is then the cause of that group's trouble, and has the step that helps.
+    private func explainsStoppedVoter(_ problem: NodeProblem, on node: NodeID) -> Bool {
+        guard problem.code == .other, !problem.followsRemoval, state.policy != nil,
+            let group = problem.group,
+            state.isVoter(node, in: group), !state.isServerDown(on: node),
+            case .serverStopped? = VoterTrouble(of: node, in: group, state, examined.evidence)
+        else { return false }
+        return true
     }
 
     private static func findingCode(of problem: NodeProblem) -> FindingCode {
