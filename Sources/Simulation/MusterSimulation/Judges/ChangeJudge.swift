@@ -12,6 +12,8 @@ struct ChangeJudge {
     let policy: Policy
     /// The true incarnation of the group; nil in a world without incarnations.
     let incarnation: GroupIncarnation?
+    /// When the server of each node last ran in the group.
+    let lastWorked: [NodeID: Timestamp]
 
     /// How many entries a promoted member may lack: more than clients write during the age of all
     /// observations in its proof.
@@ -78,8 +80,24 @@ struct ChangeJudge {
         guard before.living >= before.voters / 2 + 1, after.living < after.voters / 2 + 1 else {
             return nil
         }
+        if isFailureUnknowable(ofNewcomer: node, model) { return nil }
         return "it leaves \(model.id) \(after.living) of \(after.voters) voters alive, where "
             + "\(before.living) of \(before.voters) were"
+    }
+
+    /// Whether a new voter has died a moment ago, while an agent vouches for a dead voter that the
+    /// leader can tell nothing about. A proof allows for one of these faults, and no report shows
+    /// either of them.
+    private func isFailureUnknowable(ofNewcomer node: NodeID, _ model: SimulatedGroup) -> Bool {
+        guard options.missing[.match], options.missing[.contactAge], model.members[node] == nil,
+            machines.running(model.id)[node] == nil, let worked = lastWorked[node],
+            machines.now - worked <= unnoticedFailureAge
+        else { return false }
+        return machines.nodes.contains { machine in
+            model.members[machine.identity.node] != nil
+                && machine.mistakes.stray.map { machines.now - $0.until <= unnoticedFailureAge }
+                    == true
+        }
     }
 
     /// How many entries a member lacks. If its disk is gone, its last known state counts as long as

@@ -123,11 +123,11 @@ extension World {
         endJob(index, pause: dice.time(100, 1500))
     }
 
-    // MARK: Notes for `StopJudge`
+    // MARK: Notes for the judges
 
     /// Notes which servers work. Called at each step of the groups.
     mutating func noteOutages() {
-        if operators.isEmpty { return }
+        if operators.isEmpty && strayed.isEmpty { return }
         for group in groups.keys {
             for node in running(group).keys { outages.lastWorked[group, default: [:]][node] = now }
         }
