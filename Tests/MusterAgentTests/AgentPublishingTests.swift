@@ -431,6 +431,29 @@ import Testing
         #expect(world.halted?.contains("newer process") == true)
     }
 
+    @Test func `an agent starts again only if the cluster forgets its present start`() throws {
+        var world = AgentWorld()
+        world.begin()
+        let own = try world.member("n1", store: AgentWorld.store, start: 1)
+        let deletion = AgentInput.memberDeleted(key: MemberRecord.key(own.cluster, own.node))
+        func announcesStop(after inputs: AgentInput...) -> Bool {
+            world.loop.handle(inputs, now: world.now).contains { effect in
+                guard case .append(_, let message, _) = effect,
+                    case .fact(.nodeStopping) = message.content
+                else { return false }
+                return true
+            }
+        }
+        #expect(!announcesStop(after: deletion))
+        world.give(.member(own))
+        world.settle()
+        #expect(
+            !announcesStop(
+                after: .memberDeleted(
+                    key: MemberRecord.key(ClusterID(unchecked: "other"), own.node))))
+        #expect(announcesStop(after: deletion))
+    }
+
     @Test func `a start is announced again if the cluster still knows an earlier one`() throws {
         var world = AgentWorld()
         world.begin()

@@ -34,7 +34,8 @@ struct PeriodicChecks: RuleComponent {
         if let events = NonEmptyEvents(UnrecordedViews(situation).eventsResolvingFirstView) {
             return .act(events)
         }
-        return .actOrSettle(with: eventsFromNodeChecks)
+        if let events = NonEmptyEvents(eventsFromNodeChecks) { return .act(events) }
+        return .actOrSettle(with: DepartedNodes(situation).eventsForgettingOldest)
     }
 
     /// The events from checking each node's liveness and identity. They are also recorded in a
@@ -74,11 +75,17 @@ struct PeriodicChecks: RuleComponent {
         return events
     }
 
-    /// Whether the node is up, with a recent heartbeat and no conflict of any kind. This cheap test
+    /// Whether the node has no conflict of any kind, and either stays up or stays away. This cheap test
     /// lets the checks skip nearly all nodes.
     private func needsNoCheck(_ nodeState: borrowing NodeState) -> Bool {
-        nodeState.conflict == nil && nodeState.strays.isEmpty && nodeState.overruledIn.isEmpty
-            && NodeLiveness(situation).staysUp(nodeState)
-            && evidence.withNodeEvidence(nodeState.identity.node) { $0.rival == nil } ?? true
+        guard nodeState.conflict == nil, nodeState.strays.isEmpty, nodeState.overruledIn.isEmpty
+        else { return false }
+        let node = nodeState.identity.node
+        if nodeState.liveness == .down {
+            return !cluster.isMember(node)
+                && !evidence.hasNews(of: node, after: nodeState.livenessSince)
+        }
+        return NodeLiveness(situation).staysUp(nodeState)
+            && evidence.withNodeEvidence(node) { $0.rival == nil } ?? true
     }
 }

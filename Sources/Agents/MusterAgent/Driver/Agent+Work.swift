@@ -344,7 +344,7 @@ extension Agent {
         }
     }
 
-    /// The content of a record for this agent; nil for unreadable and deleted records.
+    /// The content of a record for this agent; nil for an unreadable record.
     private func read(_ record: LogRecord, _ events: CloudEventReader) -> AgentInput? {
         do throws(JSONReadError) {
             return try AgentInput(record, events)

@@ -9,6 +9,8 @@ package enum AgentInput: Sendable {
     case command(CommandRecord)
     /// The record of any node was read from the topic `members`.
     case member(MemberRecord)
+    /// The record with this key was deleted from the topic `members`, because its node is forgotten.
+    case memberDeleted(key: [UInt8])
     /// A record that the loop asked to append was written.
     case appended(token: UInt64, at: Timestamp)
     /// An append has failed, or its result is unknown. The record may still reach the log.
@@ -38,9 +40,15 @@ package enum AgentInput: Sendable {
 }
 
 extension AgentInput {
-    /// The content of a record of the topics `commands` and `members`; nil for a deleted record.
+    /// The content of a record of the topics `commands` and `members`; nil for an empty command.
     package init?(_ record: LogRecord, _ reader: CloudEventReader) throws(JSONReadError) {
-        guard record.value != nil else { return nil }
+        guard record.value != nil else {
+            guard record.position.partition.topic == .members, let key = record.key else {
+                return nil
+            }
+            self = .memberDeleted(key: key)
+            return
+        }
         if record.position.partition.topic == .commands {
             self = .command(
                 try CommandRecord(headers: record.headers, value: record.value, reader: reader))

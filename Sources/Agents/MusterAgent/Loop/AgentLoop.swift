@@ -153,6 +153,7 @@ package struct AgentLoop: Sendable {
         switch input {
         case .command(let record): handleCommand(record)
         case .member(let record): handleMemberRecord(record)
+        case .memberDeleted(let key): handleDeletedMemberRecord(key)
         case .appended(let token, let time): handleAcknowledgement(token, appendedAt: time)
         case .appendFailed(let token, let error): handleFailedAppend(token, error)
         case .noted(let token): finishNote(token, failure: nil)
@@ -551,6 +552,16 @@ package struct AgentLoop: Sendable {
             groupReporter.forgetAllReports()
             effects.append(.rebindStore(engine.cluster))
         }
+    }
+
+    /// Rule 1.13: a manager ignores the heartbeats of a forgotten node. An agent that was only cut off
+    /// therefore starts again, so that its node can be stopped or can rejoin.
+    private mutating func handleDeletedMemberRecord(_ key: [UInt8]) {
+        guard let node = MemberRecord.node(ofKey: key, in: settings.cluster) else { return }
+        if node == identity.node, ownRecord != nil {
+            restartGracefully("the cluster has forgotten this node")
+        }
+        members.dropIfRemoved(node)
     }
 
     private mutating func handleRecordOfOtherStore(_ record: MemberRecord, announcedAt: Timestamp) {

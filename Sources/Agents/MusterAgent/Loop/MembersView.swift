@@ -17,6 +17,12 @@ package struct MembersView: Sendable {
         return true
     }
 
+    /// Drops the record of a forgotten node. A deletion has no sequence number and may come late, so
+    /// the record stays if the node has joined again.
+    mutating func dropIfRemoved(_ node: NodeID) {
+        if records[node]?.membership == .removed { records[node] = nil }
+    }
+
     /// The record of the node; nil if that record is about another store.
     package func record(ofStore identity: NodeIdentity) -> MemberRecord? {
         records[identity.node].flatMap { $0.store == identity.store ? $0 : nil }

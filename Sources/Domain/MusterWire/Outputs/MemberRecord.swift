@@ -110,6 +110,13 @@ extension MemberRecord {
             value: json())
     }
 
+    /// The node that a key names; nil for a key of another cluster.
+    package static func node(ofKey key: [UInt8], in cluster: ClusterID) -> NodeID? {
+        let prefix = "\(cluster.text)/".utf8
+        guard key.starts(with: prefix) else { return nil }
+        return NodeID(unchecked: String(decoding: key.dropFirst(prefix.count), as: UTF8.self))
+    }
+
     /// The tombstone of a forgotten node.
     package static func outgoing(forgotten node: NodeID, of cluster: ClusterID) -> OutgoingRecord {
         .tombstone(.members, cluster: cluster, key: key(cluster, node))

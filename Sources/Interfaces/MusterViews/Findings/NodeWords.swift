@@ -38,6 +38,10 @@ struct NodeWords {
                     ? nil
                     : "it is a learner that its leader does not reach, and it can keep other nodes from joining"
             )
+        case .forgottenAfterRemoval:
+            Wording(
+                "\(node) was removed from the cluster, but sends heartbeats again",
+                ["restart its agent, so that Muster can stop its server or let it join again"])
         case .forgottenMember:
             Wording(
                 "member \(node) was forgotten, so no change counts on it", ["restart its agent"])

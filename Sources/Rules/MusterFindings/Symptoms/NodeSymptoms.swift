@@ -14,6 +14,8 @@ package enum NodeCondition: Sendable {
     case neverHeard
     /// Muster has forgotten the node, but it is a member and its agent sends heartbeats.
     case forgottenMember
+    /// Muster has removed and forgotten the node, but its agent sends heartbeats again.
+    case forgottenAfterRemoval
     /// The node's agent sends heartbeats, but the journal has no announcement of the node.
     case unannounced
     /// What the agents of the symptom's nodes report.
@@ -131,6 +133,9 @@ struct NodeSymptoms {
     private var symptomsOfUnknownAgents: [Symptom] {
         examined.evidence.nodes.keys.filter { state.nodes[$0] == nil && examined.isHeard($0) }
             .compactMap { node in
+                if !state.isMember(node), state.newestTombstone(of: node) != nil {
+                    return Symptom(.nodeOutside, of: node, .forgottenAfterRemoval, .notice)
+                }
                 guard state.forgotten.contains(node) else {
                     return Symptom(.nodeOutside, of: node, .unannounced, .notice)
                 }

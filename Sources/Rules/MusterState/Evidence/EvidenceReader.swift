@@ -99,6 +99,15 @@ package final class EvidenceReader {
         return evidence.nodes.look(at: position, body)
     }
 
+    /// Whether the node was heard after a moment, or a second process has used its name.
+    ///
+    /// This marks no evidence as read, so that a decision does not store the last heartbeat of every
+    /// node that is gone. If the answer is yes, the caller must read the node, so that a replay gets
+    /// the same answer.
+    package func hasNews(of node: NodeID, after moment: Timestamp) -> Bool {
+        evidence.nodes.look(node) { $0.heard.appended > moment || $0.rival != nil } ?? false
+    }
+
     /// A reader for the evidence about a group. Nothing is marked as read until that reader is
     /// used.
     package func group(_ group: GroupID) -> GroupEvidenceReader {

@@ -135,7 +135,7 @@ extension ClusterState {
     }
 
     /// The last removal of any disk of the node; nil if there was none.
-    func newestTombstone(of node: NodeID) -> Tombstone? {
+    package func newestTombstone(of node: NodeID) -> Tombstone? {
         tombstones.values.filter { $0.node == node }.max { $0.at < $1.at }
     }
 
