@@ -45,6 +45,7 @@ package struct ChainSearch {
     /// The decisions with these numbers, in order; nil if one of them cannot be found this way.
     package func find(_ wanted: [SequenceNumber]) async throws -> [HistoryEntry]? {
         let start = try await log.range(of: place).lowerBound.value
+        let wantedSet = Set(wanted)
         var found: [UInt64: HistoryEntry] = [:]
         var anchors = SortedMap<UInt64, Anchor>()
         anchors[0] = Anchor(sequence: 0, offset: start, previous: .zero)
@@ -53,7 +54,7 @@ package struct ChainSearch {
         return try await log.withReader { reader -> [HistoryEntry]? in
             for number in wanted.map(\.value).sorted(by: >) where found[number] == nil {
                 guard number > 0, number <= head.sequence.value,
-                    try await look(for: number, reader, &anchors, &found, wanted)
+                    try await look(for: number, reader, &anchors, &found, wantedSet)
                 else { return nil }
             }
             return wanted.sorted().compactMap { found[$0.value] }
@@ -62,7 +63,7 @@ package struct ChainSearch {
 
     private func look(
         for number: UInt64, _ reader: any LogReader, _ anchors: inout SortedMap<UInt64, Anchor>,
-        _ found: inout [UInt64: HistoryEntry], _ wanted: [SequenceNumber]
+        _ found: inout [UInt64: HistoryEntry], _ wanted: Set<SequenceNumber>
     ) async throws -> Bool {
         guard var low = anchors.values.last(where: { $0.sequence <= number }),
             var high = anchors.values.first(where: { $0.sequence > number })

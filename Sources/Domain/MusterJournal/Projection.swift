@@ -34,17 +34,23 @@ package struct Projection {
         _ batch: RecordBatch, judge: ((ClusterState, Decision) -> Void)? = nil,
         onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
     ) throws {
-        try read(batch, parsed: nil, judge: judge, onAccepted: onAccepted)
+        try read(
+            batch, parsed: nil, beforeApplying: { state, decision, _ in judge?(state, decision) },
+            onAccepted: onAccepted)
     }
 
     fileprivate mutating func read(
         _ batch: RecordBatch, parsed: [ParsedBatch.Record?]?,
-        judge: ((ClusterState, Decision) -> Void)?,
+        beforeApplying: ProjectionLoader.DecisionObserver?,
         onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
     ) throws {
         try withExtendedLifetime(batch) {
             for index in batch.indices {
                 let view = batch[index]
+                let judge: ((ClusterState, Decision) -> Void)? = beforeApplying.map {
+                    [offset = view.offset] observe in
+                    { observe($0, $1, offset) }
+                }
                 let reading = try reader.read(
                     view.value, parsed: parsed?[index], at: view.offset,
                     of: batch.partition.partition, judge: judge)
@@ -89,7 +95,11 @@ package struct ProjectionLoader {
     package var onProgress: ((UInt64, UInt64) -> Void)?
     /// Gets the records of the journal in order, before they are folded.
     package var onRead: (@Sendable (RecordBatch) async throws -> Void)?
-    /// Told of every accepted decision, with the state after it.
+    /// Gets a state, the accepted decision that extends it, and the offset of that decision.
+    package typealias DecisionObserver = (ClusterState, Decision, Offset) -> Void
+    package var beforeApplying: DecisionObserver?
+    /// Told of every accepted decision, with the state after it. Keeping that state is expensive,
+    /// because the next decision then has to copy it.
     package var onAccepted: ((HistoryEntry, ClusterState) throws -> Void)?
 
     package init() {}
@@ -165,7 +175,8 @@ package struct ProjectionLoader {
                 }
                 let batch = await parsing.removeFirst().value
                 try projection.read(
-                    batch.records, parsed: batch.parsed, judge: nil, onAccepted: onAccepted)
+                    batch.records, parsed: batch.parsed, beforeApplying: beforeApplying,
+                    onAccepted: onAccepted)
                 onProgress?(projection.recordCount, total)
             }
         }

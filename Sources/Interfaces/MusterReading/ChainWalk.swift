@@ -37,6 +37,23 @@ package struct ChainWalk {
         return try await decisions(from: oldest) { wanted.contains($0) }
     }
 
+    /// Estimates the number of the decision that was made at a moment, by the append times of the
+    /// journal; nil if the cluster has no record near that moment.
+    package func sequence(near moment: Timestamp) async throws -> SequenceNumber? {
+        guard let start = try await query.log.offset(of: partition, since: moment),
+            let end = query.projection.reader.positions[partition.partition], start < end
+        else { return nil }
+        var found: SequenceNumber?
+        try await query.log.read(partition, in: start..<min(end, Offset(start.value + 256))) {
+            record in
+            guard found == nil, let envelope = record.value.flatMap({ JournalEnvelope(of: $0) }),
+                envelope.cluster == state.id
+            else { return }
+            found = min(envelope.sequence, state.head.sequence)
+        }
+        return found
+    }
+
     /// The decisions from one on, up to the head or to `newest`, oldest first.
     package func decisions(
         from oldest: SequenceNumber, through newest: SequenceNumber? = nil

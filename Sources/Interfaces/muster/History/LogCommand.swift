@@ -4,6 +4,7 @@ import MusterLog
 import MusterModel
 import MusterReading
 import MusterRuntime
+import MusterState
 import MusterViews
 import MusterWire
 
@@ -11,7 +12,7 @@ enum LogCommand {
     static let command = Command(
         "log", "print the recorded decisions, one line for each event",
         discussion: """
-            Reads the journal from its start, and prints the oldest event first. With --follow, \
+            Reads the journal, and prints the oldest event first. With --follow, \
             the command also prints new events until it is stopped. In this case it starts with \
             the last 10 events, unless another option selects the start.
             """,
@@ -88,10 +89,7 @@ enum LogCommand {
         _ stream: ResultStream, _ filter: Filter, _ call: Invocation, _ log: any EventLog
     ) async throws {
         let inputs = InputReader()
-        var entries: [HistoryEntry] = []
-        let query = try await Query.history(call, log) { entry, _ in
-            if filter.admits(entry) { entries.append(entry) }
-        }
+        var (query, entries) = try await decisions(filter, call, log)
         entries.sort { ($0.decision.at, $0.position) < ($1.decision.at, $1.position) }
         var rows = entries.flatMap { Self.rows($0, filter, inputs) }
         let hasStart = ["from", "since", "until"].contains { call.text($0) != nil }
@@ -99,7 +97,9 @@ enum LogCommand {
         if let lines { rows = rows.suffix(Int(clamping: lines)) }
         query.sayTroubles()
         if rows.isEmpty, let node = filter.node, !call.flag("follow"),
-            !query.projection.clusters.contains(where: { $0.nodes[node] != nil })
+            !query.projection.clusters.contains(where: {
+                $0.nodes[node] != nil || $0.newestTombstone(of: node) != nil
+            })
         {
             call.output.note("there is no node \(ShellWords.quoted(node.text))")
         }
@@ -115,6 +115,28 @@ enum LogCommand {
         }
     }
 
+    /// The wanted decisions, and the clusters after the last decision that was read.
+    private static func decisions(_ filter: Filter, _ call: Invocation, _ log: any EventLog)
+        async throws -> (Query, [HistoryEntry])
+    {
+        if filter.since > .zero, call.texts(CommonOptions.copies.name).isEmpty {
+            let query = try await Query(call, log)
+            if let name = query.scope.cluster, query.decided(name) == nil {
+                throw Query.unknown(name)
+            }
+            if JournalTrouble.all(in: query.projection).isEmpty,
+                let recent = try await JournalTail(query).decisions(since: filter.since)
+            {
+                return (query, recent.filter(filter.admits))
+            }
+        }
+        var entries: [HistoryEntry] = []
+        let query = try await Query.history(call, log) { entry, _ in
+            if filter.admits(entry) { entries.append(entry) }
+        }
+        return (query, entries)
+    }
+
     /// A row for each wanted event of a decision.
     private static func rows(
         _ entry: HistoryEntry, _ filter: Filter, _ inputs: InputReader
@@ -125,7 +147,7 @@ enum LogCommand {
     struct Filter {
         private var cluster: ClusterID?
         fileprivate var from: UInt64 = 0
-        private var since: Timestamp = .zero
+        fileprivate var since: Timestamp = .zero
         private var until: Timestamp?
         fileprivate var node: NodeID?
         /// Empty: every kind.

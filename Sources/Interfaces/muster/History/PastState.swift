@@ -164,21 +164,33 @@ struct PastState: ResultObject {
         var found: [PastState?] = moments.map { _ in nil }
         var first: PastState?
         var isOver = moments.map { _ in false }
+        var last: HistoryEntry?
+        // A state is kept only once the next decision is known to be past a point.
+        func keepIfLast(_ state: ClusterState, before next: Decision, at offset: Offset) {
+            guard state.id == id else { return }
+            for (index, moment) in moments.enumerated()
+            where !isOver[index]
+                && !moment.includes(next, numbered: state.head.sequence.next, at: offset)
+            {
+                found[index] = last.map { PastState(state: state, entry: $0) }
+                isOver[index] = true
+            }
+        }
         struct Stop: Error {}
         do {
-            let query = try await Query.history(call, log) { entry, state in
+            let query = try await Query.history(call, log, beforeApplying: keepIfLast) {
+                entry, state in
                 guard entry.cluster == id else { return }
                 first = first ?? PastState(state: state, entry: entry)
-                for (index, moment) in moments.enumerated() where !isOver[index] {
-                    if moment.includes(entry) {
-                        found[index] = PastState(state: state, entry: entry)
-                    } else {
-                        isOver[index] = true
-                    }
-                }
+                last = entry
                 if !isOver.contains(false) { throw Stop() }
             }
             query.sayTroubles()
+            if let last, let state = query.decided(id) {
+                for index in moments.indices where !isOver[index] {
+                    found[index] = PastState(state: state, entry: last)
+                }
+            }
         } catch is Stop {
             // Records after the last point are not needed.
         }
@@ -230,11 +242,13 @@ struct Moment {
     }
 
     /// Whether a decision is at this point or before.
-    func includes(_ entry: HistoryEntry) -> Bool {
+    func includes(_ decision: Decision, numbered sequence: SequenceNumber, at offset: Offset)
+        -> Bool
+    {
         switch point {
-        case .decision(let number, _): entry.sequence <= number
-        case .offset(let offset): entry.position.offset <= offset
-        case .time(let time): entry.decision.at <= time
+        case .decision(let last, _): sequence <= last
+        case .offset(let last): offset <= last
+        case .time(let last): decision.at <= last
         }
     }
 

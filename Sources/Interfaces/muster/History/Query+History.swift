@@ -14,12 +14,14 @@ extension Query {
     /// - Returns: the clusters at the end of the history.
     static func history(
         _ call: Invocation, _ log: any EventLog,
+        beforeApplying: ProjectionLoader.DecisionObserver? = nil,
         _ body: @escaping (HistoryEntry, ClusterState) throws -> Void
     ) async throws -> Query {
         let cluster: ClusterID? = try call.name(option: CommonOptions.cluster.name)
         var loader = ProjectionLoader()
         loader.usesSnapshots = false
         loader.withEvents = true
+        loader.beforeApplying = beforeApplying
         loader.onAccepted = { entry, state in
             if entry.cluster == cluster ?? entry.cluster { try body(entry, state) }
         }

@@ -29,6 +29,11 @@ struct WhyChain {
         let search = WhySearch(walk: ChainWalk(query, state), state: state, subject: subject)
         switch subject {
         case .node(let node):
+            if !isWhole, !isSmall([], state), state.membership(of: node) == nil,
+                let removal = state.newestTombstone(of: node)
+            {
+                return try await search.history(ofForgotten: node, removedAt: removal.at)
+            }
             let copies = state.nodes[node].map { Array($0.sync.keys) } ?? []
             let groups = Set(state.groups(of: node) + copies).sorted()
             return try await search.history(
@@ -126,6 +131,37 @@ private struct WhySearch {
             chain.rest = "(older decisions are omitted; see --all)"
         }
         return chain
+    }
+
+    /// The state has no trail of a forgotten node, so its decisions are searched around the time of
+    /// its removal. The search widens until it has that removal and a start of the node.
+    func history(ofForgotten node: NodeID, removedAt time: Timestamp) async throws -> WhyChain {
+        if let center = try await walk.sequence(near: time)?.value {
+            for reach in [128, 1024, WhyChain.countSmall] {
+                let first = center - min(reach, center - 1)
+                let last = min(center + reach / 4, state.head.sequence.value)
+                let found = try await walk.decisions(
+                    numbered: Set((first...last).map { SequenceNumber($0) }))
+                let kept = found.filter { $0.concerns(node, inputs) }
+                let hasStart = kept.flatMap(\.decision.events).contains {
+                    if case .node(.started(let up, _)) = $0 {
+                        up.identity.node == node
+                    } else {
+                        false
+                    }
+                }
+                guard kept.contains(where: { $0.decision.at == time }),
+                    hasStart || reach == WhyChain.countSmall
+                else { continue }
+                var chain = try await chain(
+                    kept, of: found, about: node, WhyOutcomes(found), from: SequenceNumber(first))
+                chain.rest = "(only the decisions around its removal were read; see --all)"
+                return chain
+            }
+        }
+        return try await history([], related: [], about: node, isWhole: true) {
+            $0.concerns(node, inputs)
+        }
     }
 
     /// The decisions that blocked and unblocked all removals while the node's was pending.
