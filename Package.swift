@@ -18,7 +18,7 @@ let domain = [
     module("Domain/MusterWire", ["MusterRuntime", "MusterModel", "CSimdJSON"]),
     module(
         "Domain/MusterJournal",
-        ["MusterModel", "MusterState", "MusterCore", "MusterWire", "MusterLog"]),
+        ["MusterModel", "MusterState", "MusterCore", "MusterWire", "MusterLog", "CZstd"]),
 ]
 
 /// What every component of the rules looks at, and answers with.
@@ -60,7 +60,7 @@ let logs = [
 let manager = [
     module("Manager/MusterManager", rules, ["MusterLogChoice"]),
     module("Manager/MusterBacktest", rules, ["MusterManager"]),
-    module("Manager/MusterBackup", rules, ["MusterSQLite", "CZstd"]),
+    module("Manager/MusterBackup", rules, ["MusterSQLite"]),
 ]
 
 let agents = [
@@ -191,7 +191,7 @@ let suites = [
     tests("MusterRuntimeTests"),
     tests(
         "CommandTests", commands, ["MusterHTTP", "MusterAPI", "MusterReading"],
-        ["MusterFleet", "MusterSimulation", "MusterBackup"]),
+        ["MusterFleet", "MusterSimulation", "MusterBackup", "MusterSQLite"]),
     tests(
         "MusterScenarioTests", commands,
         ["MusterSQLite", "MusterAPI", "MusterSimulation", "MusterReleases"], exclude: ["testdata"]),

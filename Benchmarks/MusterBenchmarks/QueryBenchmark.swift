@@ -32,7 +32,7 @@ struct QueryBenchmark {
         let checkpoint = Checkpoint(
             partition: 0, positions: SortedMap(), journalFloor: head.next,
             foldVersion: Projection.foldVersion, clusters: [state.id])
-        for case let record? in [snapshot.outgoing(), checkpoint.outgoing()] {
+        for record in [snapshot.outgoing(), checkpoint.outgoing()] {
             _ = try await log.append(NewRecord(record))
         }
     }

@@ -43,7 +43,7 @@ struct ChangedByteTests {
     }
 
     @Test func `if a changed snapshot is readable, it is written and read back unchanged`() throws {
-        let bytes = try #require(GoldenMessages.snapshots[0].snapshot.outgoing()?.value)
+        let bytes = try #require(GoldenMessages.snapshots[0].snapshot.outgoing().value)
         let reader = JSONReader()
         var read = 0
         for variant in Self.variants(of: bytes, 99, count: 2000) {
@@ -51,7 +51,7 @@ struct ChangedByteTests {
                 continue  // a refusal is also correct
             }
             read += 1
-            let again = try #require(snapshot.outgoing()?.value)
+            let again = try #require(snapshot.outgoing().value)
             #expect(try Snapshot(again, reader: reader) == snapshot)
         }
         #expect(read > 0)

@@ -397,8 +397,8 @@ enum GoldenMessages {
             }
         }
         + laterMembers + listenedMembers + unlistedMembers + leadingMembers + stoppingMembers
-        + snapshots.compactMap { name, snapshot in
-            snapshot.outgoing().map { GoldenMessage(name: name, type: .snapshot, record: $0) }
+        + snapshots.map { name, snapshot in
+            GoldenMessage(name: name, type: .snapshot, record: snapshot.outgoing())
         }
         + [
             GoldenMessage(name: "checkpoint", type: .checkpoint, record: checkpoint.outgoing()),

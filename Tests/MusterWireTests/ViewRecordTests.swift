@@ -14,7 +14,7 @@ struct ViewRecordTests {
     @Test(arguments: GoldenMessages.snapshots.indices)
     func `a snapshot is read as it was written`(_ index: Int) throws {
         let snapshot = GoldenMessages.snapshots[index].snapshot
-        let record = try #require(snapshot.outgoing())
+        let record = snapshot.outgoing()
         #expect(record.key == Array("c/orders".utf8))
         let read = try Snapshot(record.value ?? [], reader: JSONReader())
         #expect(read == snapshot)
@@ -22,7 +22,7 @@ struct ViewRecordTests {
     }
 
     @Test func `a snapshot with an unknown member is refused`() throws {
-        let bytes = try #require(GoldenMessages.snapshots[0].snapshot.outgoing()?.value)
+        let bytes = try #require(GoldenMessages.snapshots[0].snapshot.outgoing().value)
         for variant in Mutation.unknownMembers(in: bytes) {
             #expect { try Snapshot(variant, reader: JSONReader()) } throws: { error in
                 (error as? JSONReadError)?.isUnknown == true
@@ -31,26 +31,12 @@ struct ViewRecordTests {
     }
 
     @Test func `a snapshot with unsorted nodes is refused`() throws {
-        let bytes = try #require(GoldenMessages.snapshots[0].snapshot.outgoing()?.value)
+        let bytes = try #require(GoldenMessages.snapshots[0].snapshot.outgoing().value)
         let text = String(decoding: bytes, as: UTF8.self)
             .replacing(#""nodes":[{"node":"n1""#, with: #""nodes":[{"node":"n4""#)
         #expect { try Snapshot(Array(text.utf8), reader: JSONReader()) } throws: { error in
             (error as? JSONReadError)?.pointer == "/state/nodes/1"
         }
-    }
-
-    @Test func `a snapshot above the size limit is not written`() {
-        var state = Sample.state
-        for number in 0..<(Snapshot.bytesMax / 500) {
-            let text = String(repeating: "x", count: 240)
-            state.requests.append(
-                RequestRecord(
-                    id: RequestID(unchecked: "\(text)\(number)"),
-                    outcome: .rejected(Refusal(.busy, text: text))))
-        }
-        let snapshot = Snapshot(
-            journalOffset: .zero, headOffset: nil, foldVersion: 1, state: state)
-        #expect(snapshot.outgoing() == nil)
     }
 
     @Test func `a checkpoint is read as it was written, and unknown members are refused`() throws {

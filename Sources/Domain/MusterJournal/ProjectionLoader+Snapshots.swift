@@ -132,7 +132,7 @@ extension ProjectionLoader {
             return true
         }
         // The same applies to a snapshot: its cluster is folded from the journal.
-        guard let snapshot = record.value?.withUnsafeBytes({ try? Snapshot($0, reader: json) }),
+        guard let snapshot = record.value.flatMap({ Snapshot(stored: $0, json) }),
             snapshot.foldVersion == Projection.foldVersion, snapshot.state.checkInvariants().isEmpty
         else { return false }
         found.snapshots[snapshot.state.id] = snapshot

@@ -220,6 +220,7 @@ package actor SharedLog {
 
     /// Records that all inputs up to the end of the log were read.
     private func noteArrival() {
+        if !hasHeard { addSilenceSummaries() }
         hasHeard = true
         let wasFailing = state.withLock { state in
             defer { state = .following }
@@ -227,6 +228,13 @@ package actor SharedLog {
             return false
         }
         if wasFailing { logger.notice("the log can be read again") }
+    }
+
+    private func addSilenceSummaries() {
+        for summary in checkpoints.values.flatMap(\.silences.values) {
+            guard let state = follower?.state(of: summary.cluster) else { continue }
+            summary.extend(&evidence[state.id, default: Evidence()], of: state)
+        }
     }
 
     private func follow() async throws {
@@ -250,6 +258,9 @@ package actor SharedLog {
                 for event in entries.flatMap(\.decision.events) {
                     counts["\(event.kind)", default: 0] += 1
                 }
+            }
+            for entry in entries.map(\.entry) {
+                evidence[entry.cluster]?.discardNodes(forgottenBy: entry.decision)
             }
             feed.publish(entries.map(\.entry), inputs)
         }
@@ -295,7 +306,9 @@ package actor SharedLog {
     ) async throws -> [TopicPartition: Offset] {
         let now = max(Self.now, follower?.projection.newest ?? .zero)
         let states = follower?.projection.clusters ?? []
-        let begin = states.map { $0.evidenceBegin(now) - $0.reportLookBack }.min() ?? now
+        let begin =
+            states.map { $0.evidenceBegin(now, given: checkpoints.values) - $0.reportLookBack }
+            .min() ?? now
         (evidence, hasHeard) = ([:], false)
         var open: [TopicPartition: Offset] = [:]
         for topic in [Topic.events, .heartbeats, .snapshots] {

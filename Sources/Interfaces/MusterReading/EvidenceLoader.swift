@@ -3,20 +3,31 @@ package import MusterLog
 import MusterManager
 package import MusterModel
 import MusterState
-import MusterWire
+package import MusterWire
 
-/// Reads the evidence that a manager would have: the recent heartbeats and observations of
-/// clusters.
+/// Reads the evidence that a manager would have at one moment: the recent heartbeats and
+/// observations of clusters, and the `SilenceSummary` of older ones.
 ///
 /// Dry runs and the counts of healthy voters are based on it.
 package struct EvidenceLoader {
-    let log: any EventLog
-    /// The time of the log, from which the period to read is calculated.
-    let now: Timestamp
+    private let log: any EventLog
+    private let now: Timestamp
+    private let checkpoints: [Checkpoint]
+    private let timeSinceNow: () -> Duration
+    private let inputs = InputReader()
 
-    package init(log: any EventLog, now: Timestamp) {
+    /// - Parameters:
+    ///   - now: the moment that the evidence is about, by the clock of the log.
+    ///   - timeSinceNow: how long ago that moment is. Later records are left out, so that a slow
+    ///     reader does not compare them with an older state.
+    package init(
+        log: any EventLog, now: Timestamp, checkpoints: [Checkpoint],
+        timeSinceNow: @escaping () -> Duration = { .zero }
+    ) {
         self.log = log
         self.now = now
+        self.checkpoints = checkpoints
+        self.timeSinceNow = timeSinceNow
     }
 
     /// The evidence about each cluster.
@@ -25,25 +36,29 @@ package struct EvidenceLoader {
     package func load(
         _ states: [ClusterState], _ depth: HeardMessages.Depth = .whole
     ) async throws -> [ClusterID: Evidence] {
-        if states.isEmpty { return [:] }
-        var (found, first) = ([ClusterID: HeardMessages](), now)
+        var found: [ClusterID: HeardMessages] = [:]
+        var starts: [ClusterID: Timestamp] = [:]
         for state in states {
-            let begin = state.evidenceBegin(now)
+            let begin = state.evidenceBegin(now, given: checkpoints)
             found[state.id] = HeardMessages(of: state, since: begin)
-            first = min(first, begin - state.reportLookBack)
+            starts[state.id] = begin - state.reportLookBack
         }
-        for (message, heard) in try await messages(of: Set(found.keys), since: first) {
+        for (message, heard) in try await messages(since: starts) {
             found[message.cluster]?.messages.append((message, heard))
         }
-        return found.compactMapValues { $0.messages.isEmpty ? nil : $0.evidence(depth) }
+        var evidence = found.compactMapValues { $0.messages.isEmpty ? nil : $0.evidence(depth) }
+        for state in states {
+            checkpoints.silenceSummary(of: state.id)?.extend(
+                &evidence[state.id, default: Evidence()], of: state)
+        }
+        return evidence
     }
-
-    private let inputs = InputReader()
 
     /// The facts and heartbeats of some clusters, in the order of their times.
     private func messages(
-        of clusters: Set<ClusterID>, since moment: Timestamp
+        since starts: [ClusterID: Timestamp]
     ) async throws -> [(message: InputMessage, heard: Evidence.Heard)] {
+        guard let moment = starts.values.min() else { return [] }
         var found: [(message: InputMessage, heard: Evidence.Heard)] = []
         for topic in [Topic.events, .heartbeats] {
             for number in try await log.partitions(of: topic) {
@@ -54,7 +69,7 @@ package struct EvidenceLoader {
                         inputs.signOfLife(batch, index) ?? (try? inputs.read(batch, index))?.message
                     let position = Position(place, batch[index].offset)
                     let heard = Evidence.Heard(position: position, appended: batch[index].appended)
-                    if let message, clusters.contains(message.cluster) {
+                    if let message, let start = starts[message.cluster], heard.appended >= start {
                         found.append((message, heard))
                     }
                 }
@@ -71,21 +86,21 @@ package struct EvidenceLoader {
                 found[index].heard.appended = newest
             }
         }
+        if let newest = found.lazy.map(\.heard.appended).max() {
+            // The log's clock may be ahead of this machine's, so also count back from its last record.
+            let end = max(now, newest - timeSinceNow())
+            found.removeAll { $0.heard.appended > end }
+        }
         return found.sorted { $0.heard.appended < $1.heard.appended }
     }
 }
 
 extension ClusterState {
-    /// From where a manager would start to read after a takeover: the start of the oldest running
-    /// deadline.
-    package func evidenceBegin(_ now: Timestamp) -> Timestamp {
+    /// From when a reader needs the heartbeats of this cluster.
+    package func evidenceBegin(_ now: Timestamp, given checkpoints: [Checkpoint]) -> Timestamp {
         let policy = policy ?? Policy()
-        let margin = policy.lease * (Policy.downLeases + 1)
-        var from = now - margin - policy.stabilization
-        for node in nodes.values {
-            if let removal = node.removal { from = min(from, removal.since - margin) }
-        }
-        return from
+        let recent = now - policy.lease * (Policy.downLeases + 1) - policy.stabilization
+        return min(
+            recent, startOfRemovalEvidence(given: checkpoints.silenceSummary(of: id)) ?? recent)
     }
-
 }

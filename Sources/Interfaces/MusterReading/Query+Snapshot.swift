@@ -1,8 +1,10 @@
 import MusterCommandLine
 import MusterJournal
+import MusterLog
 package import MusterModel
 import MusterState
 package import MusterViews
+import MusterWire
 
 extension Query {
     /// A state with its present evidence.
@@ -26,7 +28,33 @@ extension Query {
         at moment: Timestamp? = nil
     ) async throws -> [ClusterID: Evidence] {
         if let keptEvidence { return await keptEvidence(states.map(\.id)) }
-        return try await EvidenceLoader(log: log, now: moment ?? now).load(states, depth)
+        var checkpoints = projection.checkpoints
+        if let moment, states.contains(where: { $0.startOfRemovalEvidence(given: nil) != nil }) {
+            checkpoints += try await recentCheckpoints(at: moment)
+        }
+        let begun = moment == nil ? asked.milliseconds : context.now()
+        let loader = EvidenceLoader(log: log, now: moment ?? now, checkpoints: checkpoints) {
+            [context] in
+            .milliseconds(max(0, context.now() - begun))
+        }
+        return try await loader.load(states, depth)
+    }
+
+    /// A command that watches for hours needs newer summaries than its projection has.
+    private func recentCheckpoints(at moment: Timestamp) async throws -> [Checkpoint] {
+        let since = moment - .seconds(60)
+        if since < now { return [] }
+        let json = JSONReader()
+        var found: [Checkpoint] = []
+        for number in projection.reader.headers.keys {
+            try await log.readInPlace(TopicPartition(.snapshots, number), since: since) {
+                batch, index in
+                if let checkpoint = ProjectionLoader.checkpoint(in: batch, index, json) {
+                    found.append(checkpoint)
+                }
+            }
+        }
+        return found
     }
 
     /// The state that `follower` has read since the query; nil for an unknown cluster.

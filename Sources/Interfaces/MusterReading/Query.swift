@@ -10,6 +10,8 @@ import MusterWire
 
 /// A query of the projection. It is read directly from the log, so that it also works without a
 /// manager.
+///
+/// Its answers are true as of one moment, `now`, however long the reading takes.
 package struct Query {
     /// The clusters that a query is about.
     package struct Scope: Sendable {
@@ -34,16 +36,20 @@ package struct Query {
     package let context: ProcessContext
     /// Nil if the evidence has to be read from the log.
     let keptEvidence: KeptEvidence?
+    /// When the reading of the projection began, by the clock of this machine.
+    package let asked: Timestamp
 
+    /// - Parameter asked: nil if the projection is current.
     package init(
         _ log: any EventLog, _ projection: Projection, _ scope: Scope, _ context: ProcessContext,
-        keptEvidence: KeptEvidence? = nil
+        keptEvidence: KeptEvidence? = nil, asked: Timestamp? = nil
     ) {
         self.log = log
         self.projection = projection
         self.scope = scope
         self.context = context
         self.keptEvidence = keptEvidence
+        self.asked = asked ?? Timestamp(milliseconds: context.now())
     }
 
     /// The requested cluster, or all clusters in the order of their names.
@@ -117,10 +123,12 @@ package struct Query {
         }
     }
 
-    /// The time of the log: its newest record, or now if that is later.
-    package var now: Timestamp {
-        max(newest ?? .zero, Timestamp(milliseconds: context.now()))
-    }
+    /// The moment that the answers are about: when the query began, or the time of the newest
+    /// record if that is later.
+    package var now: Timestamp { max(newest ?? .zero, asked) }
+
+    /// The present time of the log, for a command that has followed the journal since `now`.
+    package var present: Timestamp { max(now, Timestamp(milliseconds: context.now())) }
 
     /// The time of the newest decision of all clusters; nil before the first one.
     package var lastDecision: Timestamp? {

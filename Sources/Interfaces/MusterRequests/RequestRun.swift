@@ -212,8 +212,11 @@ package struct RequestRun: Sendable {
             guard let state = follower.state(of: outcome.cluster) else { return outcome }
             let isRefused = outcome.word == .rejected
             outcome.namesCluster = query.namesCluster
-            let evidence = isRefused ? try await query.evidence(of: state) : nil
-            outcome.explain(state, evidence, at: max(query.now, state.at))
+            let now = max(query.present, state.at)
+            let evidence =
+                isRefused
+                ? try await query.evidence(of: [state], at: now)[state.id] ?? Evidence() : nil
+            outcome.explain(state, evidence, at: now)
             return outcome
         }
     }

@@ -1,6 +1,7 @@
 import MusterJournal
 import MusterManager
 import MusterModel
+import MusterWire
 import Testing
 
 struct SnapshotScheduleTests {
@@ -12,6 +13,24 @@ struct SnapshotScheduleTests {
         #expect(schedule.coverage(of: 0, reader)?.journalOffset == nil)
         for snapshot in due { schedule.acknowledge(snapshot.mark, of: snapshot.index) }
         #expect(schedule.coverage(of: 0, reader)?.journalOffset == Offset(2))
+    }
+
+    @Test mutating func `a state that is larger than a record gets a snapshot`() throws {
+        var state = ComponentSamples.state
+        for number in 0..<UInt64(Snapshot.bytesMax / 250) {
+            let node = NodeID(unchecked: String(repeating: "n", count: 200) + "\(number)")
+            state.tombstones[Identifier(high: 1, low: number)] = Tombstone(
+                node: node, reason: .leave, at: .zero, stopped: true)
+        }
+        var reader = try ComponentSamples.reader()
+        reader.take(state, headOffset: Offset(1), from: Offset(2))
+        let due = schedule.makeDueSnapshots(of: 0, reader, isStopping: false)
+        let value = try #require(due.first?.record?.value)
+        let snapshot = try #require(Snapshot(stored: value, JSONReader()))
+        #expect(value.count <= Snapshot.bytesMax && snapshot.json().count > Snapshot.bytesMax)
+        #expect(snapshot.state.tombstones == state.tombstones)
+        #expect(Snapshot(stored: value.dropLast(), JSONReader()) == nil)
+        #expect(snapshot.recordThatFits(value.count - 1) == nil)
     }
 
     @Test mutating func `the first snapshot is made again only if it has failed`() throws {

@@ -58,7 +58,7 @@ extension FuzzTarget {
                 }
                 var snapshot = begin[Int(bytes.first ?? 0) % begin.count]
                 snapshot.state.evolve(decision, hash: SHA256.hash(of: value))
-                guard let written = snapshot.outgoing()?.value else { return .read }
+                guard let written = snapshot.outgoing().value else { return .read }
                 let read = try? Snapshot(written, reader: json)
                 try demand(
                     read == snapshot, "the folded state is different after writing and reading")
@@ -111,7 +111,7 @@ extension FuzzTarget {
         let tally = try roundTrip(
             { () throws(JSONReadError) in try Snapshot(value, reader: json) },
             { snapshot in
-                guard let written = snapshot.outgoing()?.value else { return snapshot }
+                guard let written = snapshot.outgoing().value else { return snapshot }
                 return try Snapshot(written, reader: json)
             })
         if tally.read > 0 { return tally }

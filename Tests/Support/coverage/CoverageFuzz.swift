@@ -31,7 +31,7 @@ enum CoverageFuzz {
             check(value, { try decisions.decision(of: $0, withEvent: true) }) { decision in
                 JournalEnvelope(of: value).map { JournalRecord($0, decision).bytes }
             }
-        case 4: check(value, { try Snapshot($0, reader: json) }) { $0.outgoing()?.value }
+        case 4: check(value, { try Snapshot($0, reader: json) }) { $0.outgoing().value }
         case 5: check(value, { try Checkpoint($0, reader: json) }) { $0.outgoing().value ?? [] }
         case 6: readCommand(value)
         default: readStructured(value)

@@ -17,6 +17,9 @@ package struct Checkpoint: Hashable, Sendable {
     /// the position of each input partition. If the log has another record instead, or none in the
     /// journal, the checkpoint belongs to another log. Empty if an earlier release wrote it.
     package var marks: SortedMap<TopicPartition, RecordMark>
+    /// A summary for each cluster of the partition that has a pending removal. Summaries may be
+    /// missing, which only costs time.
+    package var silences = SortedMap<ClusterID, SilenceSummary>()
 
     package init(
         partition: Int32, positions: SortedMap<TopicPartition, Offset>, journalFloor: Offset,
@@ -34,12 +37,19 @@ package struct Checkpoint: Hashable, Sendable {
     /// The header with the marks. Earlier releases refuse unknown members of a checkpoint, but
     /// ignore headers.
     private static let marksHeader = Array("marks".utf8)
+    private static let silencesHeader = Array("silences".utf8)
+    /// Larger summaries are left out, so that the log never refuses a checkpoint for its size.
+    private static let silencesBytesMax = 512 << 10
 
     /// Reads a record with its headers.
     package init(
         _ value: UnsafeRawBufferPointer, headers: [Header], reader: JSONReader
     ) throws(JSONReadError) {
         try self.init(value, reader: reader)
+        if let header = headers.first(where: { $0.name == Self.silencesHeader })?.value {
+            // The checkpoint is true without the summaries, which a later release may have extended.
+            silences = (try? reader.read(header, .exact, SortedMap.init(reading:))) ?? SortedMap()
+        }
         guard let header = headers.first(where: { $0.name == Self.marksHeader }) else { return }
         marks = try reader.read(header.value ?? [], .input, SortedMap.init(reading:))
     }
@@ -55,6 +65,11 @@ package struct Checkpoint: Hashable, Sendable {
             key: Self.key(of: partition), value: value)
         if !marks.isEmpty {
             record.headers.append(Header(name: Self.marksHeader, value: marks.json()))
+        }
+        if !silences.isEmpty, case let header = silences.json(),
+            header.count <= Self.silencesBytesMax
+        {
+            record.headers.append(Header(name: Self.silencesHeader, value: header))
         }
         return record
     }

@@ -20,16 +20,15 @@ package struct Snapshot: Equatable, Sendable {
         self.state = state
     }
 
-    /// The maximum size of a snapshot. Larger ones are not written.
+    /// The maximum size of a snapshot's record. A larger snapshot is compressed.
     package static let bytesMax = JournalRecord.bytesMax
 
     /// The key of a cluster's snapshots.
     package static func key(of cluster: ClusterID) -> [UInt8] { Array("c/\(cluster)".utf8) }
 
-    /// The record for the log; nil if it is too large.
-    package func outgoing() -> OutgoingRecord? {
+    /// The snapshot as a record with JSON, whatever its size.
+    package func outgoing() -> OutgoingRecord {
         let value = json(capacity: 16 << 10)
-        if value.count > Self.bytesMax { return nil }
         return OutgoingRecord(
             .snapshot, id: Array("\(state.id)/\(state.head.sequence)/\(journalOffset)".utf8),
             cluster: state.id, subject: Array(state.id.text.utf8), key: Self.key(of: state.id),

@@ -39,14 +39,17 @@ extension Query {
         let progress = ProgressBar("reading the journal", total: nil, call.context)
         defer { progress.end() }
         loader.onProgress = { done, _ in progress.update(Int64(clamping: done)) }
-        try self.init(call: call, log: log, projection: await loader.load(log))
+        let asked = Timestamp(milliseconds: call.context.now())
+        try self.init(call: call, log: log, projection: await loader.load(log), asked: asked)
     }
 
     /// Uses a projection that the command has read itself.
-    init(call: Invocation, log: any EventLog, projection: Projection) throws {
+    init(call: Invocation, log: any EventLog, projection: Projection, asked: Timestamp? = nil)
+        throws
+    {
         self.init(
             log, projection, try Scope(call), call.context,
-            keptEvidence: SharedLog.current?.keptEvidence)
+            keptEvidence: SharedLog.current?.keptEvidence, asked: asked)
     }
 
     /// The partition of the cluster that `--cluster` names; nil: all partitions.

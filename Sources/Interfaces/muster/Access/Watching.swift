@@ -52,7 +52,7 @@ enum Watching {
         of state: ClusterState, _ query: Query, _ depth: HeardMessages.Depth,
         onlyIf isUseful: (@Sendable (ClusterState) -> Bool)?
     ) async throws -> ClusterSnapshot {
-        let now = max(query.now, state.at)
+        let now = max(query.present, state.at)
         guard isUseful?(state) ?? true else { return ClusterSnapshot(state, now: now) }
         do {
             let evidence = try await query.evidence(of: [state], depth, at: now)[state.id]

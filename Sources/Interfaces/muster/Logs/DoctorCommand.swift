@@ -334,7 +334,7 @@ struct Checkup: ResultObject {
         let areVisible = note(.inputs, of: judgement)
         do {
             let backlog = try await Backlog.measure(query)
-            let problems = backlog.problems(now: Timestamp(milliseconds: call.context.now()))
+            let problems = backlog.problems(now: query.asked)
             for problem in problems {
                 note("lag", .failed, problem.sentence, code: problem.symptom.code)
             }

@@ -76,8 +76,11 @@ enum PublishCommands {
         var loader = ProjectionLoader()
         loader.cluster = cluster
         do {
-            guard let state = try await loader.load(log).reader.state(of: cluster) else { return }
-            let evidence = try await EvidenceLoader(log: log, now: moment).load([state])[cluster]
+            let projection = try await loader.load(log)
+            guard let state = projection.reader.state(of: cluster) else { return }
+            let evidence = try await EvidenceLoader(
+                log: log, now: moment, checkpoints: projection.checkpoints
+            ).load([state])[cluster]
             let advice = AnnouncedStop.advice(node, state, evidence ?? Evidence(), at: moment)
             if let advice { call.output.note(EscapedText(advice)) }
         } catch LogError.permission {

@@ -42,7 +42,7 @@ enum StatusCommand {
                 query, of: states, named: named, only: partition)
             if let named, isNew, agents.isEmpty { throw Query.unknown(named) }
             let judgement = try await LogJudgement(
-                of: query.log, query.projection, now: Timestamp(milliseconds: call.context.now()))
+                of: query.log, query.projection, now: query.asked)
             var found = try await problems(query, states, backlog, agents)
             // A log without clusters needs no manager yet.
             let ofLog = judgement.findings.filter {
@@ -57,7 +57,7 @@ enum StatusCommand {
                 findings: FindingView.all(among: found.problems),
                 unknown: found.unknown, judgement: judgement,
                 quarantined: try await quarantined(query.log),
-                now: Timestamp(milliseconds: call.context.now()))
+                now: query.asked)
             try call.show(status)
             return status.isWell ? .ok : .unhealthy
         }
@@ -75,7 +75,7 @@ enum StatusCommand {
     private static func problems(
         _ query: Query, _ states: [ClusterState], _ backlog: Backlog, _ agents: [UnannouncedAgent]
     ) async throws -> (problems: [Problem], unknown: Set<ClusterID>) {
-        let now = Timestamp(milliseconds: query.context.now())
+        let now = query.asked
         var problems: [Problem] = []
         var unknown: Set<ClusterID> = []
         problems += backlog.problems(now: now)

@@ -1,3 +1,4 @@
+internal import MusterJournal
 internal import MusterLog
 internal import MusterModel
 

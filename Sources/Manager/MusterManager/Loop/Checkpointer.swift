@@ -122,6 +122,7 @@ package struct Checkpointer: Sendable {
     mutating func update(
         _ partition: Int32, to positions: InputOffsets,
         inputMarks: SortedMap<TopicPartition, RecordMark>, snapshots: SnapshotSchedule.Coverage?,
+        silences: SortedMap<ClusterID, SilenceSummary>,
         _ reader: JournalReader
     ) -> Bool {
         var marks = SortedMap<TopicPartition, RecordMark>()
@@ -132,10 +133,11 @@ package struct Checkpointer: Sendable {
         for input in positions.keys {
             marks[input] = inputMarks[input] ?? newest[partition]?.marks[input]
         }
-        let checkpoint = Checkpoint(
+        var checkpoint = Checkpoint(
             partition: partition, positions: positions,
             journalFloor: snapshots?.journalOffset ?? .zero, foldVersion: Projection.foldVersion,
             clusters: snapshots?.clusters ?? [], marks: marks)
+        checkpoint.silences = silences
         var known = newest[partition]
         let hasMarks = known.map { !$0.marks.isEmpty } ?? false
         // Newer marks alone are no reason to publish.

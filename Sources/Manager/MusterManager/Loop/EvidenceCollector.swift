@@ -1,5 +1,7 @@
+internal import MusterJournal
 package import MusterModel
 internal import MusterState
+internal import MusterWire
 
 /// What has this manager heard about a cluster, and is anything still missing after a takeover?
 ///
@@ -85,7 +87,8 @@ package struct EvidenceCollector: Sendable {
     }
 
     /// Must follow each decision, of this manager or of another.
-    mutating func dropEvidenceOfEndedGroups(in state: ClusterState) {
+    mutating func dropOutdatedEvidence(after decision: Decision, in state: ClusterState) {
+        evidence.discardNodes(forgottenBy: decision)
         evidence.discardOutdated(after: state.breaks, engineSince: state.engineSince)
     }
 
@@ -105,6 +108,11 @@ package struct EvidenceCollector: Sendable {
         guard let history, !history.isEmpty else { return }
         evidence.gap = history.newestGap(lease: lease)
         self.history = nil
+    }
+
+    /// Adds what an earlier owner has concluded from heartbeats that are older than the history.
+    mutating func add(_ summary: SilenceSummary, _ state: ClusterState) {
+        summary.extend(&evidence, of: state)
     }
 
     /// Finds the nodes that count as up, but have no heartbeat in the history read so far.

@@ -289,7 +289,7 @@ extension ManagerLoop {
         if bytes.count > limit { throw OversizedDecision(bytes: bytes.count, limit: limit) }
         let hash = SHA256.hash(of: bytes)
         reader.expect(decision, record: bytes, hash: hash, of: index)
-        pipelines[index].collector.dropEvidenceOfEndedGroups(in: ahead(index))
+        pipelines[index].collector.dropOutdatedEvidence(after: decision, in: ahead(index))
         let token = effects.nextToken()
         pipelines[index].window.add(token: token, hash: hash, extending: head.hash)
         pipelinesByDecisionToken[token] = index

@@ -72,7 +72,8 @@ extension ManagerLoop {
             if let newest = accepted.decision.evidence?.newest {
                 pipelines[index].schedule.unreadEvidence = newest.position
             }
-            pipelines[index].collector.dropEvidenceOfEndedGroups(in: ahead(index))
+            pipelines[index].collector.dropOutdatedEvidence(
+                after: accepted.decision, in: ahead(index))
             pipelines[index].schedule.requestFullEvaluation()
         }
         let next = reader.clusters.span[index].state.next
@@ -185,12 +186,20 @@ extension ManagerLoop {
         of partition: Int32, at offsets: Checkpointer.InputOffsets
     ) {
         for due in snapshots.makeDueSnapshots(of: partition, reader, isStopping: isStopping) {
-            publish(.snapshot(pipeline: due.index, due.mark, due.record))
+            guard let record = due.record else {
+                effects.log(
+                    .warning,
+                    "the state is too large for a snapshot, so queries and starts will slow down",
+                    reader.clusters.span[due.index].state.id)
+                continue
+            }
+            publish(.snapshot(pipeline: due.index, due.mark, record))
         }
         let marks = owned[partition]?.takeMarks(before: offsets) ?? SortedMap()
         let coverage = snapshots.coverage(of: partition, reader)
         if checkpointer.update(
-            partition, to: offsets, inputMarks: marks, snapshots: coverage, reader)
+            partition, to: offsets, inputMarks: marks, snapshots: coverage,
+            silences: silenceSummaries(of: partition), reader)
         {
             publish(.checkpoint(partition))
         }
@@ -198,6 +207,21 @@ extension ManagerLoop {
             effects.append(
                 .check(Position(TopicPartition(.journal, partition), last.offset), last.hash))
         }
+    }
+
+    /// A summary is renewed once per lease, and only from evidence that is complete.
+    private func silenceSummaries(of partition: Int32) -> SortedMap<ClusterID, SilenceSummary> {
+        var summaries = checkpointer.newest[partition]?.silences ?? SortedMap()
+        guard let time = clock.time(now), !isStopping else { return summaries }
+        for index in pipelines.indices
+        where reader.clusters.span[index].partition == partition && isCaughtUp(index) {
+            let state = reader.clusters.span[index].state
+            if let made = summaries[state.id]?.at, made <= time, time - made < state.lease {
+                continue
+            }
+            summaries[state.id] = SilenceSummary(of: state, evidence(of: index), at: time)
+        }
+        return summaries
     }
 
     // MARK: Stopped clusters

@@ -17,7 +17,7 @@ extension ManagerLoop {
         for partition in partitions.sorted() where owned[partition] == nil {
             let token = effects.nextToken()
             let clusters = reader.clusters.filter { $0.partition == partition }.map(\.state)
-            let history = NeededHeartbeats(for: clusters)
+            let history = NeededHeartbeats(for: clusters, given: checkpointer.newest[partition])
             owned[partition] = OwnedPartition(
                 beginToken: token, checkpointOffsets: checkpointer.newest[partition]?.positions,
                 decidedOffsets: reader.decidedInputOffsets(of: partition))
@@ -141,6 +141,10 @@ extension ManagerLoop {
         owned.updateAll { $0.finishHistory() }
         for index in pipelines.indices where isHistoryRead(index) {
             pipelines[index].collector.finishHistory(lease: lease(index))
+            let cluster = reader.clusters[index]
+            if let summary = checkpointer.newest[cluster.partition]?.silences[cluster.state.id] {
+                pipelines[index].collector.add(summary, cluster.state)
+            }
         }
         let earlier = isSearching ? heartbeats.rewindFurther() : []
         for position in earlier { effects.append(.read(position.partition, from: position.offset)) }

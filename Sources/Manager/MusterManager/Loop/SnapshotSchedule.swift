@@ -14,6 +14,8 @@ package struct SnapshotSchedule: Sendable {
     private let interval: UInt64
     /// The newest snapshot of each cluster, by the cluster's index.
     private var newest: [Int: Mark] = [:]
+    /// Where in the journal the state of a cluster was last too large for a snapshot.
+    private var oversizedAt: [Int: Offset] = [:]
 
     /// The point in the journal at which a snapshot was made.
     package struct Mark: Sendable {
@@ -27,18 +29,20 @@ package struct SnapshotSchedule: Sendable {
 
     package init(interval: UInt64) { self.interval = interval }
 
-    /// Encodes the snapshots to publish. At a shutdown, every changed cluster is due.
+    /// Encodes the snapshots to publish. At a shutdown, every changed cluster is due. The record
+    /// is nil if the state is too large for the log.
     package mutating func makeDueSnapshots(
         of partition: Int32, _ reader: JournalReader, isStopping: Bool
     )
-        -> [(index: Int, mark: Mark, record: NewRecord)]
+        -> [(index: Int, mark: Mark, record: NewRecord?)]
     {
         guard let position = reader.positions[partition] else { return [] }
-        var snapshots: [(index: Int, mark: Mark, record: NewRecord)] = []
+        var snapshots: [(index: Int, mark: Mark, record: NewRecord?)] = []
         // With many clusters, there would otherwise be more snapshots than decisions.
         let distanceMin = 4 * UInt64(reader.clusters.count { $0.partition == partition })
         for index in reader.clusters.indices
         where reader.clusters.span[index].partition == partition {
+            if let tried = oversizedAt[index], position.value < tried.value + interval { continue }
             if let mark = newest[index] {
                 let recordsSince = position.value - min(position.value, mark.journalOffset.value)
                 let hasChanged = mark.sequence != reader.clusters.span[index].state.head.sequence
@@ -50,10 +54,11 @@ package struct SnapshotSchedule: Sendable {
             let snapshot = Snapshot(
                 journalOffset: position, headOffset: cluster.headOffset,
                 foldVersion: Projection.foldVersion, state: cluster.state)
-            guard let outgoing = snapshot.outgoing() else { continue }
+            let record = snapshot.recordThatFits().map { NewRecord($0, partition) }
             let mark = Mark(sequence: cluster.state.head.sequence, journalOffset: position)
             if newest[index] == nil { newest[index] = mark }
-            snapshots.append((index, mark, NewRecord(outgoing, partition)))
+            oversizedAt[index] = record == nil ? position : nil
+            snapshots.append((index, mark, record))
         }
         return snapshots
     }

@@ -103,6 +103,14 @@ extension Evidence {
         breaksApplied = newest.at
     }
 
+    /// Discards the evidence about the nodes that a decision takes out of the state.
+    package mutating func discardNodes(forgottenBy decision: Decision) {
+        for case .node(.forgotten(let node)) in decision.events {
+            nodes[node] = nil
+            groups.updateAll { $0.members[node] = nil }
+        }
+    }
+
     /// Adds a node's announcement of its start to the evidence, as if it were a heartbeat.
     ///
     /// - Parameter isCurrent: whether the sender is the node's current process. If so, the evidence

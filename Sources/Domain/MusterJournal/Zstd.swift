@@ -1,11 +1,12 @@
 internal import CZstd
 
 /// Frames of Zstandard with a checksum. Only this file uses libzstd. Pointers are borrowed for the call.
-enum Zstd {
+package enum Zstd {
     /// The quickest ordinary level. A journal repeats itself so much that higher ones gain little.
     private static let level: Int32 = 1
 
-    static func compress(_ bytes: [UInt8]) -> [UInt8] {
+    /// One frame that states the size of its content.
+    package static func compress(_ bytes: [UInt8]) -> [UInt8] {
         let context = ZSTD_createCCtx()
         defer { ZSTD_freeCCtx(context) }
         ZSTD_CCtx_setParameter(context, ZSTD_c_compressionLevel, level)
@@ -18,8 +19,14 @@ enum Zstd {
         }
     }
 
+    /// The size that a frame states for its content; nil if the bytes are no such frame.
+    static func contentSize(of frame: [UInt8]) -> Int? {
+        // The library's two values for errors are above `Int.max`.
+        Int(exactly: ZSTD_getFrameContentSize(frame, frame.count))
+    }
+
     /// The content of a frame; nil if it is damaged, or has another size.
-    static func decompress(_ frame: ArraySlice<UInt8>, size: Int) -> [UInt8]? {
+    package static func decompress(_ frame: ArraySlice<UInt8>, size: Int) -> [UInt8]? {
         var isWhole = false
         let bytes = [UInt8](unsafeUninitializedCapacity: size) { out, count in
             isWhole = frame.withUnsafeBytes {
