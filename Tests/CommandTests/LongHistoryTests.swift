@@ -6,6 +6,7 @@ import MusterModel
 import MusterReading
 import MusterSQLite
 import MusterState
+import MusterViews
 import MusterWire
 import Testing
 
@@ -58,7 +59,7 @@ import Testing
     }
 
     @Test func `a forgotten node is found in a long journal`() async throws {
-        try await Scene.withManager(.sqlite) { _ in
+        try await Scene.withManager(.file) { _ in
         } then: { scene in
             let log = try await Self.openLog(of: scene)
             try await Self.appendLives(1500, to: log)
@@ -78,7 +79,7 @@ import Testing
     }
 
     @Test func `a query does not see what is published after it began`() async throws {
-        try await Scene.withManager(.sqlite) { _ in
+        try await Scene.withManager(.file) { _ in
         } then: { scene in
             let log = try await Self.openLog(of: scene)
             let projection = try await ProjectionLoader().load(log)

@@ -43,8 +43,8 @@ package struct OpenProposals: ComponentWithAllocator {
             else { return .ended(node, .noPromotionToPropose) }
             return nil
         case .replacement where isAboutLostDisk(proposal, nodeState):
-            // A node that has lost its disk normally rejoins itself. If it is leaving the cluster,
-            // the proposal has to name another successor.
+            // A node that has lost its disk is replaced in place, unless it is leaving the cluster.
+            // In that case the successor must be a different node.
             let isInPlace = proposal.action == .replace(node: node, with: node)
             let applies =
                 nodeState.liveness == .up && !nodeState.stopAnnounced

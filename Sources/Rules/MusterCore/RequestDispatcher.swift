@@ -115,7 +115,7 @@ struct RequestDispatcher: ComponentWithAllocator {
         case .extend(let node, let delay):
             return try withCompletion(permitRequest(of: node).eventsExtendingPermit(by: delay))
         case .finish(let node, let settling, let needsBoot):
-            return try permitRequest(of: node).eventsFinishingPermit(
+            return try permitRequest(of: node).eventsRecordingOwnerFinished(
                 settling: settling, needsBoot: needsBoot)
         case .hold(let node, let length):
             return try withCompletion(holds.eventsHoldingNode(request, node, for: length))

@@ -61,7 +61,8 @@ package struct PermitRequest: RuleComponent {
 
     /// Records that the permit's owner has finished working on the node. The request completes when
     /// the node is healthy again and the permit ends.
-    package func eventsFinishingPermit(settling: Duration, needsBoot: Bool) throws(RefusalError)
+    package func eventsRecordingOwnerFinished(settling: Duration, needsBoot: Bool)
+        throws(RefusalError)
         -> NonEmptyEvents
     {
         var permit = try permitOfRequester()

@@ -58,8 +58,8 @@ struct ReplacementOrder: PlannerComponent {
         return quorum.canSafelyAddVoter && quorum.voters < Int(policy.votersMax)
     }
 
-    /// The refusal if the successor has been down for too long, has lost log entries, or has lost
-    /// its vote again. The replacement can then choose another successor.
+    /// The refusal if the successor has been down for too long, has lost log entries, or became a
+    /// voter but no longer is one. The replacement can then choose another successor.
     var refusalIfSuccessorIsLost: Refusal? {
         guard seat.want != .givenUp, let other = seat.instead,
             let successor = nodes[seat.want == .out ? other : node]

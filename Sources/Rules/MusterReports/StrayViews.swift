@@ -76,7 +76,7 @@ package struct StrayViews: RuleComponent {
             // Wait one lease before accepting the view, so that the recorded voters can show that
             // they still have a leader.
             if situation.hasPassed(stray.since + policy.lease),
-                cluster.mayHaveEvolved(into: stray, of: node),
+                cluster.recordedGroupMayHaveEvolved(into: stray, reportedBy: node),
                 group.selfReportedState(node) == .leader,
                 confirmedLeader(of: group, otherThan: node) == nil,
                 !followerReports.hasFollowerOmittedFrom(stray, of: node),

@@ -1,4 +1,5 @@
 import MusterJournal
+import MusterLog
 import MusterManager
 import MusterModel
 import MusterWire

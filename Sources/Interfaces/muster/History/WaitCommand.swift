@@ -239,7 +239,7 @@ struct WaitCondition {
                 return "has no vote in \(group.text)"
             }
             if !state.inspection(evidence: evidence, at: snapshot.healthTime)
-                .hasCaughtUp(node, in: group)
+                .isHealthyMember(node, in: group)
             {
                 return "has not caught up in \(group.text)"
             }

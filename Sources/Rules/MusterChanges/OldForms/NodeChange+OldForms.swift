@@ -2,7 +2,7 @@ internal import MusterModel
 package import MusterVerdicts
 
 extension NodeChange {
-    /// Ends a change that an old release was rolling back; nil for all other changes.
+    /// The events that end a change that an old release was rolling back; nil for all other changes.
     package var eventsEndingLegacyRollback: NonEmptyEvents? {
         if let refusal = change.oldFailure {
             return ChangeRecovery(self).eventsUndoingChange(refusal)

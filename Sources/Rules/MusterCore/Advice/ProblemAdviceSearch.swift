@@ -123,7 +123,8 @@ struct ProblemAdviceSearch {
         return cluster.groups(of: node).contains { group in
             cluster.isVoter(node, in: group) && cluster.isMember(nodeState.identity, of: group)
                 && !hasData(of: group)
-                && !cluster.inspection(evidence: evidence, at: moment).hasCaughtUp(node, in: group)
+                && !cluster.inspection(evidence: evidence, at: moment).isHealthyMember(
+                    node, in: group)
         }
     }
 

@@ -30,7 +30,7 @@ package struct ClusterInspection {
 
     /// Whether the node is a healthy member of the group. A maintenance hold of the node is
     /// ignored.
-    package func hasCaughtUp(_ node: NodeID, in id: GroupID) -> Bool {
+    package func isHealthyMember(_ node: NodeID, in id: GroupID) -> Bool {
         situation.evidence.withoutRecordingReads {
             let group = ObservedGroup(situation, id, nodeBeingChanged: node)
             guard group.refusalIfViewIsUnusable?.code.isCausedByChangeInFlight ?? true,

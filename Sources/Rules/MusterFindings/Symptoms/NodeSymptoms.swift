@@ -181,7 +181,7 @@ struct NodeSymptoms {
         return nodeState.strays.map { stray in
             let clearance = DiskClearance(of: node, in: state, examined.evidence)
             let acceptance: NodeCondition.ConditionForAcceptingStrayView =
-                if !state.mayHaveEvolved(into: stray, of: node) {
+                if !state.recordedGroupMayHaveEvolved(into: stray, reportedBy: node) {
                     .request
                 } else if state.isOutsider(node, to: stray.group) {
                     .namedByMember

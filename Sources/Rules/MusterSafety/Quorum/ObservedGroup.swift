@@ -181,9 +181,10 @@ package final class ObservedGroup: RuleComponent {
         return match >= commit && !isUnknownToLeader(view)
     }
 
-    /// Whether the leader reports a match index for other followers but not for this member, on an
-    /// engine that reports no contact times. Only the member's agent then shows progress. That is
-    /// not enough, because the agent may be watching the wrong server.
+    /// Whether nothing shows that the leader reaches this member: the engine reports no contact
+    /// times, and the leader has a match index for other followers but not for this one. Such a
+    /// member does not count as caught up even if its agent reports progress, because the agent may
+    /// be watching the wrong server.
     private func isUnknownToLeader(_ view: MemberView) -> Bool {
         guard view.match == nil, missingEvidence[.contactAge] else { return false }
         return members.contains {

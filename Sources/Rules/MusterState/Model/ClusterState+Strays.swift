@@ -4,7 +4,7 @@ extension ClusterState {
     /// Rule 2.8: whether a leader's stray view may be a later state of the recorded group. The
     /// view must keep at least one recorded voter as a voter, and its term and log index must not
     /// be lower. A shared learner is not enough, because a learner may never have had the log.
-    package func mayHaveEvolved(into stray: Stray, of node: NodeID) -> Bool {
+    package func recordedGroupMayHaveEvolved(into stray: Stray, reportedBy node: NodeID) -> Bool {
         guard let identity = nodes[node]?.identity, let groupState = groups[stray.group],
             var old = groupState.configuration, stray.term >= groupState.term,
             stray.configuration.version.index >= old.version.index
