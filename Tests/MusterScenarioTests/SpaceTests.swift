@@ -57,7 +57,7 @@ import Testing
         var scene = try PlacedScene(
             nodes: 4, groups: 8, before: disks(1...4, "1000") + sizes(8, 10) + "size g14 50")
         #expect(scene.commands("addMember").isEmpty)
-        try scene.run("space n1 1000 830", "wait 120s")
+        try scene.run("space n1 1000 830", "wait 210s")
         let moved = scene.world.issued.filter {
             $0.command.action == .removeMember && $0.command.node.text == "n1"
         }
@@ -75,11 +75,11 @@ import Testing
         #expect(scene.commands("addMember").count - before <= 12)
     }
 
-    @Test func `counts decide if a node reports no space`() throws {
+    @Test func `sizes still decide if one node reports no space`() throws {
         var scene = try PlacedScene(nodes: 5, groups: 10, before: disks(1...4, "1000"))
         try add("n6", space: "8000", to: &scene)
         try scene.run("wait 150s")
-        #expect(scene.count(on: "n6") == 5)
+        #expect(scene.count(on: "n6") == 10 && scene.count(on: "n5") > 0)
     }
 
     @Test func `a group that fits nowhere waits for a person, and the others are repaired`() throws

@@ -267,6 +267,12 @@ enum GoldenMessages {
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.spaceState)
         ),
         (
+            "snapshot.unsettledSpace",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1,
+                state: Sample.unsettledSpaceState)
+        ),
+        (
             "snapshot.permits",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.permitState

@@ -40,6 +40,19 @@ extension Sample {
         ]
     }()
 
+    static let unsettledSpaceState: ClusterState = {
+        var state = ClusterState(id: cluster, genesis: hash(1))
+        var node = NodeState(upLeast, at: time(1))
+        node.identity.node = n1
+        node.space = space
+        node.spaceJump = SpaceJump(totalBefore: 1 << 39, until: time(90_000))
+        node.vacatedSpace = VacatedSpace(until: time(900_000))
+        node.vacatedSpace?.unreportedBytes = 1 << 33
+        node.vacatedSpace?.unfreedBytes = 1 << 34
+        state.nodes[n1] = node
+        return state
+    }()
+
     static let spaceState: ClusterState = {
         var state = ClusterState(id: cluster, genesis: hash(1))
         var node = NodeState(upLeast, at: time(1))

@@ -11,8 +11,8 @@ package import MusterVerdicts
 ///
 /// Moves come about in three stages:
 ///
-/// 1. `Placement` has all nodes and their loads. `RepairChooser` and `BalanceChooser` choose one
-///    move from it.
+/// 1. `Placement` has all nodes and their loads. `RepairChooser`, `ReliefChooser` and
+///    `BalanceChooser` choose one move from it.
 /// 2. `Repairs` and `Rebalancing` ask them for each group that needs a move. The weakest group
 ///    comes first, unless its moves keep failing.
 /// 3. `MoveScheduler` begins these moves, and `CopySlots` says which of them may copy at the same

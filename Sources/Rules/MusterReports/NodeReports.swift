@@ -200,7 +200,7 @@ package struct NodeReports: RuleComponent {
     }
 
     /// Rule 8.8: the events that record the node's free disk space and the sizes of its groups.
-    /// Small changes are not recorded.
+    /// Small changes and impossible values of space are not recorded.
     package func eventsForChangedSizes(in report: GroupsReport) -> [Event] {
         guard report.space != nil || !report.sizes.isEmpty,
             cluster.acceptsReports(from: report.observer),
@@ -208,13 +208,11 @@ package struct NodeReports: RuleComponent {
         else { return [] }
         let node = report.observer.node
         var events: [Event] = []
-        if let reported = report.space {
-            let space = reported.isPossible ? reported : nil
-            let hasChanged =
-                if let space, let old = nodeState.space { space.isNews(after: old) } else {
-                    space != nodeState.space
-                }
-            if hasChanged { events.append(.node(.spaceObserved(node, space))) }
+        if let space = report.space, space.isPossible {
+            let hasChanged = nodeState.space.map(space.isNews(after:)) ?? true
+            // The first report after a replica has left shows whether its space was freed.
+            let isAwaited = (nodeState.vacatedSpace?.unreportedBytes ?? 0) > 0
+            if hasChanged || isAwaited { events.append(.node(.spaceObserved(node, space))) }
         }
         for var size in report.sizes {
             if size.bytes > DiskSpace.bytesMax { size.bytes = 0 }

@@ -26,6 +26,13 @@ package struct DiskSpace: Hashable, Sendable {
         let step = max(1, total / 100)
         return free.difference(to: old.free) >= step || total.difference(to: old.total) >= step
     }
+
+    /// Whether the size has changed by more than a twentieth of the disk, or the use by more than
+    /// a tenth.
+    package func isJump(after old: DiskSpace) -> Bool {
+        total.difference(to: old.total) > old.total / 20
+            || used.difference(to: old.used) > old.total / 10
+    }
 }
 
 /// The bytes that the replica of a group takes on a node.

@@ -7,6 +7,7 @@ extension ClusterState {
         state.nodes.updateAll {
             ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil)
             $0.wasInDeletedGroup = false
+            ($0.spaceJump, $0.vacatedSpace) = (nil, nil)
         }
         state.groups.updateAll {
             ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)

@@ -222,6 +222,16 @@ extension NodeState {
         _modify { yield &fields.own.value.space }
     }
 
+    package var spaceJump: SpaceJump? {
+        get { fields.shared.value.spaceJump }
+        _modify { yield &fields.own.value.spaceJump }
+    }
+
+    package var vacatedSpace: VacatedSpace? {
+        get { fields.shared.value.vacatedSpace }
+        _modify { yield &fields.own.value.vacatedSpace }
+    }
+
     package var inventory: Inventory? {
         get { fields.shared.value.inventory }
         _modify { yield &fields.own.value.inventory }

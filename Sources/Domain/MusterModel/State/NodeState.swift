@@ -85,6 +85,10 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var failedLeads: PlacementFailures?
         /// The last reported space of its disk, with the moves that have ended since; nil if unknown.
         @Boxed var space: DiskSpace?
+        /// Nil if its reported space has not changed suddenly of late.
+        @Boxed var spaceJump: SpaceJump?
+        /// Nil if no space of a moved replica remains to be freed.
+        @Boxed var vacatedSpace: VacatedSpace?
         /// Nil if its agent has reported none.
         @Boxed var inventory: Inventory?
         @usableFromInline var trail = Trail()

@@ -53,6 +53,8 @@ extension NodeState: WireKeyed, WireMapValue {
         try field(
             "inventory", &inventory, since: 5, "The ids of its members, and its protected groups.")
         try visitPermits(&field)
+        try field("spaceJump", &spaceJump, since: 13, "The last sudden change of its space.")
+        try field("vacatedSpace", &vacatedSpace, since: 13, "The space of replicas that have left.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {

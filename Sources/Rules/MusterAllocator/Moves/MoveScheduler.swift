@@ -29,7 +29,7 @@ package struct MoveScheduler: ComponentWithAllocator {
             _ = listener(.placement, wait)
             return
         }
-        scheduleWakeUpsForNodeBackoffs()
+        scheduleWakeUpsForNodes()
         let repairs = Repairs(allocator).plan(atMost: Self.movesPerDecisionMax, for: .automation)
         guard listener(.placement, verdictOnPlacement(given: repairs)) else { return }
         for move in repairs.moves where !listener(.replicas(move.group), .act(move.eventsToStart()))
@@ -81,9 +81,11 @@ package struct MoveScheduler: ComponentWithAllocator {
     }
 
     /// Schedules a wake-up for the end of each node's backoff or probation, so that rebalancing can
-    /// use the node again.
-    private func scheduleWakeUpsForNodeBackoffs() {
+    /// use the node again, and for the times from which its reported space counts in full.
+    private func scheduleWakeUpsForNodes() {
         nodes.eachValue { nodeState in
+            if let jump = nodeState.spaceJump { situation.scheduleWakeUp(at: jump.until) }
+            if let vacated = nodeState.vacatedSpace { situation.scheduleWakeUp(at: vacated.until) }
             for distrust in [nodeState.failedCopies, nodeState.failedLeads] {
                 if let distrust {
                     situation.scheduleWakeUp(at: distrust.endOfProbation(policy) ?? distrust.until)

@@ -27,14 +27,7 @@ struct Rebalancing: ComponentWithAllocator {
         if !movesOffFullDisks.moves.isEmpty || limit <= 0 { return movesOffFullDisks }
         if let firstReplica = planFirstReplica(planning) { return firstReplica }
         if waitBeforeRebalancing != nil { return movesOffFullDisks }
-        let isBalanced = planning.placementForInitiator.isBalanced && !placement.hasSeveralZones
-        let replicas = planning.plan(atMost: isBalanced ? 0 : limit) { _, state, placement in
-            guard canAllMembersVote(in: state, placement) else { return .nothing }
-            return BalanceChooser(placement).balancingMove(
-                state.voters, of: cluster.replicas(of: state), targetRequirements(of: state)
-            )
-            .map(MovePlanning.GroupNeed.choice) ?? .nothing
-        }
+        let replicas = planBalancingMoves(atMost: limit, planning)
         let isCopying = moving.contains { groups[$0]?.move?.why != .leaders }
         if !replicas.moves.isEmpty || isCopying { return replicas }
         var leaders = planLeadershipTransfers(atMost: limit, planning)
@@ -70,24 +63,87 @@ struct Rebalancing: ComponentWithAllocator {
             })
     }
 
-    /// Plans moves off nearly full disks, largest replica first, so that few moves are needed.
-    /// Unlike load balancing, this also runs while nodes are down.
+    /// Plans moves that spread replicas over zones and nodes. If space is reported, the largest
+    /// replicas go first, as far as they even out the use of the disks. The smallest replicas then
+    /// even out the numbers.
+    private func planBalancingMoves(atMost limit: Int, _ planning: MovePlanning)
+        -> MovePlanning.Plan
+    {
+        if planning.placementForInitiator.isBalanced && !placement.hasSeveralZones {
+            return MovePlanning.Plan()
+        }
+        func plan(in order: [Int]?, mustEvenOutDisks: Bool = false) -> MovePlanning.Plan {
+            planning.plan(atMost: limit, in: order) { _, state, placement in
+                guard canAllMembersVote(in: state, placement) else { return .nothing }
+                return BalanceChooser(placement).balancingMove(
+                    state.voters, of: cluster.replicas(of: state), targetRequirements(of: state),
+                    mustEvenOutDisks: mustEvenOutDisks
+                )
+                .map(MovePlanning.GroupNeed.choice) ?? .nothing
+            }
+        }
+        // A cluster at rest ends here, without sorting its groups.
+        let byName = plan(in: nil)
+        if byName.moves.isEmpty || !placement.hosts.hasValue({ $0.disk != nil }) { return byName }
+        let order = groupsFromSmallest
+        let sized = order.filter { index in groups.look(at: index) { $0.bytes > 0 } }
+        let largestFirst = plan(in: sized.reversed(), mustEvenOutDisks: true)
+        return largestFirst.moves.isEmpty ? plan(in: order) : largestFirst
+    }
+
+    /// Plans moves off nearly full disks. Unlike load balancing, this also runs while nodes are
+    /// down.
     private func planMovesOffFullDisks(atMost limit: Int, _ planning: MovePlanning)
         -> MovePlanning.Plan
     {
         guard limit > 0, placement.hosts.hasValue({ $0.disk?.isNearlyFull == true }) else {
             return MovePlanning.Plan()
         }
-        let sizes = (0..<groups.count).map { index in (~groups.look(at: index) { $0.bytes }, index)
+        var sources = SortedMap<GroupID, NodeID>()
+        var leaving: [ReliefChooser.Candidate] = []
+        var waits: [(group: GroupID, wait: Wait)] = []
+        for node in placement.hosts.keys {
+            guard let excess = placement.disk(of: node)?.excessBytes, excess > 0 else { continue }
+            // Try each group alone, so that a group that has to wait holds up no other.
+            var candidates: [ReliefChooser.Candidate] = []
+            for group in cluster.groups(of: node) where sources[group] == nil {
+                guard let index = groups.place(holding: group) else { continue }
+                let trial = planning.plan(atMost: 1, in: [index]) { needToLeave(node, $1, $2) }
+                waits += trial.waits
+                if trial.moves.isEmpty { continue }
+                candidates.append((groups.look(at: index) { $0.bytes }, index))
+            }
+            for replica in ReliefChooser.select(from: candidates, toFree: excess) {
+                sources[groups.keys[replica.index]] = node
+                leaving.append(replica)
+            }
         }
-        return planning.plan(atMost: limit, in: sizes.sorted(by: <).map(\.1)) {
-            _, state, placement in
-            guard canAllMembersVote(in: state, placement) else { return .nothing }
-            return BalanceChooser(placement).moveOffFullDisk(
-                state.voters, of: cluster.replicas(of: state), targetRequirements(of: state)
-            )
-            .map(MovePlanning.GroupNeed.choice) ?? .nothing
+        var plan = planning.plan(atMost: limit, in: leaving.sorted(by: >).map(\.index)) {
+            group, state, placement in
+            guard let node = sources[group] else { return .nothing }
+            return needToLeave(node, state, placement)
         }
+        plan.waits += waits
+        return plan
+    }
+
+    /// The move of the group's replica off a nearly full disk, if it is possible now.
+    private func needToLeave(_ node: NodeID, _ state: borrowing GroupState, _ placement: Placement)
+        -> MovePlanning.GroupNeed
+    {
+        guard canAllMembersVote(in: state, placement),
+            state.voters.count == cluster.replicas(of: state),
+            let move = ReliefChooser(placement).move(
+                off: node, of: state.voters, targetRequirements(of: state)),
+            move.target.flatMap(placement.disk)?.isInDoubt != true
+        else { return .nothing }
+        return .choice(move)
+    }
+
+    /// The indices of all groups, in the order of their sizes.
+    private var groupsFromSmallest: [Int] {
+        let sizes = (0..<groups.count).map { index in (groups.look(at: index) { $0.bytes }, index) }
+        return sizes.sorted(by: <).map(\.1)
     }
 
     /// Plans a move that gives a node its first replica, if protected groups wait for that node's
@@ -99,8 +155,7 @@ struct Rebalancing: ComponentWithAllocator {
     private func planFirstReplica(_ planning: MovePlanning) -> MovePlanning.Plan? {
         let awaited = nodes.keys.filter(cluster.protectedGroupsAwaitServerStart(on:))
         if awaited.isEmpty { return nil }
-        let sizes = (0..<groups.count).map { index in (groups.look(at: index) { $0.bytes }, index) }
-        let order = sizes.sorted(by: <).map(\.1)
+        let order = groupsFromSmallest
         for keepsSpread in [true, false] {
             let plan = planning.plan(atMost: 1, in: order) { _, state, placement in
                 guard canAllMembersVote(in: state, placement),

@@ -224,7 +224,7 @@ package struct ReplicaMove: MembershipGoal, ComponentWithAllocator {
     }
 
     private func reasonToCancelBeforeCopy(to target: NodeState) -> EndingCause? {
-        if target.reportsServerFailure { return .targetReportsFailure }
+        if target.reportsTrouble { return .targetReportsFailure }
         if target.isHeld(at: now) { return .targetHeld }
         let hasFailedMeanwhile = target.failedCopies.map { $0.last >= change.began } == true
         return change.requests.isEmpty && hasFailedMeanwhile ? .targetFailedOtherCopy : nil

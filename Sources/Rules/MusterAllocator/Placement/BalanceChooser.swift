@@ -9,6 +9,9 @@ internal import MusterState
 /// For example, n1 has 10 replicas and the new node n4 has none. If all nodes are in one zone, a
 /// group on n1, n2 and n3 moves one replica from its most loaded node to n4.
 package struct BalanceChooser {
+    /// A smaller difference in the use of two disks is not worth copying large replicas.
+    private static let toleratedDifferenceInUse = 0.2
+
     private let placement: Placement
 
     package init(_ placement: Placement) {
@@ -17,9 +20,12 @@ package struct BalanceChooser {
 
     /// A move that spreads the group over more zones, or evens out the load of the nodes; nil if
     /// there is none.
+    ///
+    /// - Parameter mustEvenOutDisks: whether the move also has to even out the use of the disks.
     package func balancingMove(
         _ replicaNodes: [NodeID], of replicas: Int,
-        _ requirements: Placement.TargetRequirements = Placement.TargetRequirements()
+        _ requirements: Placement.TargetRequirements = Placement.TargetRequirements(),
+        mustEvenOutDisks: Bool = false
     )
         -> Placement.ChosenMove?
     {
@@ -36,10 +42,16 @@ package struct BalanceChooser {
             ) {
                 placement.canReceiveRebalancedReplica($1) ? 0 : nil
             }
-            guard let new else { continue }
-            let zoneGain = gainInZoneDiversity(from: node, to: new, remaining: remainingReplicas)
-            let loadGain =
-                placement.loadAboveFairShare(of: node) - placement.loadAboveFairShare(of: new)
+            // Wait for a target whose report is in doubt. From the second best target, the replica
+            // would have to move again.
+            guard let new, placement.disk(of: new)?.isInDoubt != true else { continue }
+            if mustEvenOutDisks, !evensOutDisks(from: node, to: new, bytes: requirements.bytes) {
+                continue
+            }
+            let zoneGain = placement.gainInZoneDiversity(
+                from: node, to: new, remaining: remainingReplicas)
+            let loadToGiveUp = placement.hosts.look(node) { $0.loadToGiveUp } ?? 0
+            let loadGain = loadToGiveUp - placement.loadAboveFairShare(of: new)
             guard
                 zoneGain > 0
                     || zoneGain == 0
@@ -52,24 +64,16 @@ package struct BalanceChooser {
         return best?.choice
     }
 
-    /// A move that takes one of the group's replicas off a nearly full disk, without worsening the
-    /// spread over zones. Nil if there is none.
-    func moveOffFullDisk(
-        _ replicaNodes: [NodeID], of replicas: Int, _ requirements: Placement.TargetRequirements
-    ) -> Placement.ChosenMove? {
-        guard replicaNodes.count == replicas, requirements.bytes > 0 else { return nil }
-        for node in replicaNodes where placement.hosts.look(node, { $0.disk?.isNearlyFull }) == true
-        {
-            let remainingReplicas = replicaNodes.filter { $0 != node }
-            let new = placement.bestTarget(
-                remaining: remainingReplicas, current: replicaNodes, requirements
-            ) { _, _ in 0 }
-            if let new, gainInZoneDiversity(from: node, to: new, remaining: remainingReplicas) >= 0
-            {
-                return Placement.ChosenMove(source: node, target: new, why: .space)
-            }
-        }
-        return nil
+    /// Whether the move also brings the use of two disks closer together: its target lacks
+    /// replicas, is much emptier than its source, and does not become the fuller one.
+    private func evensOutDisks(from old: NodeID, to new: NodeID, bytes: UInt64) -> Bool {
+        guard let source = placement.disk(of: old), let target = placement.disk(of: new),
+            placement.loadAboveFairShare(of: new) <= -Placement.loadOfOneReplica
+        else { return false }
+        let size = Double(bytes)
+        let difference = source.expectedUse(gaining: 0) - target.expectedUse(gaining: 0)
+        return difference > Self.toleratedDifferenceInUse
+            && target.expectedUse(gaining: size) <= source.expectedUse(gaining: -size)
     }
 
     /// A move to a node in `targets` that has no replica and is not receiving one; nil if no such
@@ -88,24 +92,14 @@ package struct BalanceChooser {
         guard let new else { return nil }
         func gain(from old: NodeID) -> (zones: Int, load: Int) {
             let remainingReplicas = replicaNodes.filter { $0 != old }
-            let zones = gainInZoneDiversity(from: old, to: new, remaining: remainingReplicas)
+            let zones = placement.gainInZoneDiversity(
+                from: old, to: new, remaining: remainingReplicas)
             return (zones, placement.loadAboveFairShare(of: old))
         }
         guard let old = replicaNodes.max(by: { gain(from: $0) < gain(from: $1) }),
             !keepsSpread || gain(from: old).zones >= 0
         else { return nil }
         return Placement.ChosenMove(source: old, target: new, why: .load)
-    }
-
-    /// How much the move improves the spread over zones: the number of other replicas in the old
-    /// zone, minus their number in the new zone.
-    private func gainInZoneDiversity(
-        from old: NodeID, to new: NodeID, remaining remainingReplicas: [NodeID]
-    ) -> Int {
-        let (zones, from, to) = (
-            remainingReplicas.map(placement.zone), placement.zone(of: old), placement.zone(of: new)
-        )
-        return zones.count { $0 == from } - zones.count { $0 == to }
     }
 
     /// Whether every replica of the group has a zone of its own, or the cluster has only one zone.

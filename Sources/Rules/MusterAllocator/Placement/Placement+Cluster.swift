@@ -56,7 +56,7 @@ extension Placement.Host {
         let isUp =
             nodeState.liveness != .down && nodeState.conflict == nil && nodeState.regressed == nil
         let isEligible =
-            nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.reportsServerFailure
+            nodeState.liveness == .up && !nodeState.stopAnnounced && !nodeState.reportsTrouble
             && !nodeState.missesLastCopies && cluster.refusalIfForeignData(nodeState) == nil
             && !nodeState.isHeld(at: moment) && !nodeState.flaps.isFlapping(at: moment)
         self.init(
@@ -66,7 +66,7 @@ extension Placement.Host {
         keepsLearners = nodeState.role != .voter && removal == nil && nodeState.drained == nil
         let tally = cluster.roleCounts(of: node)
         (replicas, leaderCount) = (tally.votes, tally.leads)
-        disk = nodeState.space.map { Placement.Disk($0, policy) }
+        disk = Placement.Disk(of: nodeState, policy, at: moment)
         trust = nodeState.failedCopies?.trust(at: moment, policy) ?? .full
         trustAsLeader = nodeState.failedLeads?.trust(at: moment, policy) ?? .full
     }

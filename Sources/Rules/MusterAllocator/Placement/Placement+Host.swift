@@ -35,6 +35,8 @@ extension Placement {
         package var disk: Disk?
         /// The load that the node would have in a perfectly balanced cluster.
         var fairShare = 0
+        /// The most that the fair share could be, if the size of the node's disk is unknown.
+        var fairShareMax = 0
 
         package init(
             store: StoreID, zone: String, mayKeepReplicas: Bool, canReceiveReplicas: Bool,
@@ -50,6 +52,9 @@ extension Placement {
         /// How far the node's load exceeds its fair share; negative if the node has less than its
         /// share.
         var loadAboveFairShare: Int { replicas * Placement.loadOfOneReplica - fairShare }
+
+        /// The part of `loadAboveFairShare` that the node can give up, however large its disk is.
+        var loadToGiveUp: Int { replicas * Placement.loadOfOneReplica - fairShareMax }
 
         /// Whether automation may now give the node a replica of this size.
         package func canAcceptReplica(bytes: UInt64) -> Bool {
@@ -74,34 +79,6 @@ extension Placement {
             if let outgoingBytes = disk?.outgoingBytes {
                 disk?.outgoingBytes = outgoingBytes.saturating(plus: bytes)
             }
-        }
-    }
-
-    /// Rule 8.8: a node's disk space, adjusted for the moves in progress.
-    package struct Disk: Hashable, Sendable {
-        package let space: DiskSpace
-        private let usedBytesMax: UInt64
-        private let nearlyFullThreshold: UInt64
-        /// The total size of the replicas that are being moved to this disk. Bytes that have
-        /// already arrived are also in `space`, so the estimate errs on the safe side.
-        var incomingBytes: UInt64 = 0
-        /// The total size of the replicas that are being moved off this disk.
-        var outgoingBytes: UInt64 = 0
-
-        package init(_ space: DiskSpace, _ policy: Policy) {
-            self.space = space
-            usedBytesMax = space.bytes(percent: policy.diskUseMax)
-            nearlyFullThreshold = space.bytes(percent: policy.diskUseRelieved)
-        }
-
-        /// How many more bytes the disk can take before it reaches its usage limit.
-        package var bytesAvailable: UInt64 {
-            usedBytesMax.saturating(minus: space.used.saturating(plus: incomingBytes))
-        }
-
-        /// Whether the disk will still be too full after the running moves off it have finished.
-        package var isNearlyFull: Bool {
-            space.used.saturating(minus: outgoingBytes) > nearlyFullThreshold
         }
     }
 }

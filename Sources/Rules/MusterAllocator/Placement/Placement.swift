@@ -103,7 +103,8 @@ package struct Placement: Sendable {
     package mutating func recomputeFairShares() {
         let keeping = hosts.values.filter(\.mayKeepReplicas)
         let all = hosts.values.reduce(0) { $0 + $1.replicas }
-        assignFairShares(all, among: keeping)
+        let shares = FairShares(of: all, among: keeping)
+        hosts.updateAll { ($0.fairShare, $0.fairShareMax) = shares.share(of: $0) }
         let zone = hosts.values.first?.zone
         hasSeveralZones = hosts.hasValue { $0.zone != zone }
         isAnyNodeAtCopyLimit = hosts.hasValue { [concurrentCopiesPerNodeMax] in
@@ -111,28 +112,13 @@ package struct Placement: Sendable {
         }
         var (least, most) = (Int.max, Int.min)
         hosts.eachValue { host in
-            if host.mayKeepReplicas { most = max(most, host.loadAboveFairShare) }
+            if host.mayKeepReplicas { most = max(most, host.loadToGiveUp) }
             if host.canAcceptReplica(bytes: 0), canReceiveRebalancedReplica(host) {
                 least = min(least, host.loadAboveFairShare)
             }
         }
         toleratedImbalance = max(1, all / max(1, keeping.count * 20))
         isBalanced = most <= least || most - least <= toleratedImbalance * Self.loadOfOneReplica
-    }
-
-    /// Rule 8.8: divides the replicas among the nodes, in proportion to their disk sizes if all of
-    /// them report a size, and equally otherwise.
-    private mutating func assignFairShares(_ all: Int, among keeping: [Host]) {
-        let totals = keeping.compactMap(\.disk?.space.total)
-        // Round sizes to sixteenths of the smallest disk and cap them, so that tiny differences and
-        // absurd values have little effect.
-        let unit = totals.count == keeping.count ? totals.min().map { max(1, $0 / 16) } : nil
-        func weight(_ host: Host) -> Int {
-            guard let unit, let total = host.disk?.space.total else { return 16 }
-            return Int(min(total / unit, 256))
-        }
-        let weights = max(1, keeping.reduce(0) { $0 + weight($1) })
-        hosts.updateAll { $0.fairShare = all * Self.loadOfOneReplica * weight($0) / weights }
     }
 
     /// Whether rebalancing may move a replica to this node. The node needs a free copy slot. While
@@ -178,6 +164,17 @@ package struct Placement: Sendable {
     /// Whether the member can vote: its node is up, with the member's disk.
     func canVote(_ member: Member) -> Bool {
         hosts.look(member.node) { $0.canVote(as: member) } ?? false
+    }
+
+    func disk(of node: NodeID) -> Disk? { hosts.look(node) { $0.disk } ?? nil }
+
+    /// How much the move improves the spread over zones: the number of other replicas in the old
+    /// zone, minus their number in the new zone.
+    func gainInZoneDiversity(
+        from old: NodeID, to new: NodeID, remaining remainingReplicas: [NodeID]
+    ) -> Int {
+        let (zones, from, to) = (remainingReplicas.map(zone), zone(of: old), zone(of: new))
+        return zones.count { $0 == from } - zones.count { $0 == to }
     }
 
     func zone(of node: NodeID) -> String { hosts.look(node) { $0.zone } ?? "" }

@@ -96,6 +96,7 @@ extension ClusterState {
             (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
             new.problems = old.problems
             new.space = old.space
+            (new.spaceJump, new.vacatedSpace) = (old.spaceJump, old.vacatedSpace)
             new.failedCopies = old.failedCopies?.withBackoffEnded(at: at)
             new.failedLeads = old.failedLeads?.withBackoffEnded(at: at)
         }

@@ -40,10 +40,8 @@ extension ClusterState {
                 }
             }
         }
-        if let node = nodeThatGainsSpace(from: move), let space = nodes[node]?.space {
-            nodes.update(node) {
-                $0.space?.free = min(space.total, space.free.saturating(plus: bytes))
-            }
+        if let node = nodeThatGainsSpace(from: move) {
+            nodes.update(node) { [at] in $0.vacateSpace(bytes: bytes, at: at) }
         }
     }
 

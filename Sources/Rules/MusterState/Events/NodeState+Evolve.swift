@@ -6,7 +6,7 @@ extension NodeState {
         switch event {
         case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
         case .problemsChanged(_, let list): problems = list
-        case .spaceObserved(_, let new): space = new
+        case .spaceObserved(_, let new): recordSpace(new, at: now)
         case .inventoryChanged(_, let new): inventory = new
         case .copiesMissed(_, let disks):
             lastCopies = lastCopies ?? LastCopies()

@@ -4,9 +4,13 @@ extension NodeState {
     /// Whether the node has data. A node that was announced as blank may have got some since.
     package var hasData: Bool { !blank || groups.contains { $0.applied != nil } }
 
-    /// Whether the node's agent reports a failure of its servers. A node without data is exempt,
-    /// because its servers may not have been started yet.
-    package var reportsServerFailure: Bool { problems.contains { $0.code.isTrouble } && hasData }
+    /// Whether the node's agent reports a problem that makes it unfit for new replicas. The servers
+    /// of a node without data may not have been started yet, so only a lack of space counts there.
+    package var reportsTrouble: Bool {
+        problems.contains {
+            $0.code == .diskFull || $0.code == .noSpace || $0.code.isTrouble && hasData
+        }
+    }
 
     /// Why the engine's member list has a wrong address for this node; nil if the agent reports no
     /// address that Muster could correct.

@@ -1,0 +1,62 @@
+package import MusterModel
+internal import MusterState
+
+extension Placement {
+    /// Rule 8.8: a node's disk space, adjusted for the moves in progress.
+    ///
+    /// Whether a replica fits always follows from the newest report. Rebalancing is more careful
+    /// with that report, because it may be wrong, or may include replicas that have left.
+    package struct Disk: Hashable, Sendable {
+        package let space: DiskSpace
+        /// Whether the report has just changed suddenly, and may still be corrected.
+        let isInDoubt: Bool
+        /// The size that determines the node's fair share: the last one that is not in doubt.
+        let trustedTotal: UInt64
+        private let usedBytesMax: UInt64
+        private let nearlyFullThreshold: UInt64
+        /// The bytes of replicas that have left, which the engine is expected to free.
+        private let unfreedBytes: UInt64
+        /// The total size of the replicas that are being moved to this disk. Bytes that have
+        /// already arrived are also in `space`, so the estimate errs on the safe side.
+        var incomingBytes: UInt64 = 0
+        /// The total size of the replicas that are being moved off this disk.
+        var outgoingBytes: UInt64 = 0
+
+        /// Returns nil if the node has reported no space.
+        init?(of node: NodeState, _ policy: Policy, at moment: Timestamp) {
+            guard let space = node.space else { return nil }
+            let jump = node.spaceJump.flatMap { moment < $0.until ? $0 : nil }
+            self.space = space
+            isInDoubt = jump != nil
+            trustedTotal = jump?.totalBefore ?? space.total
+            usedBytesMax = space.bytes(percent: policy.diskUseMax)
+            nearlyFullThreshold = space.bytes(percent: policy.diskUseRelieved)
+            unfreedBytes = node.vacatedSpace.map { moment < $0.until ? $0.unfreedBytes : 0 } ?? 0
+        }
+
+        /// How many more bytes the disk can take before it reaches its usage limit.
+        package var bytesAvailable: UInt64 {
+            usedBytesMax.saturating(minus: space.used.saturating(plus: incomingBytes))
+        }
+
+        /// Whether the disk will still be too full after the running moves off it have finished.
+        package var isNearlyFull: Bool {
+            space.used.saturating(minus: outgoingBytes) > nearlyFullThreshold
+        }
+
+        /// How many more bytes should leave the disk, so that it is no longer nearly full.
+        var excessBytes: UInt64 {
+            isInDoubt ? 0 : stayingBytes.saturating(minus: nearlyFullThreshold)
+        }
+
+        /// The part of the disk that is in use after all running moves, and after a further change
+        /// by `gain` bytes. A full disk has 1.
+        func expectedUse(gaining gain: Double) -> Double {
+            (Double(stayingBytes) + Double(incomingBytes) + gain) / Double(space.total)
+        }
+
+        private var stayingBytes: UInt64 {
+            space.used.saturating(minus: outgoingBytes).saturating(minus: unfreedBytes)
+        }
+    }
+}
