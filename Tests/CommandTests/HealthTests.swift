@@ -125,7 +125,7 @@ struct HealthTests {
         var run = try await scene.muster("status", "-o", "json")
         try await eventually("the manager counts as blind") {
             run = try await scene.muster("status", "-o", "json")
-            return run.out.contains("removals are blocked since ")
+            return run.out.contains("removals are blocked: ")
         }
         let cluster = try #require((try run.json()["clusters"] as? [[String: Any]])?.first)
         #expect(run.status == 3 && cluster["health"] as? String == "frozen", "\(run.out)")

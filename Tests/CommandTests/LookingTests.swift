@@ -262,7 +262,9 @@ struct LookingTests {
             let said =
                 "n3 asks to be removed, but is needed: "
                 + advised.replacing("; ", with: "\n  to do   ")
-            #expect(status.out.replacing(/\n  risk .*/, with: "").contains(said), "\(status.out)")
+            #expect(
+                status.out.replacing(/\n  (risk|detail) .*/, with: "").contains(said),
+                "\(status.out)")
             let story = try await scene.muster("why", "n3", "--all").out
             #expect(story.contains("; its removal is blocked: " + advised), "\(story)")
             #expect(story.contains("event    n3 cannot be removed: " + why), "\(story)")

@@ -61,7 +61,10 @@ class ServeTests(unittest.TestCase):
                    "node/n1", "why/n1", "at/3", "diff/1/5")
 
         def of_command_line() -> dict[str, Any]:
-            return {query: lasting(json.loads(self.world.muster(*query.split("/"), "-o", "json"))) for query in queries}
+            # The commands that `why` suggests name the cluster if the question does, as the one to the server does.
+            options = {"why/n1": ["--cluster", "c"]}
+            return {query: lasting(json.loads(self.world.muster(*query.split("/"), *options.get(query, []), "-o", "json")))
+                    for query in queries}
 
         def of_server(query: str) -> Any:
             status, text, headers = self.world.server.get(f"/api/v1/{query}?cluster=c")

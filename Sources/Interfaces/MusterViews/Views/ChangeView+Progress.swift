@@ -37,6 +37,16 @@ extension ChangeView {
                 + (step.name == .done ? "" : ", \(time)"), tone)
     }
 
+    /// A live line is cut off at the terminal's width, so the progress of a learner comes first.
+    private static func brief(_ refusal: Refusal) -> String {
+        guard refusal.code == .notCaughtUp, let node = refusal.nodes.first,
+            refusal.numbers.count >= 2
+        else { return Messages.sentence(refusal) }
+        let (match, commit) = (refusal.numbers[0], refusal.numbers[1])
+        return match < commit
+            ? "\(node) has entry \(match) of \(commit)" : "\(node) has to keep up for longer"
+    }
+
     private static func describe(_ step: Step) -> (text: String, tone: Tone) {
         if step.name == .done { return ("done", .good) }
         let name = Messages.progress(step.name)
@@ -44,7 +54,7 @@ extension ChangeView {
         switch step.phase {
         case .ready:
             guard let blocked = step.blocked else { return (name + attempt, .plain) }
-            return ("\(name): waits, \(Messages.sentence(blocked))", .warning)
+            return ("\(name): waits, \(brief(blocked))", .warning)
         case .issued(let outstanding):
             let executor = outstanding.command.executor.node.text
             let reported =
