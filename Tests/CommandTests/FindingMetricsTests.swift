@@ -27,6 +27,18 @@ import Testing
             ])
     }
 
+    @Test func `a symptom has the problem that its agent reports`() {
+        let alarm = ResultValue.object([
+            "code": .text("diskFull"), "severity": .text("outage"), "reported": .text("noSpace"),
+        ])
+        var page = MetricsPage()
+        FindingMetrics(status: .object(["problems": .array([alarm])])).write(to: &page)
+        #expect(
+            page.text.contains(
+                #"muster_symptoms{cluster="",code="diskFull",problem="noSpace",severity="outage"} 1"#
+            ))
+    }
+
     @Test func `the clusters above the limit share their series`() {
         let clusters = (0..<ClusterMetrics.clustersMax + 5).map { "c\($0)" }
         let all = series(clusters.map { finding("diskFull", in: $0) }, clusters: clusters)

@@ -95,7 +95,7 @@ struct JoinStoryTests {
             try await terminal.until("promoting to voter: waits, n4 has lost contact")
             let page = try await scene.muster("node", "n4").out
             let row =
-                /g1 +promote +ready .* damped: n4 has lost contact too often \(score \d+\); it counts/
+                /g1 +promote +ready .* n4 has lost contact too often \(score \d+\); it counts.* \[damped\]/
             #expect(page.contains(row), "\(page)")
             terminal.signal(SIGTERM)
             _ = try await terminal.end()
@@ -225,7 +225,7 @@ struct JoinStoryTests {
         #expect(
             try story.decision("event n4 in g1: the change waits").suffix(2) == [
                 "event n4 in g1: the change waits: n4 has not kept up with g1 for long enough "
-                    + "(LENGTH of LENGTH); it has entry 40, and entry 100 is committed [notCaughtUp]",
+                    + "(LENGTH of 1 s); it has entry 40, and entry 100 is committed [notCaughtUp]",
                 "rule a learner has caught up if it had the entries of the previous view in every "
                     + "view during this time (stabilization 1 s); rule 4.4",
             ])

@@ -35,7 +35,7 @@ struct NodeProblemTests {
             #expect(page.contains(sentence), "\(page)")
             let why = try await scene.muster("why", "n2").out
             let answer = why.split(separator: "\n").first ?? ""
-            #expect(answer.contains("its agent reports: \(sentence)"), "\(why)")
+            #expect(answer.contains(Self.text) && why.contains(Self.advice), "\(why)")
             let log = try await scene.muster("log", "--event", "nodeProblemsChanged").out
             #expect(log.contains("n2 reports: \(sentence)"), "\(log)")
             try await scene.publish([report("")])

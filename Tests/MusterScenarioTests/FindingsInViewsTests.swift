@@ -47,6 +47,13 @@ import Testing
         #expect(group["workingSpare"] == .number(works ? 1 : 0))
     }
 
+    @Test func `the first line of why does not call a working server down`() throws {
+        let snapshot = try snapshot(after: Self.three + "contact n3\nsilence n3\nwait 1m")
+        let findings = NodeFindings(snapshot).about([n3])
+        let summary = NodeSummary(of: n3, in: snapshot.state, findings: findings)?.sentence ?? ""
+        #expect(summary.contains("its server works") && !summary.contains("down"))
+    }
+
     @Test func `a state without evidence has no findings`() throws {
         let state = try snapshot(after: Self.three + "silence n3\nwait 1m").state
         let node = try lastNode(in: ClusterSnapshot(state))
@@ -62,6 +69,16 @@ import Testing
         var snapshot = try snapshot(after: Self.three)
         snapshot.state.nodes.update(n3) { $0.stopAnnounced = true }
         #expect(try lastNode(in: snapshot)["removalLabel"] == .text("if it stays away"))
+    }
+
+    @Test func `a dry run of a replacement names the learner that has the only slot`() throws {
+        let action = Request.Action.replace(node: n3, with: n4)
+        let script = Self.three + "up r1\nrequest add r1 role=replica\nwait 30s\nup n4\nwait 1m\n"
+        let blocked = try dryRun(action, after: script)
+        #expect(
+            blocked.word == .blocked && blocked.sentence.contains("taken by r1"),
+            "\(blocked.sentence)")
+        #expect(try dryRun(action, after: script + "request remove r1\nwait 30s").word == .possible)
     }
 
     @Test func `a removed node shows no groups`() throws {

@@ -43,7 +43,7 @@ struct Answer {
     private static let texts: Set = [
         "sentence", "cause", "story", "meaning", "trouble", "oneMoreFailure", "frozen", "summary",
         "rule", "heard", "outcome", "consequence", "now", "after", "answer", "shown", "narrative",
-        "risk", "label", "reasonLabel", "narrative",
+        "risk", "label", "reasonLabel", "waitLabel",
     ]
     /// Members whose values differ in every run.
     private static let measures: Set = ["elapsed", "rate"]

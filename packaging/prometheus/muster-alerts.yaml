@@ -1,9 +1,10 @@
 # Alert rules for the metrics of `muster serve`. The runbook describes each alert and what to do. It is installed beside this
 # file as /usr/share/muster/alerts.md; in the repository it is docs/guides/alerts.md.
 #
-# `muster_findings` has the codes of causes. An alert about something that can be the effect of another cause uses its own gauge.
+# The alerts about clusters select from the diagnosis of `muster status`. `muster_findings` has its causes,
+# `muster_symptoms` also has their effects, and `muster_cluster_health` sums them up.
 #
-# Held nodes raise no alert when they stop. `(ALL - HELD or ALL)` subtracts them, and is ALL where HELD has no series.
+# Held nodes raise no alert when they stop, because the severity of a planned outage is `notice`.
 groups:
   - name: muster
     rules:
@@ -50,7 +51,7 @@ groups:
           description: "`muster status` names the cause. See `muster help noManager`, `muster help decisionsLate`, `muster help logFull`."
           runbook_url: file:///usr/share/muster/alerts.md#musternomanager
       - alert: MusterMajorityLost
-        expr: sum without (code, severity) (muster_findings{severity="outage"}) > 0
+        expr: sum without (code, problem, severity) (muster_symptoms{severity="outage",problem=""}) > 0
         for: 1m
         labels:
           severity: critical
@@ -86,7 +87,7 @@ groups:
           description: "`muster status` names the cause. `muster help CODE` explains its code."
           runbook_url: file:///usr/share/muster/alerts.md#mustertroubled
       - alert: MusterWritesRefused
-        expr: muster_cluster_node_problems{problem=~"noSpace|corrupt"} > 0
+        expr: sum without (code, severity) (muster_symptoms{problem=~"noSpace|corrupt"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -95,51 +96,46 @@ groups:
           description: "`muster status` names the cause. See `muster help diskFull`, `muster help dataCorrupt`."
           runbook_url: file:///usr/share/muster/alerts.md#musterwritesrefused
       - alert: MusterServerDown
-        expr: >-
-          (muster_cluster_node_problems{problem=~"serverDown|serverSilent"} - muster_cluster_held_node_problems
-          or muster_cluster_node_problems{problem=~"serverDown|serverSilent"}) > 0
+        expr: sum without (code, severity) (muster_symptoms{problem=~"serverDown|serverSilent",severity="problem"}) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} servers of {{ $labels.cluster }} do not answer, but their agents run."
+          summary: "Servers of {{ $labels.cluster }} do not answer, but their agents run."
           description: "`muster status` names the cause. See `muster help serverDown`, `muster help serverSilent`."
           runbook_url: file:///usr/share/muster/alerts.md#musterserverdown
       - alert: MusterNodeProblem
         expr: >-
-          (muster_cluster_node_problems{problem!~"noSpace|corrupt|serverDown|serverSilent|hookMissing|other"} - muster_cluster_held_node_problems{problem="unobserved"}
-          or muster_cluster_node_problems{problem!~"noSpace|corrupt|serverDown|serverSilent|hookMissing|other"}) > 0
+          sum without (code, severity) (muster_symptoms{problem!~"|noSpace|corrupt|serverDown|serverSilent|other",severity="problem"}
+          or muster_symptoms{problem=~"diskSlow|certificateExpiring"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} nodes of {{ $labels.cluster }} report a problem: {{ $labels.problem }}."
+          summary: "Nodes of {{ $labels.cluster }} report a problem: {{ $labels.problem }}."
           description: "`muster status` names the cause. `muster help CODE` explains its code."
           runbook_url: file:///usr/share/muster/alerts.md#musternodeproblem
       - alert: MusterMemberDown
-        expr: >-
-          (muster_cluster_members{status="down"} - muster_cluster_held_members
-          or muster_cluster_members{status="down"}) > 0
+        expr: sum without (code, problem, severity) (muster_symptoms{code=~"memberDown|agentSilent",severity="problem"}) > 0
         for: 1m
         labels:
           severity: warning
+          status: down
         annotations:
-          summary: "{{ $value }} members of {{ $labels.cluster }} are down."
+          summary: "{{ $value }} members of {{ $labels.cluster }} are down, or their agents are."
           description: "`muster status` names the cause. See `muster help memberDown`, `muster help agentSilent`."
           runbook_url: file:///usr/share/muster/alerts.md#mustermemberdown
       - alert: MusterGroupsDegraded
-        expr: muster_cluster_degraded_groups > 0
+        expr: sum without (code, problem, severity) (muster_symptoms{code="tooFewVoters"}) > 0
         for: 30m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} groups of {{ $labels.cluster }} have too few voters."
+          summary: "Groups of {{ $labels.cluster }} have too few voters."
           description: "`muster status` names the cause. See `muster help tooFewVoters`."
           runbook_url: file:///usr/share/muster/alerts.md#mustergroupsdegraded
       - alert: MusterRemovalBlocked
-        expr: >-
-          (muster_cluster_blocked_removals - muster_cluster_held_removals
-          or muster_cluster_blocked_removals) > 0
+        expr: sum without (code, problem, severity) (muster_symptoms{code="removalBlocked",severity="problem"}) > 0
         for: 30m
         labels:
           severity: warning
@@ -148,7 +144,7 @@ groups:
           description: "`muster status` names the cause. See `muster help removalBlocked`."
           runbook_url: file:///usr/share/muster/alerts.md#musterremovalblocked
       - alert: MusterChangeStalled
-        expr: muster_cluster_stalled_changes > 0
+        expr: sum without (code, problem, severity) (muster_symptoms{code="changeStuck",severity="problem"}) > 0
         for: 5m
         labels:
           severity: warning

@@ -285,10 +285,6 @@ extension Symptom {
     /// The nodes on which the cause of this symptom can lie.
     fileprivate var involvedNodes: [NodeID] { nodesToExplain + unreachedNodes }
 
-    fileprivate var reportedProblem: NodeProblem? {
-        if case .node(_, .reported(let problem)) = condition { problem } else { nil }
-    }
-
     fileprivate var foreignCluster: String? { code == .foreignData ? refusal?.text : nil }
 
     fileprivate var unreachedNodes: [NodeID] { reportedProblem?.unreached ?? [] }

@@ -30,8 +30,10 @@ package struct Symptom: Sendable {
 
     /// How serious a symptom is. The worst comes first.
     package enum Severity: Comparable, Sendable {
-        /// A group accepts no writes.
+        /// A group has no majority.
         case loss
+        /// The engine refuses writes, although its groups may have a majority.
+        case writesRefused
         /// Somebody should act.
         case trouble
         /// The outage is expected, because an operator has put its nodes on hold.
@@ -77,6 +79,11 @@ package struct Symptom: Sendable {
     }
 
     package var isInferred: Bool { if case .inferred = condition { true } else { false } }
+
+    /// What the agents of its nodes report; nil if Muster has found the symptom itself.
+    package var reportedProblem: NodeProblem? {
+        if case .node(_, .reported(let problem)) = condition { problem } else { nil }
+    }
 
     func advising(_ advice: [Advice]) -> Symptom {
         var symptom = self

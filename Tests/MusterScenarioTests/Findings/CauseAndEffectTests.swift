@@ -57,6 +57,20 @@ import Testing
         #expect(scene.problems == ["diskFull n1 n2 n3", "serverDown n3"])
     }
 
+    @Test func `an engine that refuses writes is an outage, but no lost majority`() throws {
+        let alarm = NodeProblem(.noSpace, "the quota is used up")
+        let scene = try scene(after: "silence n5", .report(alarm, on: "n1"))
+        let worst = try #require(scene.findings.first)
+        #expect(worst.codeAndNodes == "diskFull n1" && worst.severity == .outage)
+        #expect(worst.symptoms.allSatisfy { $0.severity != .loss })
+    }
+
+    @Test func `a hold explains why its server cannot be observed`() throws {
+        let unseen = NodeProblem(.unobserved, "the hook has failed")
+        let scene = try scene(after: "request hold n5; wait 5s", .report(unseen, on: "n4", "n5"))
+        #expect(scene.problems == ["serverUnobserved n4"])
+    }
+
     @Test func `a full disk explains why its own server has stopped`() throws {
         let stopped = NodeProblem(.serverDown, "it does not run", advice: "start it")
         let scene = try scene(after: "server n5 off", .report(fullDisk, stopped, on: "n5"))

@@ -46,33 +46,34 @@ def alerts(metrics: str) -> set[str]:
     return set(re.findall(r'alertname=\\?"(\w+)', done.stdout + done.stderr))
 
 
-# For each situation: what the metrics show, and the alerts that a person then gets.
+# Symptoms, each with its code, its severity and the problem that agents report.
+DOWN = ("memberDown", "problem", "")
+LOST = ("majorityLost", "outage", "")
+# For each situation: the health, the symptoms, and the alerts that a person then gets.
 SITUATIONS = {
-    "all is well": ({"health": 0}, {}, set()),
-    "a server has crashed, and its agent runs": ({"health": 2}, {"serverDown": 1}, {"MusterServerDown", "MusterTroubled"}),
-    "the quota is used up": ({"health": 2}, {"noSpace": 3}, {"MusterWritesRefused", "MusterTroubled"}),
-    "two of three agents are stopped": ({"health": 5, 'members{status="down"}': 2}, {}, {"MusterHealthUnknown", "MusterMemberDown"}),
+    "all is well": (0, [], set()),
+    "a server has crashed, and its agent runs": (2, [("serverDown", "problem", "serverDown")], {"MusterServerDown", "MusterTroubled"}),
+    "the quota is used up": (2, [("diskFull", "outage", "noSpace")], {"MusterWritesRefused", "MusterTroubled"}),
+    "two of three agents are stopped": (5, [DOWN], {"MusterHealthUnknown", "MusterMemberDown"}),
     "one of three machines returns after a power failure": (
-        {"health": 4, 'members{status="down"}': 2}, {"serverSilent": 1}, {"MusterMajorityLost", "MusterMemberDown", "MusterServerDown"}),
-    "a snapshot was restored on all members": ({"health": 2}, {"wrongServer": 3}, {"MusterTroubled", "MusterNodeProblem"}),
-    "all certificates have expired": ({"health": 5}, {"certificateInvalid": 3}, {"MusterHealthUnknown", "MusterNodeProblem"}),
-    "all machines have new addresses": ({"health": 4}, {"addressWrong": 3}, {"MusterMajorityLost", "MusterNodeProblem"}),
-    "a program for commands is missing": ({"health": 0}, {"hookMissing": 3}, set()),
-    "somebody removed a member by hand": ({"health": 1, "degraded_groups": 1}, {}, {"MusterGroupsDegraded"}),
+        4, [LOST, DOWN, ("serverSilent", "problem", "serverSilent")], {"MusterMajorityLost", "MusterMemberDown", "MusterServerDown"}),
+    "a snapshot was restored on all members": (2, [("wrongServer", "problem", "wrongServer")], {"MusterTroubled", "MusterNodeProblem"}),
+    "all certificates have expired": (
+        5, [("serverUnobserved", "problem", "certificateInvalid")], {"MusterHealthUnknown", "MusterNodeProblem"}),
+    "all machines have new addresses": (
+        4, [LOST, ("addressWrong", "problem", "addressWrong")], {"MusterMajorityLost", "MusterNodeProblem"}),
+    "a program for commands is missing": (0, [("nodeWarning", "notice", "hookMissing")], set()),
+    "somebody removed a member by hand": (1, [("tooFewVoters", "notice", "")], {"MusterGroupsDegraded"}),
 }
 
 
 class AlertTests(unittest.TestCase):
     def test_each_situation_has_its_alerts_and_no_others(self) -> None:
-        for name, (values, problems, expected) in SITUATIONS.items():
+        for name, (health, symptoms, expected) in SITUATIONS.items():
             with self.subTest(name):
-                lines = ["muster_log_readable 1"]
-                if values["health"] == 4:
-                    lines.append('muster_findings{cluster="kv",code="majorityLost",severity="outage"} 1')
-                for key, value in values.items():
-                    labels = key.partition("{")[2].strip("}")
-                    lines.append(f'muster_cluster_{key.partition("{")[0]}{{{",".join(filter(None, ["cluster=" + chr(34) + "kv" + chr(34), labels]))}}} {value}')
-                lines += [f'muster_cluster_node_problems{{cluster="kv",problem="{problem}"}} {count}' for problem, count in problems.items()]
+                lines = ["muster_log_readable 1", f'muster_cluster_health{{cluster="kv"}} {health}']
+                lines += [f'muster_symptoms{{cluster="kv",code="{code}",problem="{problem}",severity="{severity}"}} 1'
+                          for code, severity, problem in symptoms]
                 self.assertEqual(alerts("\n".join(lines)), expected)
 
 

@@ -26,6 +26,12 @@ RULES = ROOT / "packaging/prometheus/muster-alerts.yaml"
 DASHBOARD = ROOT / "packaging/grafana/muster-dashboard.json"
 MUSTER = "muster"
 
+
+def symptom(code: str, severity: str, problem: str = "") -> str:
+    reported = f',problem="{problem}"' if problem else ""
+    return f'muster_symptoms{{cluster="c",code="{code}",severity="{severity}"{reported}}}'
+
+
 # For each alert: a series, its values during the problem, and its values without it.
 CASES = {
     "MusterDown": ('up{job="muster"}', "0x300", "1x300"),
@@ -34,17 +40,17 @@ CASES = {
     "MusterLogUnsafe": ("muster_log_unsafe_settings", "1x300", "0x300"),
     "MusterCertificateExpiring": ("muster_certificate_expiry_timestamp_seconds", "1800000x300", "1900000x300"),
     "MusterNoManager": ('muster_findings{code="noManager",severity="problem"}', "1x300", "_x300"),
-    "MusterMajorityLost": ('muster_findings{cluster="c",code="nodesSilent",severity="outage"}', "1x300", "_x300"),
+    "MusterMajorityLost": (symptom("majorityLost", "outage"), "1x300", "_x300"),
     "MusterHealthUnknown": ('muster_cluster_health{cluster="c"}', "5x300", "2x300"),
     "MusterTroubled": ('muster_cluster_health{cluster="c"}', "2x300", "1x300"),
-    "MusterWritesRefused": ('muster_cluster_node_problems{cluster="c",problem="noSpace"}', "1x300", "0x300"),
-    "MusterServerDown": ('muster_cluster_node_problems{cluster="c",problem="serverDown"}', "1x300", "0x300"),
-    "MusterNodeProblem": ('muster_cluster_node_problems{cluster="c",problem="certificateInvalid"}', "1x300", "0x300"),
+    "MusterWritesRefused": (symptom("diskFull", "outage", "noSpace"), "1x300", "_x300"),
+    "MusterServerDown": (symptom("serverDown", "problem", "serverDown"), "1x300", "_x300"),
+    "MusterNodeProblem": (symptom("serverUnobserved", "problem", "certificateInvalid"), "1x300", "_x300"),
     "MusterRemovalsFrozen": ('muster_cluster_health{cluster="c"}', "3x300", "2x300"),
-    "MusterMemberDown": ('muster_cluster_members{cluster="c",status="down"}', "1x300", "0x300"),
-    "MusterGroupsDegraded": ('muster_cluster_degraded_groups{cluster="c"}', "2x300", "0x300"),
-    "MusterRemovalBlocked": ('muster_cluster_blocked_removals{cluster="c"}', "1x300", "0x300"),
-    "MusterChangeStalled": ('muster_cluster_stalled_changes{cluster="c"}', "1x300", "0x300"),
+    "MusterMemberDown": (symptom("memberDown", "problem"), "1x300", "_x300"),
+    "MusterGroupsDegraded": (symptom("tooFewVoters", "notice"), "1x300", "_x300"),
+    "MusterRemovalBlocked": (symptom("removalBlocked", "problem"), "1x300", "_x300"),
+    "MusterChangeStalled": (symptom("changeStuck", "problem"), "1x300", "_x300"),
     "MusterNodeAvoided": ('muster_placement_node_failures{cluster="c",node="n4",kind="replicas",reason="no space"}', "3x300", "2x300"),
     "MusterProposalWaiting": ('muster_findings{cluster="c",code="approvalWaits",severity="notice"}', "1x300", "_x300"),
     "MusterInputsQuarantined": ("muster_quarantined_inputs_total", "0+1x300", "7x300"),
@@ -53,15 +59,17 @@ CASES = {
 MORE_CASES = [
     ("MusterNoManager", ('muster_findings{code="decisionsLate",severity="problem"}', "1x300", "_x300")),
     ("MusterNoManager", ('muster_findings{code="logFull",severity="problem"}', "1x300", "_x300")),
-    ("MusterWritesRefused", ('muster_cluster_node_problems{cluster="c",problem="corrupt"}', "1x300", "0x300")),
-    ("MusterServerDown", ('muster_cluster_node_problems{cluster="c",problem="serverSilent"}', "1x300", "0x300")),
+    ("MusterWritesRefused", (symptom("dataCorrupt", "problem", "corrupt"), "1x300", "_x300")),
+    ("MusterServerDown", (symptom("serverSilent", "problem", "serverSilent"), "1x300", "_x300")),
+    ("MusterNodeProblem", (symptom("nodeWarning", "notice", "certificateExpiring"), "1x300", "_x300")),
+    ("MusterMemberDown", (symptom("agentSilent", "problem"), "1x300", "_x300")),
 ]
-# For each alert that ignores held nodes: the gauge of all nodes, that of the held ones, and their further labels.
+# For each alert that ignores held nodes: the code of its symptom, and the problem that agents report.
 HELD_CASES = [
-    ("MusterMemberDown", "members", "held_members", ',status="down"'),
-    ("MusterRemovalBlocked", "blocked_removals", "held_removals", ""),
-    ("MusterServerDown", "node_problems", "held_node_problems", ',problem="serverDown"'),
-    ("MusterNodeProblem", "node_problems", "held_node_problems", ',problem="unobserved"'),
+    ("MusterMemberDown", "memberDown", ""),
+    ("MusterRemovalBlocked", "removalBlocked", ""),
+    ("MusterServerDown", "serverDown", "serverDown"),
+    ("MusterNodeProblem", "serverUnobserved", "unobserved"),
 ]
 
 
@@ -78,10 +86,10 @@ class RuleTests(unittest.TestCase):
     def test_each_alert_fires_when_it_should_and_only_then(self) -> None:
         self.assertEqual({rule["alert"] for rule in rules()}, set(CASES))
         tests = []
-        severities = {rule["alert"]: rule["labels"]["severity"] for rule in rules()}
+        own_labels = {rule["alert"]: ",".join(f'{name}="{value}"' for name, value in rule["labels"].items()) for rule in rules()}
         for alert, (series, wrong, well) in (*CASES.items(), *MORE_CASES):
             labels = "".join(f',{each}' for each in re.findall(r'\w+="[^"]*"', series) if not each.startswith(("code=", "severity=")))
-            firing = f'ALERTS{{alertname="{alert}",alertstate="firing",severity="{severities[alert]}"{labels}}}'
+            firing = f'ALERTS{{alertname="{alert}",alertstate="firing",{own_labels[alert]}{labels}}}'
             # During the problem, no other alert fires.
             for values, names, samples in ((wrong, ".+", [{"labels": firing, "value": 1}]), (well, alert, [])):
                 tests.append({"interval": "1m", "input_series": [{"series": series, "values": values}], "promql_expr_test": [
@@ -89,15 +97,14 @@ class RuleTests(unittest.TestCase):
         self.check(tests)
 
     def test_held_nodes_raise_no_alert_and_hide_no_other_node(self) -> None:
-        def case(alert: str, whole: str, part: str, labels: str, count: int, fires: bool) -> dict[str, Any]:
-            series = [{"series": f'muster_cluster_{name}{{cluster="c"{labels}}}', "values": f"{value}x300"}
-                      for name, value in ((whole, count), (part, 1))]
+        def case(alert: str, code: str, problem: str, fires: bool) -> dict[str, Any]:
+            severities = ("notice", "problem") if fires else ("notice",)
+            series = [{"series": symptom(code, severity, problem), "values": "1x300"} for severity in severities]
             return {"interval": "1m", "input_series": series, "promql_expr_test": [
                 {"expr": f'count(ALERTS{{alertname="{alert}",alertstate="firing"}})', "eval_time": "35m",
                  "exp_samples": [{"labels": "{}", "value": 1}] if fires else []}]}
 
-        self.check([case(*each, count, fires=count > 1) for each in HELD_CASES for count in (1, 2)]
-                   + [case("MusterNodeProblem", "node_problems", "held_node_problems", ',problem="diskFull"', 1, fires=True)])
+        self.check([case(*each, fires) for each in HELD_CASES for fires in (False, True)])
 
     def test_trouble_raises_an_alert_within_minutes(self) -> None:
         self.check([{"interval": "1m", "input_series": [{"series": 'muster_cluster_health{cluster="c"}', "values": "2x10"}], "promql_expr_test": [
@@ -154,11 +161,11 @@ class MonitoringTests(unittest.TestCase):
             agent.end()
 
     def test_the_alerts_ask_for_metrics_that_the_console_has(self) -> None:
-        # Findings and problems of nodes have a series only while they last, and a certificate only with HTTPS.
+        # Findings and symptoms have a series only while they last, and a certificate only with HTTPS.
         wanted = {name for rule in rules() for name in re.findall(r"muster_\w+", rule["expr"])} - {
-            "muster_cluster_node_problems", "muster_cluster_held_node_problems", "muster_placement_node_failures",
+            "muster_symptoms", "muster_placement_node_failures",
             "muster_certificate_expiry_timestamp_seconds", "muster_findings"}
-        self.assertGreater(len(wanted), 5)
+        self.assertGreater(len(wanted), 4)
         wait_for(f"the console has {sorted(wanted)}",
                  lambda: wanted <= set(re.findall(r"(?m)^muster_\w+", self.world.server.get("/metrics")[1])))
 

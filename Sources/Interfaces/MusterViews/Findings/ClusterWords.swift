@@ -60,7 +60,7 @@ struct ClusterWords {
                     "if the agents run, check that they reach Muster's log",
                 ],
                 detail: nodes.contains { context.state.nodes[$0]?.liveness == .up }
-                    ? "they still count as up, because no manager has recorded their silence. Managers and agents can be started in any order"
+                    ? "an agent is the process `muster agent` beside a server; the servers may still work. No manager has recorded the silence yet. Managers and agents can be started in any order"
                     : nil)
         case .partition(let links):
             Wording(
@@ -72,7 +72,7 @@ struct ClusterWords {
                 [
                     isBeingRepaired
                         ? "wait, and do not start its server by hand: Muster is giving it the data of the others"
-                        : "if its disk is only not mounted, stop its server and its agent, mount the disk, and start both"
+                        : "if its earlier disk still exists, stop its server and its agent, mount the disk, and start both"
                 ] + context.requests)
         }
     }

@@ -201,7 +201,9 @@ extension FindingCode {
                 risk: "its groups tolerate one failure less",
                 action:
                     "Start the server, and read its output if it ends again. If it cannot return, "
-                    + "use a command from the finding.")
+                    + "use a command from the finding. A RabbitMQ broker with `pause_minority` stops by itself "
+                    + "while it reaches no majority of the brokers. Repair the network or start the other brokers; it then resumes."
+            )
         case .serverSilent:
             FindingGuide(
                 meaning: "A server accepts connections, but does not answer.",

@@ -7,6 +7,14 @@ package struct FindingView: ResultObject {
     /// How serious a finding is.
     package enum Severity: String, CaseIterable, ResultConvertible {
         case outage, problem, notice
+
+        init(_ severity: Symptom.Severity) {
+            switch severity {
+            case .loss, .writesRefused: self = .outage
+            case .trouble: self = .problem
+            case .planned, .notice: self = .notice
+            }
+        }
     }
 
     private let finding: Finding<Problem>
@@ -23,21 +31,20 @@ package struct FindingView: ResultObject {
     /// The cause and its effects.
     package var symptoms: [Symptom] { problems.map(\.symptom) }
 
-    package var severity: Severity {
-        switch finding.severity {
-        case .loss: .outage
-        case .trouble: .problem
-        case .planned, .notice: .notice
-        }
-    }
+    package var severity: Severity { Severity(finding.severity) }
 
     /// What is the matter, without its effects.
     package var headline: String { finding.cause.wording.cause }
     /// What is the matter and what to do, on one line.
     package var sentence: String { Wording(headline, remedies).sentence }
 
-    /// What to do, the best first.
-    package var actions: [String] { remedies.map(\.sentence) }
+    /// The finding at the end of a story.
+    package var lines: [String] {
+        var lines = ["now:    \(headline)  [\(cause.code.rawValue)]"]
+        if let detail = finding.cause.wording.detail { lines.append("detail: \(detail)") }
+        if let risk { lines.append("risk:   \(risk)") }
+        return lines + remedies.map { "to do:  \($0.instruction)" }
+    }
 
     private var problems: [Problem] { [finding.cause] + finding.effects }
 
@@ -66,10 +73,12 @@ package struct FindingView: ResultObject {
     }
 
     private var risk: String? {
-        switch severity {
-        case .outage: FindingCode.majorityLost.guide.risk
-        case .problem: cause.code.guide.risk
-        case .notice: finding.severity == .planned ? cause.code.guide.risk : nil
+        switch finding.severity {
+        case .loss: FindingCode.majorityLost.guide.risk
+        case .writesRefused:
+            "clients cannot write until the engine has space again and its alarm has ended"
+        case .trouble, .planned: cause.code.guide.risk
+        case .notice: nil
         }
     }
 
@@ -84,7 +93,7 @@ package struct FindingView: ResultObject {
     package static let form = ResultForm<FindingView>([
         .init("code", "its kind; `muster help CODE` explains it", .hidden) { $0.cause.code },
         .init(
-            "severity", "outage: a group has no majority; notice: nothing has to be done", .hidden
+            "severity", "outage: clients cannot write; notice: nothing has to be done", .hidden
         ) { $0.severity },
         .init("cluster", "the affected cluster; absent: the whole log", .hidden) {
             $0.cause.cluster

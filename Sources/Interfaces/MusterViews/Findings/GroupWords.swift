@@ -101,10 +101,28 @@ struct GroupWords {
         return sentences.isEmpty ? nil : sentences.joined(separator: "; ")
     }
 
+    private var checksOfLag: [Remedy] {
+        guard let evidence = context.snapshot.evidence else { return [] }
+        let lagging = context.symptom.nodes.filter {
+            if case .behind? = VoterTrouble(of: $0, in: group, context.state, evidence) {
+                true
+            } else {
+                false
+            }
+        }
+        if lagging.isEmpty { return [] }
+        return [
+            .guess(
+                "look for a slow disk, a slow network or a high load on \(lagging.spaced); a server catches up by itself once that ends"
+            )
+        ]
+    }
+
     private func recovery(from source: NodeID?) -> Remedy {
         Remedy(
             "if disks are lost, recover the group\(source.map { " from \($0)" } ?? "") with the tools of the engine, then run",
-            CommandText(.adopt(node: nil), of: context.named))
+            CommandText(.adopt(node: nil), of: context.named)
+        ).prefixed(by: "only as a last resort, because it can lose writes")
     }
 
     private func waysBack(of voters: [GroupCondition.AbsentVoter]) -> [Remedy] {
@@ -135,7 +153,8 @@ struct GroupWords {
         return Wording(
             "has \(health.healthy.count) of \(health.voters.count) voters healthy (unhealthy: \(context.symptom.nodes.spaced)); "
                 + "one more failure \(Messages.oneMoreFailure(health))",
-            context.serverChecks + context.requests + [dryRun].compactMap(\.self), detail: troubles)
+            context.serverChecks + checksOfLag + context.requests + [dryRun].compactMap(\.self),
+            detail: troubles)
     }
 
     private func unlisted(by member: NodeIdentity) -> Wording {

@@ -22,7 +22,7 @@ struct NodeWords {
                 unlessPlanned(
                     .guess(
                         "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
-                    )))
+                    )), detail: detailOfDownMember)
         case .agentSilent(let leader):
             Wording(
                 "the agent of \(node) is silent, but its server works: "
@@ -30,7 +30,11 @@ struct NodeWords {
                 unlessPlanned(
                     .guess(
                         "start or restart its agent, and check that the agent reaches Muster's log")
-                ))
+                ),
+                detail:
+                    "the agent is the process `muster agent` beside the server, and the log is Muster's own database. "
+                    + "Leave the server running: Muster removes no node for silence while its server works"
+            )
         case .neverHeard:
             Wording(
                 "member \(node) has never sent a heartbeat", [.guess("start its agent")] + requests,
@@ -70,10 +74,14 @@ struct NodeWords {
                 } ?? []) + requests)
         case .emptyDiskAwaitsRequest:
             Wording(
-                "member \(node) has started with an empty disk, and the policy replaces no node",
+                "member \(node) has started with an empty disk, and Muster is configured to repair that only on request",
                 [
-                    "if its disk is only not mounted, stop the server and the agent, mount it, and start both"
-                ] + requests)
+                    "if its earlier disk still exists, stop the server and the agent, mount it, and start both"
+                ] + requests.map { $0.prefixed(by: "otherwise") },
+                detail:
+                    "do not start its server by hand on the empty disk. The replacement removes the old member, adds \(node) "
+                    + "again as a new one, starts its server, and lets it copy the data of the others"
+            )
         case .ownDiskWithoutData:
             Wording("voter \(node) has started on its own disk, but without its data", requests)
         case .emptyDiskOfUnknownMember(let group, let role): emptyDisk(in: group, role)
@@ -97,12 +105,20 @@ struct NodeWords {
         }
     }
 
+    private var detailOfDownMember: String {
+        let cause =
+            "its machine is probably off or cut off: neither the server nor the process `muster agent` beside it is heard"
+        return context.state.changes[node].map { $0.kind.isRemoval || $0.kind == .replace } == true
+            ? "\(cause). Muster has begun to remove \(node)"
+            : "\(cause). If it returns with its disk before it is removed, it stays a member"
+    }
+
     private var acceptedDisk: String? {
         context.state.nodes[node].map { known in
             "a machine was probably cloned, or two agents have the same --node. The \(node) that Muster has accepted has the "
                 + "disk \(known.identity.store)"
                 + (known.address.isEmpty ? "" : " and the address \(known.address)")
-                + ", and its agent started at \(Messages.moment(known.started))"
+                + ", and its agent started at \(Messages.moment(known.started)). The other one is probably the copy"
         }
     }
 
@@ -116,7 +132,7 @@ struct NodeWords {
                     release)
             ],
             detail:
-                "this is planned maintenance, so Muster does not remove \(node), and its absence counts as no problem"
+                "this is planned maintenance, and nothing has to be repaired. Muster does not remove \(node) before the hold ends"
         )
     }
 
@@ -137,10 +153,16 @@ struct NodeWords {
     private func wording(_ problem: NodeProblem) -> Wording {
         var steps: [Remedy] = []
         if !problem.advice.isEmpty {
-            steps.append(problem.unreached.isEmpty ? "\(problem.advice)" : .guess(problem.advice))
+            let step: Remedy =
+                problem.unreached.isEmpty ? "\(problem.advice)" : .guess(problem.advice)
+            steps.append(symptom.nodes.count == 1 ? step.prefixed(by: "for \(node)") : step)
         }
+        steps +=
+            problem.addressChange == nil
+            ? requests.map { $0.prefixed(by: "only if the server cannot return with its replicas") }
+            : requests
         return Wording(
-            "\(symptom.nodes.spaced): \(problem.text)", steps + requests,
+            "\(symptom.nodes.spaced): \(problem.text)", steps,
             detail: detail(of: problem))
     }
 
@@ -152,8 +174,7 @@ struct NodeWords {
         }
         guard !requests.isEmpty, problem.addressChange == nil else { return nil }
         return
-            "while its agent is heard, Muster neither removes the node nor moves its replicas. The commands "
-            + "below are only for a server that cannot return"
+            "the machine and Muster's agent on it still run, so Muster neither removes the node nor moves its replicas"
     }
 
     private func wording(
@@ -176,7 +197,17 @@ struct NodeWords {
         return Wording(
             stray.refusal(of: node).sentence + outlook,
             requests + ["if that group is a mistake, \(repair)"],
-            detail: "that server was probably started as a new cluster, or was recovered by force")
+            detail: "that server was probably started as a new cluster, or was recovered by force"
+                + originalOf(stray.group))
+    }
+
+    /// The sentence that tells which of two groups with one name is the mistake; empty if that is not known.
+    private func originalOf(_ group: GroupID) -> String {
+        guard context.snapshot.provable(of: group)?.condition == .works,
+            let leader = context.state.groups[group]?.leader, leader != node
+        else { return "" }
+        return
+            ". The original \(group) still works under its leader \(leader), so the group of \(node) is most likely a mistake"
     }
 
     private func foreignData(_ refusal: Refusal, isMember: Bool, _ disk: DiskClearance) -> Wording {
@@ -188,17 +219,21 @@ struct NodeWords {
         let alike = context.state.nodes.filter {
             $0.value.engine == context.state.nodes[node]?.engine
         }.map(\.key)
+        let origin =
+            alike.count > 1
+            ? "These servers were probably restored from a backup, or set up anew"
+            : "Its server was probably started as a new cluster, or restored from a backup alone"
         let detail =
-            "the cluster id on \(alike.spaced) is \"\(refusal.text)\", and Muster expects \"\(context.state.engine?.cluster ?? "")\". A server has "
-            + "another id, or a higher epoch, after a restore from a backup or a start as a new cluster. "
+            "the cluster id on \(alike.spaced) is \"\(refusal.text)\", and Muster expects \"\(context.state.engine?.cluster ?? "")\". "
+            + "\(origin), which gives another id or a higher epoch. "
             + "Such a server may serve clients, but Muster does not manage it"
         if !requests.isEmpty {
             return Wording(
                 cause,
                 requests + [
-                    "that command changes no data, and is needed once for all these nodes; if the data is a mistake, start their servers with their earlier data directories instead"
+                    "only if that data is a mistake, start the servers with their earlier data directories instead"
                 ],
-                detail: detail)
+                detail: detail + ". One `adopt` accepts all these nodes, and changes no data")
         }
         return Wording(
             cause,

@@ -78,6 +78,12 @@ extension Problem: ResultObject {
         .init("cluster", "the affected cluster; absent: the whole log") { $0.cluster },
         .init("sentence", "the description of the problem", title: "description") { $0.sentence },
         .init("code", "its kind") { $0.symptom.code },
+        .init("severity", "outage: clients cannot write; notice: nothing has to be done") {
+            FindingView.Severity($0.symptom.severity)
+        },
+        .init("reported", "the kind of problem that agents report; absent: Muster has found it") {
+            $0.symptom.reportedProblem?.code
+        },
         .init("refusal", "the rule that blocks work; absent: none") { $0.symptom.refusal?.code },
         .init("since", "when it began; absent: that is not recorded") { $0.symptom.since },
     ])

@@ -51,7 +51,7 @@ struct ProtectedGroupWords {
         return Wording(
             "\(refusal.nodes.spaced) has started with another disk, and its earlier disk has the last copy of \(refusal.text)",
             rescue + [
-                "if that disk is only not mounted, stop the server and the agent, mount it, and start both"
+                "if the earlier disk still exists, stop the server and the agent, mount it, and start both"
             ] + context.requests)
     }
 

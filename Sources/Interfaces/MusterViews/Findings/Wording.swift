@@ -15,6 +15,9 @@ struct Wording: Sendable {
         self.steps = steps
     }
 
+    static let newNode =
+        "A new node is a machine with an empty data directory on which `muster agent` runs under a new name"
+
     var sentence: String { ([cause] + steps.map(\.sentence)).joined(separator: "; ") }
 }
 
@@ -25,6 +28,12 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     private(set) var command: String?
     /// Whether it helps only as long as the cause of its symptom is unknown.
     private(set) var isGuess = false
+
+    /// Where or when to do it; nil if the sentence says that.
+    private var circumstance: String?
+
+    /// The sentence for a line of its own, where it does not follow its cause.
+    var instruction: String { circumstance.map { "\($0): \(sentence)" } ?? sentence }
 
     init(stringLiteral sentence: String) { self.sentence = sentence }
 
@@ -54,6 +63,12 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
         return remedy
     }
 
+    func prefixed(by circumstance: String) -> Remedy {
+        var remedy = self
+        remedy.circumstance = circumstance
+        return remedy
+    }
+
     /// Empty without nodes.
     static func checkingServers(of nodes: [NodeID]) -> [Remedy] {
         nodes.isEmpty
@@ -63,7 +78,7 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
 
 extension Remedy: ResultObject {
     static let form = ResultForm<Remedy>([
-        .init("sentence", "what to do, and when") { $0.sentence },
+        .init("sentence", "what to do, and when") { $0.instruction },
         .init("command", "the command in that sentence; absent: it is work on a machine") {
             $0.command
         },

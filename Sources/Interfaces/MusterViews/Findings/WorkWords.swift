@@ -50,9 +50,10 @@ struct WorkWords {
     private func blockedLeave(of node: NodeID, by refusal: Refusal) -> Wording {
         var wording = blocked("\(node) asks to be removed, but is needed", by: refusal)
         wording.detail =
-            "\(node) has sent that wish itself, as an agent with --leave does when it is stopped. It is still a member"
+            "\(node) has asked for that itself, as an agent with --leave does when it is stopped. It is still a member, so keep its server running"
+            + (refusal.code == .floor ? ". " + Wording.newNode : "")
         wording.steps.append(
-            "if \(node) should stay, start its agent anew, which withdraws the wish")
+            "if \(node) should stay, restart its agent, which withdraws the request")
         return wording
     }
 
@@ -70,11 +71,15 @@ struct WorkWords {
                     CommandText("hold", node.text, options: ["--until-back"], of: context.named))
             }
         case _ where context.serverChecks.isEmpty && !context.symptom.failingNodes.isEmpty:
-            [
-                "first remove that cause on \(context.symptom.failingNodes.spaced), or start another node"
-            ]
+            context.symptom.failingNodes.map(repairOfTarget)
         default: context.serverChecks
         }
+    }
+
+    private func repairOfTarget(_ node: NodeID) -> Remedy {
+        let error = state.nodes[node]?.failedCopies?.refusal.said.map { "the error \"\($0)\"" }
+        return
+            "first correct \(error ?? "that cause") on \(node), or start another node that can take the replicas"
     }
 
     private func checkOfNewServer(_ node: NodeID) -> Remedy {

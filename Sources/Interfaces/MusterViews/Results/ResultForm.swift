@@ -84,6 +84,8 @@ package struct ResultForm<Source>: Sendable {
 }
 
 extension ResultForm.Member {
+    var name: String { field.name }
+
     /// - Parameters:
     ///   - title: in tables and pages; by default the words of the name.
     ///   - path: of an object, the member that tables show.

@@ -58,6 +58,13 @@ package enum Messages {
         DurationText.text(milliseconds: duration.milliseconds)
     }
 
+    /// Turns `code: sentence`, which programs read, into `sentence [code]`. Other texts stay as they are.
+    package static func withCodeBeside(_ text: String) -> String {
+        let parts = text.split(separator: ": ", maxSplits: 1)
+        guard parts.count == 2, Refusal.Code(rawValue: String(parts[0])) != nil else { return text }
+        return "\(parts[1]) [\(parts[0])]"
+    }
+
     /// A time in UTC.
     package static func moment(_ moment: Timestamp) -> String {
         RFC3339.text(milliseconds: moment.milliseconds)

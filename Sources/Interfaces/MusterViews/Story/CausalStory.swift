@@ -8,7 +8,7 @@ internal import MusterVerdicts
 /// A removal leaves dozens of decisions in the journal. Its story has a few lines:
 ///
 ///     10:13:18  n4 was last heard
-///     10:13:20  n4 counted as down; its removal delay was to end at 10:13:23
+///     10:13:20  n4 counted as down; its removal was planned for 10:13:23
 ///     10:13:23  the removal of n4 waited 3 s: too few voters of g1 answer its leader n1; n3 was stopped
 ///     10:13:26  the removal of n4 began, because n4 stayed silent
 ///     10:13:26  n4 was removed from g1 and g2

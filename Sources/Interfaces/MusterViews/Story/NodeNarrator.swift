@@ -78,8 +78,17 @@ struct NodeNarrator {
         if isToldAsWait || refusal.code == .tombstoned && context.scope.gone.contains(node) {
             return []
         }
+        if refusal.code == .storeChanged {
+            // The finding says whether the earlier disk should return, or the member be replaced.
+            let sentence =
+                "Muster stopped counting on \(node), because this disk lacks its earlier votes and data"
+            return [
+                .sequel, .opens(.outside(node)),
+                .tells(.init(start: sentence, refusal: refusal.code)),
+            ]
+        }
         let aboutNode: [Refusal.Code] = [
-            .notListed, .tombstoned, .storeChanged, .storeRegressed, .foreign, .stray,
+            .notListed, .tombstoned, .storeRegressed, .foreign, .stray,
         ]
         let told: Happening =
             aboutNode.contains(refusal.code)
@@ -110,7 +119,7 @@ struct NodeNarrator {
     private func down(_ node: NodeID) -> Happening {
         var sentence = "\(node) counted as down"
         for case .removal(.scheduled(node, _, let due)) in context.decision.events {
-            sentence += "; its removal delay was to end at \(Messages.moment(due))"
+            sentence += "; its removal was planned for \(Messages.moment(due))"
         }
         return .says(sentence)
     }
@@ -120,7 +129,7 @@ struct NodeNarrator {
         if let worst = problems.present.first(where: \.code.isTrouble) {
             return [
                 .sequel, .opens(.problem(node)),
-                .says("the agent of \(node) reported: \(worst.sentence)"),
+                .says("the agent of \(node) reported: \(worst.text)"),
             ]
         }
         guard context.open.contains(.problem(node)) else { return [] }

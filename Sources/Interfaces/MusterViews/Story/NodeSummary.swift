@@ -1,22 +1,36 @@
+internal import MusterFindings
 package import MusterModel
 internal import MusterState
 internal import MusterWire
 
-/// The first line of a node's story: its state, and the recorded cause. It gives no advice.
+/// The first line of a node's story: its state, and the cause. It gives no advice.
 package struct NodeSummary {
     private let name: NodeID
     private let state: ClusterState
     private let view: NodeView
+    /// The worst problem whose cause lies on the node.
+    private let finding: FindingView?
 
     /// Nil if the cluster does not know the node.
-    package init?(of name: NodeID, in state: ClusterState) {
+    package init?(of name: NodeID, in state: ClusterState, findings: [FindingView]) {
         guard let view = NodeView(state, name) else { return nil }
         self.name = name
         self.state = state
         self.view = view
+        finding = findings.first { $0.severity != .notice && $0.nodes.contains(name) }
     }
 
     package var sentence: String {
+        // The recorded liveness is that of the agent. It misleads if the server's condition differs.
+        guard let finding, view.record.liveness == .up || finding.cause.code == .agentSilent else {
+            return recordedState
+        }
+        let work = finding.cause.code == .changeStuck ? nil : change
+        let parts: [String?] = ["\(name) is \(roles)", finding.headline, work, hold, drain]
+        return parts.compactMap { $0 }.joined(separator: "; ")
+    }
+
+    private var recordedState: String {
         let problems = view.record.problems.present.filter(\.code.isTrouble).prefix(1).map {
             "its agent reports: \($0.sentence)"
         }

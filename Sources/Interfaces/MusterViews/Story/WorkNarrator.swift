@@ -186,6 +186,8 @@ struct WorkNarrator {
         let reason =
             switch refusal.code {
             case .notCaughtUp: " for \(refusal.nodes.first ?? work.node) to catch up"
+            case .stillInContact:
+                ": its server still answered the leader, and only its agent was silent"
             case .evidenceTooShort:
                 ": the leader had not yet seen \(work.node) unreachable for a whole removal delay"
             case .unconfirmed, .quorumNow, .quorumAfter, .noLeader, .stale, .othersUnhealthy:

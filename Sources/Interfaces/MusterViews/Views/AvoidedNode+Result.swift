@@ -22,6 +22,9 @@ extension AvoidedNode: ResultObject {
         .init("until", "the end of its pause; absent while its trial runs") {
             $0.isOnTrial ? nil : $0.distrust.until
         },
-        .init("reason", "why its last attempt failed") { $0.reason },
+        .init("reason", "why its last attempt failed", .hidden) { $0.reason },
+        .init("reasonLabel", "the same for people", title: "reason") {
+            Messages.withCodeBeside($0.reason)
+        },
     ])
 }

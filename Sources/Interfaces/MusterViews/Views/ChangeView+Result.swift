@@ -14,6 +14,8 @@ extension ChangeView: ResultObject {
         }
     }
 
+    private var firstWait: String? { GroupStep.all(of: self).lazy.compactMap(\.reason).first }
+
     package static let form = ResultForm(
         subjectForm.members + phaseForm.members + progressForm.members)
 
@@ -42,8 +44,9 @@ extension ChangeView: ResultObject {
     /// What happens next.
     static let progressForm = ResultForm<ChangeView>([
         .init("retry", "the time of the next attempt", title: "next attempt") { $0.trouble.retry },
-        .init("wait", "what the first step that waits is waiting for", title: "waits for") {
-            GroupStep.all(of: $0).lazy.compactMap(\.reason).first
+        .init("wait", "what the first step that waits is waiting for", .hidden) { $0.firstWait },
+        .init("waitLabel", "the same for people", title: "waits for") {
+            $0.firstWait.map(Messages.withCodeBeside)
         },
         .init("steps", "the current step of each group", .table(nil)) { GroupStep.all(of: $0) },
     ])
@@ -89,7 +92,10 @@ package struct GroupStep: ResultObject {
             $0.step.outstanding?.command.executor.node
         },
         .init("waitsFor", "the last recorded obstacle of the step", .hidden) { $0.obstacle },
-        .init("wait", "why the step waits or has failed", title: "waits for") { $0.reason },
+        .init("wait", "why the step waits or has failed", .hidden) { $0.reason },
+        .init("waitLabel", "the same for people", title: "waits for") {
+            $0.reason.map(Messages.withCodeBeside)
+        },
     ])
 }
 

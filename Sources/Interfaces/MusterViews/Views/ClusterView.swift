@@ -30,13 +30,9 @@ package struct ClusterView: ResultObject {
         .init("members", "number of members") { view in
             view.state.allNodes.count { view.state.isMember($0) }
         },
-        .init("up", "number of nodes that are up", title: "agents up") {
-            $0.state.nodes.values.count { $0.liveness == .up }
-        },
+        .init("up", "number of nodes that are up", title: "agents up") { $0.state.agentsUpCount },
         .init("serversDown", "number of nodes that are up without their server; absent: none") {
-            view -> Int? in
-            let count = view.state.nodes.keys.count { view.state.isServerDown(on: $0) }
-            return count == 0 ? nil : count
+            $0.state.reportedServersDownCount
         },
         .init("gone", "number of removed nodes that are not up", .wide) { view in
             view.state.nodes.count {
@@ -70,6 +66,14 @@ package struct ClusterView: ResultObject {
 
 extension ClusterState {
     package var mode: ClusterView.Mode { policy == nil ? .standalone : .cluster }
+
+    fileprivate var agentsUpCount: Int { nodes.values.count { $0.liveness == .up } }
+
+    /// Nil instead of 0.
+    fileprivate var reportedServersDownCount: Int? {
+        let count = nodes.keys.count { isServerDown(on: $0) }
+        return count == 0 ? nil : count
+    }
 
     /// The known nodes, and members that were never heard, by name.
     package var allNodes: [NodeID] {
@@ -142,6 +146,13 @@ package struct ClusterHealth: ResultObject {
             "mode", "standalone: the cluster has no policy, so Muster issues no commands", .wide,
             labels: ClusterView.Mode.labels
         ) { $0.state.mode }
+        members = members.flatMap { member -> [ResultForm<ClusterHealth>.Member] in
+            switch member.name {
+            case "up": agentMembers
+            case "serversDown": serverMembers
+            default: [member]
+            }
+        }
         return ResultForm(
             members + [
                 .init("frozen", "the reason why no node is removed at the moment", .wide) {
@@ -156,6 +167,37 @@ package struct ClusterHealth: ResultObject {
                 },
             ])
     }()
+
+    private static let agentMembers: [ResultForm<ClusterHealth>.Member] = [
+        .init("up", "number of nodes that are up", .hidden) { $0.state.agentsUpCount },
+        .init("upLabel", "the same for people; absent: it is out of date", title: "agents up") {
+            health -> Int? in
+            health.isUnknown && !health.isManaged ? nil : health.state.agentsUpCount
+        },
+    ]
+
+    private static let serverMembers: [ResultForm<ClusterHealth>.Member] = [
+        .init(
+            "serversDown", "number of nodes that are up without their server; absent: none", .hidden
+        ) { $0.state.reportedServersDownCount },
+        .init(
+            "serversMissing",
+            "number of servers that are down, also those without a running agent; absent: none is known",
+            title: "servers down"
+        ) { $0.missingServerCount },
+    ]
+
+    private var missingServerCount: Int? {
+        let found = problems.map(\.symptom).flatMap { symptom -> [NodeID] in
+            switch symptom.condition {
+            case .node(_, .down): isUnknown ? [] : symptom.nodes
+            case .group(_, .tooFewRunning): symptom.nodes
+            default: []
+            }
+        }
+        let nodes = Set(found + state.nodes.keys.filter { state.isServerDown(on: $0) })
+        return nodes.isEmpty ? nil : nodes.count
+    }
 
     private var isManaged: Bool {
         !problems.contains { [.noManager, .decisionsLate].contains($0.symptom.code) }

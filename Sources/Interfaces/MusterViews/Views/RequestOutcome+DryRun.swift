@@ -24,8 +24,8 @@ extension RequestOutcome {
                 MoveForecast(
                     request, events, state, evidence, at: moment,
                     named: namesCluster ? state.id : nil))
-            outcome.startObstacle = outcome.findStartObstacle(in: state)
-            if outcome.startObstacle != nil { outcome.word = .blocked }
+            outcome.obstacle = outcome.findObstacle(in: state)
+            if outcome.obstacle != nil { outcome.word = .blocked }
         }
         outcome.background =
             Messages.oldData(request.action, state) ?? Messages.beforeRemoval(request.action, state)
@@ -57,13 +57,16 @@ extension RequestOutcome {
         return [state.changes[node]].compactMap(\.self)
     }
 
-    private func findStartObstacle(in state: ClusterState) -> StartObstacle? {
+    private func findObstacle(in state: ClusterState) -> String? {
         let changes = changes(in: state)
         switch request.action {
         case .add(let node, _, _, _) where changes.isEmpty && !isIdle:
-            return StartObstacle(ofAdmitted: node, in: state)
+            return StartObstacle(ofAdmitted: node, in: state)?.sentence
         case .add, .replace, .approve, .retry:
-            return changes.compactMap { StartObstacle(of: $0, in: state) }.first
+            return changes.compactMap {
+                StartObstacle(of: $0, in: state)?.sentence
+                    ?? LearnerObstacle(of: $0, in: state)?.sentence
+            }.first
         default: return nil
         }
     }

@@ -26,7 +26,7 @@ extension RequestOutcome {
         return switch word {
         case .possible: "\(what): possible\(already); nothing was changed"
         case .blocked:
-            "\(what): would be accepted, but \(startObstacle?.sentence ?? ""); nothing was changed"
+            "\(what): would be accepted, but \(obstacle ?? ""); nothing was changed"
         case .appended: "\(what): sent; `muster log -f` shows what becomes of it"
         case .unanswered where awaited != nil:
             "\(what): waits for new reports, because \(awaited?.sentence ?? ""); `\(wait)` waits for its end"
@@ -60,7 +60,7 @@ extension RequestOutcome {
         .init("cluster", "the cluster's name", .hidden) { $0.cluster },
         .init(
             "outcome",
-            "the outcome of the request; blocked: in a dry run, a server that it needs cannot start",
+            "the outcome of the request; blocked: in a dry run, a server that it needs cannot start or join",
             .hidden
         ) { $0.word },
         .init("sentence", "the description of the outcome", .lines) { $0.sentence },

@@ -12,7 +12,7 @@ package struct RequestOutcome: ResultObject {
     package enum Word: String, CaseIterable, ResultConvertible {
         /// A dry run: it would be accepted.
         case possible
-        /// A dry run: it would be accepted, but a server that it needs cannot start.
+        /// A dry run: it would be accepted, but a server that it needs cannot start or join.
         case blocked
         /// Appended. The command did not wait for the outcome.
         case appended
@@ -55,7 +55,7 @@ package struct RequestOutcome: ResultObject {
     /// All moves that follow a dry run; nil if the request cannot move replicas.
     var forecast: MoveForecast?
     /// Why the change of a dry run could not finish; nil if nothing is known against it.
-    var startObstacle: StartObstacle?
+    var obstacle: String?
     /// The nodes of a dry run, and the problems of their cluster; nil for any other request.
     var diagnosis: (nodes: [NodeID], problems: ClusterProblems)?
     /// What automation does next, if the request has switched it on.

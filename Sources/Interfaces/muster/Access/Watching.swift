@@ -58,22 +58,13 @@ enum Watching {
             let evidence = try await query.evidence(of: [state], depth, at: now)[state.id]
             var snapshot = ClusterSnapshot(state, evidence ?? Evidence(), now: now)
             if !state.changes.isEmpty || !state.seats.all.isEmpty {
-                snapshot.missingManager = await missingManager(query)
+                snapshot.missingManager = await query.missingManager()
             }
             return snapshot
         } catch LogError.permission where isUseful != nil {
             // This user may read only the journal.
             return ClusterSnapshot(state, now: now)
         }
-    }
-
-    /// Nil also if that cannot be read. The list is useful without it, and `status` reports the error.
-    private static func missingManager(_ query: Query) async -> Problem? {
-        let now = Timestamp(milliseconds: query.context.now())
-        guard let live = try? await LiveManagers.find(in: query.log, now: now), live.isMissing,
-            let last = live.lastReport
-        else { return nil }
-        return Problem(.noManager, "no manager has reported since \(Messages.moment(last))")
     }
 
     private static func isScreen(_ call: Invocation) -> Bool {
@@ -89,5 +80,18 @@ enum Watching {
             try call.context.writeOutput("---\n")
         }
         try call.show(list: rows)
+    }
+}
+
+extension Query {
+    /// The problem that no manager reports. Nil also if that cannot be read; `status` reports that error.
+    func missingManager() async -> Problem? {
+        let now = Timestamp(milliseconds: context.now())
+        guard let live = try? await LiveManagers.find(in: log, now: now), live.isMissing,
+            let last = live.lastReport
+        else { return nil }
+        return Problem(
+            .noManager, "no manager has reported since \(Messages.moment(last))",
+            steps: ["start one with `muster manager`, or read the output of the one that runs"])
     }
 }

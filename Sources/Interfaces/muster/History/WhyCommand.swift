@@ -70,6 +70,9 @@ enum WhyCommand {
                     ClusterProblems(of: state, $0, now: query.now, isAlone: named == nil)
                         .findings.filter(told.isConcerned)
                 }
+                if evidence != nil, let missing = await query.missingManager() {
+                    page.findings?.append(contentsOf: FindingView.all(among: [missing]))
+                }
             }
             try call.show(page)
             return .ok
@@ -152,7 +155,10 @@ private struct WhyPage: ResultObject {
 
     private var summary: String {
         guard case .node(let node) = subject else { return headline }
-        return fate(of: node, unlessRemoved: NodeSummary(of: node, in: state)?.sentence ?? headline)
+        return fate(
+            of: node,
+            unlessRemoved: NodeSummary(of: node, in: state, findings: findings ?? [])?.sentence
+                ?? headline)
     }
 
     private func fate(of node: NodeID, unlessRemoved condition: String) -> String {
@@ -168,11 +174,13 @@ private struct WhyPage: ResultObject {
         var lines = [summary] + head.dropFirst() + [""]
         lines += episode.text
         lines.append("\(limit)`\(all)` shows all decisions in full")
-        for finding in findings ?? [] {
-            lines += ["", "now:    \(finding.headline)  [\(finding.cause.code.rawValue)]"]
-            lines += finding.actions.map { "to do:  \($0)" }
+        guard let findings else { return lines }
+        if findings.isEmpty, !episode.lines.isEmpty {
+            return lines + [
+                "", "now:    Muster sees no problem with \(subject.name) that needs a person",
+            ]
         }
-        return lines
+        return lines + findings.flatMap { [""] + $0.lines }
     }
 
     /// A decision is added as long as the page has fewer lines.
@@ -381,9 +389,11 @@ struct WhyRemoved {
             return (by ?? "by Muster") + ", because it was silent"
                 + (heard.map { ", last heard at \(Messages.moment($0))" } ?? "")
         case .replaced:
-            let newcomer = changes.last { $0.change.kind == .replace }?.change.newcomer
-            return (by ?? "by Muster") + ", because it was replaced"
-                + (newcomer.map { " by \($0.node.text)" } ?? "")
+            let change = changes.last { $0.change.kind == .replace }?.change
+            let cause =
+                change?.reason == .silence ? "it was silent; it was replaced" : "it was replaced"
+            return (by ?? "by Muster") + ", because \(cause)"
+                + (change?.newcomer.map { " by \($0.node.text)" } ?? "")
         case .external: return "in the engine itself, not by Muster"
         }
     }

@@ -234,7 +234,10 @@ struct MoveView: ResultObject {
             view.copied.map { Int($0 * 100) }
         },
         .init("end", "the expected end of the copy; absent unless it makes progress") { $0.end },
-        .init("waitsFor", "the obstacle of the step", title: "waits for") { $0.obstacle },
+        .init("waitsFor", "the obstacle of the step", .hidden) { $0.obstacle },
+        .init("waitLabel", "the same for people", title: "waits for") {
+            $0.obstacle.map(Messages.withCodeBeside)
+        },
     ])
 }
 

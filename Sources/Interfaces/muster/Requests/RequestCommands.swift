@@ -21,6 +21,11 @@ enum RequestCommands {
             Without a policy, Muster only records facts about a cluster and issues no commands. \
             The first `configure` creates the policy. It uses default values for all settings that \
             are not given. Later calls change only the given settings.
+
+            Muster removes a silent node only if its agent sends no heartbeats and its leaders \
+            have not reached its server for the whole --removal-delay. A change of that delay \
+            starts all running delays again. A delay below 60 s is refused unless the managers \
+            run with --allow-short-removal-delay.
             """,
         examples: [
             .init("configure --cluster orders --voters-min 3", "start to manage a cluster"),

@@ -40,6 +40,11 @@ struct ReportedSymptoms {
             switch code {
             case .serverDown, .serverSilent: examined.severity(ofOutageOf: nodes)
             case .networkPartition: examined.severity(ofOutageOf: problem.unreached)
+            case .serverUnobserved where problem.code == .unobserved:
+                examined.severity(ofOutageOf: nodes)
+            case .diskFull
+            where problem.code == .noSpace && nodes.contains(where: { state.isMember($0) }):
+                .writesRefused
             case .nodeWarning: .notice
             default: .trouble
             }
@@ -97,7 +102,7 @@ struct ReportedSymptoms {
         let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
         let mustMatchExactly = isFreeText || problem.mentions(node)
         let isPlanned =
-            [.serverDown, .serverSilent].contains(problem.code)
+            [.serverDown, .serverSilent, .unobserved].contains(problem.code)
             && state.isHeld(node, at: examined.now)
         let flags = [
             problem.preventsStart, problem.followsRemoval, problem.advice.isEmpty, isPlanned,
