@@ -19,7 +19,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     // Groups
     case groupGone, majorityLost, leaderUnknown, voterUnhealthy, copiesMissing
     // Muster's work
-    case removalsSuspended, removalBlocked, changeStuck, nodeAvoided
+    case removalsSuspended, removalBlocked, changeStuck, nodeAvoided, diskStaysFull
     // Facts that are worth knowing
     case tooFewVoters, fragileGroup, weakerProof, nodeWarning, nodeOutside, noServer
 
@@ -52,7 +52,8 @@ package enum FindingCode: String, CaseIterable, Sendable {
             .reportContradicted,
             .majorityLost, .leaderUnknown, .voterUnhealthy, .copiesMissing:
             .fault
-        case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided: .blockedWork
+        case .removalsSuspended, .removalBlocked, .changeStuck, .nodeAvoided, .diskStaysFull:
+            .blockedWork
         case .decisionTooLarge, .logSettings, .managerWarning, .paused, .approvalWaits,
             .tooFewVoters, .fragileGroup, .weakerProof, .nodeWarning, .nodeOutside, .noServer:
             .independent

@@ -154,6 +154,10 @@ enum Incident {
             .cluster(
                 IncidentScene.placed, fault: ["defect n4 rejects; up n4; wait 2m"], nodes: ["n4"],
                 says: "Remove the cause", remedy: ["defect n4 none; wait 15m"])
+        case .diskStaysFull:
+            .cluster(
+                IncidentScene.placed, fault: ["size g1 100; space n3 1000 880; wait 30s"],
+                nodes: ["n3"], says: "add a node", remedy: ["space n4 1000; up n4; wait 1m"])
         case .tooFewVoters:
             .cluster(
                 fault: ["policy minVoters=5; wait 5s"], says: "add a node",

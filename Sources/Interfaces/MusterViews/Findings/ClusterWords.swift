@@ -46,6 +46,8 @@ struct ClusterWords {
                 ["correct the wrong ones"])
         case .avoided(let node): Wording(node.sentence)
         case .diskNearlyFull(let node, let space): Wording(Messages.fullDisk(of: node, space))
+        case .diskStaysFull(let node, let space, let obstacle):
+            SpaceWords(node: node, space: space).wording(obstacle)
         }
     }
 

@@ -284,6 +284,12 @@ extension FindingCode {
                 risk: "the other nodes carry more",
                 action: "Remove the cause that the finding names. Muster then tries the node again."
             )
+        case .diskStaysFull:
+            FindingGuide(
+                meaning:
+                    "A disk is nearly full, and none of its replicas can move to another node.",
+                risk: "the disk fills up, and the engine refuses writes",
+                action: "Free or add space, or add a node in the same zone.")
         case .tooFewVoters:
             FindingGuide(
                 meaning: "A group has fewer voters than it had, or than the policy wants.",

@@ -19,6 +19,7 @@ package enum ClusterCondition: Sendable {
     case sharedAddress(String)
     case avoided(AvoidedNode)
     case diskNearlyFull(NodeID, DiskSpace)
+    case diskStaysFull(NodeID, DiskSpace, ReliefChooser.Obstacle)
 }
 
 /// Finds the symptoms of automation and placement, and those that concern several nodes at once.
@@ -68,18 +69,15 @@ struct ClusterSymptoms {
         return Symptom(.nodesSilent, .cluster(.noNodeIsUp), nodes: nodes)
     }
 
-    /// The nodes that placement avoids, and the nearly full disks. These are only notices: if a
-    /// group needs such a node, `WorkSymptoms` reports the stuck work.
+    /// The nodes that placement avoids, and the nearly full disks. An avoided node is only a
+    /// notice: if a group needs it, `WorkSymptoms` reports the stuck work.
     private var symptomsOfPlacement: [Symptom] {
         guard state.allocation.movesReplicasIndividually else { return [] }
         let placement = state.placement(at: examined.now)
         let avoided = AvoidedNode.all(state, placement).map {
             Symptom(.nodeAvoided, .cluster(.avoided($0)), .notice, nodes: [$0.node])
         }
-        return avoided
-            + placement.nearlyFullDisks.map { node, space in
-                Symptom(.diskFull, .cluster(.diskNearlyFull(node, space)), .notice, nodes: [node])
-            }
+        return avoided + SpaceSymptoms(state: state, placement: placement).symptoms
     }
 
     private var symptomOfPause: Symptom? {
