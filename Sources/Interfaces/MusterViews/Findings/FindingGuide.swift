@@ -201,7 +201,9 @@ extension FindingCode {
                 risk: "its groups tolerate one failure less",
                 action:
                     "Start the server, and read its output if it ends again. If it cannot return, "
-                    + "use a command from the finding.")
+                    + "use a command from the finding. A RabbitMQ broker with `pause_minority` stops by itself "
+                    + "while it reaches no majority of the brokers. Repair the network or start the other brokers; it then resumes."
+            )
         case .serverSilent:
             FindingGuide(
                 meaning: "A server accepts connections, but does not answer.",
@@ -282,6 +284,12 @@ extension FindingCode {
                 risk: "the other nodes carry more",
                 action: "Remove the cause that the finding names. Muster then tries the node again."
             )
+        case .diskStaysFull:
+            FindingGuide(
+                meaning:
+                    "A disk is nearly full, and none of its replicas can move to another node.",
+                risk: "the disk fills up, and the engine refuses writes",
+                action: "Free or add space, or add a node in the same zone.")
         case .tooFewVoters:
             FindingGuide(
                 meaning: "A group has fewer voters than it had, or than the policy wants.",
