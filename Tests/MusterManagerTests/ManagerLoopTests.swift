@@ -231,7 +231,8 @@ import Testing
         #expect(try state(1).nodes.values.allSatisfy { $0.liveness == .down })
     }
 
-    @Test func `a new manager reads heartbeats from before the start of the oldest deadline`()
+    @Test
+    func `without a summary, a new manager reads from before the start of the oldest deadline`()
         async throws
     {
         var world = try await world()
@@ -248,6 +249,7 @@ import Testing
         let state = world.managers[0]?.loop.reader.state(of: world.fleets[0].cluster)
         let removal = try #require(state?.nodes[voters[3].node]?.removal)
         let lease = try #require(state?.policy?.lease)
+        world.records[TopicPartition(.snapshots, world.home(0).partition)] = []
         try await world.begin(1)
         try world.tell(1, [.assigned([0, 1])])
         let since = world.managers[1]?.since[world.home(0).partition]

@@ -23,7 +23,7 @@ import Testing
 
     private mutating func startManager() async throws {
         try await world.begin(0)
-        try world.tell(0, [.assigned([0, 1])])
+        try world.tell(0, [.assigned([world.home(0).partition])])
         try world.rest(0)
     }
 

@@ -21,7 +21,7 @@ enum ComponentSamples {
     }
 
     /// A reader that knows the cluster, and is at offset 2 of the journal.
-    static func reader() throws -> JournalReader {
+    static func reader(with state: ClusterState = state) throws -> JournalReader {
         var reader = JournalReader()
         let header = JournalHeader(log: Identifier(high: 0, low: 1), partitions: 1)
         try reader.take(header: header.bytes, of: 0)

@@ -23,8 +23,7 @@ struct SnapshotScheduleTests {
             state.tombstones[Identifier(high: 1, low: number)] = Tombstone(
                 node: node, reason: .leave, at: .zero, stopped: true)
         }
-        var reader = try ComponentSamples.reader()
-        reader.take(state, headOffset: Offset(1), from: Offset(2))
+        let reader = try ComponentSamples.reader(with: state)
         let due = schedule.makeDueSnapshots(of: 0, reader, isStopping: false)
         let value = try #require(due.first?.record?.value)
         let snapshot = try #require(Snapshot(stored: value, JSONReader()))

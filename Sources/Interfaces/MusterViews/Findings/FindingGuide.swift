@@ -120,7 +120,8 @@ extension FindingCode {
                 meaning:
                     "A node has started with another disk, and its earlier disk has the only copy "
                     + "of a queue or a stream.",
-                risk: "that data is lost for good if the node goes on with the new disk",
+                risk:
+                    "that data exists only on the earlier disk, so keep that disk; Muster waits for your decision",
                 action: "Mount the earlier disk if it still exists. Otherwise give the data up by "
                     + "name, with the command in the finding.")
         case .diskLost:

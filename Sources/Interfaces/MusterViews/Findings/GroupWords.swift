@@ -24,7 +24,7 @@ struct GroupWords {
         case .tooFewRunning(let running, let away):
             Wording(
                 "has lost its majority and accepts no writes: only \(running.count) of "
-                    + "\(counted(running.count + away.count, "voter")) are running, not \(context.symptom.nodes.spaced)",
+                    + "\(counted(running.count + away.count, "voter")) are running; missing: \(context.symptom.nodes.spaced)",
                 waysBack(of: away) + [recovery(from: running.first)], detail: troubles)
         case .noElection(let running, let voters):
             Wording(

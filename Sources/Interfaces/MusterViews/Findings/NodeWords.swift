@@ -58,7 +58,7 @@ struct NodeWords {
             Wording(
                 "node \(node): \(refusal.sentence)",
                 [
-                    "find the two agents with this name; each has the id of its disk in the file muster-node of its data directory",
+                    "find the copy; if it has told Muster no address, look for a machine that was cloned or started when the conflict began. The file muster-node in its data directory has the id of its disk",
                     "stop the agent and the server of the copy; then restart the agent of the real \(node), but not its server",
                 ], detail: acceptedDisk)
         case .agentOnOtherDisk(let store):
@@ -112,9 +112,17 @@ struct NodeWords {
     private var detailOfDownMember: String {
         let cause =
             "its machine is probably off or cut off: neither the server nor the process `muster agent` beside it is heard"
-        return context.state.changes[node].map { $0.kind.isRemoval || $0.kind == .replace } == true
-            ? "\(cause). Muster has begun to remove \(node)"
-            : "\(cause). If it returns with its disk before it is removed, it stays a member"
+        guard let change = context.state.changes[node],
+            change.kind.isRemoval || change.kind == .replace
+        else {
+            return "\(cause). If it returns with its disk before it is removed, it stays a member"
+        }
+        let returning =
+            context.state.isPlaced && change.reason == .silence
+            ? "it then keeps the replicas that have not moved yet, so either its return or the moves repair its groups"
+            : "if its removal completes nevertheless, Muster stops its server"
+        return
+            "\(cause). Muster has begun to remove \(node). It is safe to start it with its disk: \(returning)"
     }
 
     private var acceptedDisk: String? {
