@@ -28,10 +28,9 @@ struct CheckpointTests {
             let other = open(path + "-wal", O_RDONLY | O_CLOEXEC)
             try #require(flock(other, LOCK_EX) == 0)
             let before = writes()
-            // Meanwhile, another connection writes a lease several times.
-            var shares = log.assignments(group: "g", member: "m").makeAsyncIterator()
-            // On a busy machine, the short lease may end before it is first used.
-            while let share = await shares.next(), share != [0] {}
+            // Meanwhile, other connections write their leases several times.
+            let members = ["m", "n"].map { log.assignments(group: "g", member: $0) }
+            defer { withExtendedLifetime(members) {} }
             for number in 0..<50 {
                 _ = try await log.append(record(String(repeating: "\(number)", count: 2_000)))
                 try await Task.sleep(for: .milliseconds(2))

@@ -45,19 +45,20 @@ private enum PowerCutRun {
     }
 
     /// Records a run with creation, single appends, bursts, large values, compaction, leases, many
-    /// checkpoints, closing and reopening.
+    /// checkpoints that shrink the `-wal` file, closing and reopening.
     static func recordRun(in directory: URL) async throws -> FileTrace {
         let layer = try #require(FileLayer())
         let path = directory.appending(path: "recorded.db").path()
         var options = SQLiteLog.Options()
         options.fileLayer = layer.name
         options.checkpointPages = 12
+        options.walBytesKept = 60_000
         options.lease = .milliseconds(60)
         var number = 0
         for _ in 0..<2 {
             let log = try await SQLiteLog.open(path: path, options: options)
             try await log.createTopics(TopicSettings.standard(partitions: 1))
-            let owned = log.assignments(group: "g", member: "m")
+            let owned = ["m", "n"].map { log.assignments(group: "g", member: $0) }
             for _ in 0..<40 {
                 try await append([number], to: log, layer)
                 number += 1

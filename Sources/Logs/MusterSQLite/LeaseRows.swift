@@ -8,6 +8,10 @@ import MusterRuntime
 /// of another boot are expired. Some members cannot read the boot id, because a sandbox hides it,
 /// so a missing id matches every other one. Therefore a row that expires more than two lease
 /// lengths in the future also counts as one of another boot.
+///
+/// The only member of a group does not renew its row: nobody reads it, and each renewal writes a
+/// page to the disk. That member renews again as soon as it sees another row. So an expired row may
+/// belong to a member that is alive, and a newcomer gives it half a lease to answer.
 final class LeaseRows {
     struct Member: Sendable {
         let group: String
@@ -20,6 +24,7 @@ final class LeaseRows {
     private let boot = String(
         decoding: ProcessTable.read("/proc/sys/kernel/random/boot_id").prefix(36), as: UTF8.self)
     private var renewed: ContinuousClock.Instant?
+    private let joined = ContinuousClock.now
 
     init(_ database: Database, _ member: Member) {
         table = LogTable(database)
@@ -33,36 +38,37 @@ final class LeaseRows {
     /// - Returns: the partitions of the member; none before the journal exists.
     func share() throws(LogError) -> Set<Int32> {
         let now = ContinuousClock.now
-        var names = try names()
-        let isThere = names.contains(member.name)
-        if !isThere || renewed.map({ now - $0 >= member.lease / 3 }) ?? true {
-            try renew()
+        let listed = try names(where: Self.isOfThisBoot)
+        let counts = now - joined < member.lease / 2 ? Self.isOfThisBoot : Self.isValid
+        let isDue = renewed.map { listed.count > 1 && now - $0 >= member.lease / 3 } ?? true
+        if isDue || !listed.contains(member.name) {
+            try renew(keeping: counts)
             renewed = now
-            names = try self.names()
         }
+        let names = try names(where: counts).union([member.name])
         let journal = try table.topics().first { $0.topic == .journal }
         return PartitionShare.share(
-            of: member.name, among: names, partitions: journal?.partitions ?? 0)
+            of: member.name, among: names.sorted(), partitions: journal?.partitions ?? 0)
     }
 
-    private static let isValid =
-        "(boot = ?3 OR boot = '' OR ?3 = '') AND expires BETWEEN ?4 AND ?4 + 2 * ?5"
+    private static let isOfThisBoot =
+        "(boot = ?3 OR boot = '' OR ?3 = '') AND expires <= ?4 + 2 * ?5"
+    private static let isValid = "\(isOfThisBoot) AND expires >= ?4"
 
-    /// The members whose leases have not expired.
-    private func names() throws(LogError) -> [String] {
+    private func names(where condition: String) throws(LogError) -> Set<String> {
         let members = try statement(
-            "SELECT member FROM leases WHERE \"group\" = ?1 AND \(Self.isValid)")
-        var names: [String] = []
+            "SELECT member FROM leases WHERE \"group\" = ?1 AND \(condition)")
+        var names: Set<String> = []
         while try members.step() {
-            if let name = members.text(0) { names.append(name) }
+            if let name = members.text(0) { names.insert(name) }
         }
         return names
     }
 
-    private func renew() throws(LogError) {
+    private func renew(keeping condition: String) throws(LogError) {
         let renew = try statement("INSERT OR REPLACE INTO leases VALUES (?1, ?2, ?3, ?4 + ?5)")
         let drop = try statement(
-            "DELETE FROM leases WHERE \"group\" = ?1 AND NOT (\(Self.isValid))")
+            "DELETE FROM leases WHERE \"group\" = ?1 AND NOT (\(condition))")
         try table.write { () throws(LogError) in
             try renew.run()
             try drop.run()

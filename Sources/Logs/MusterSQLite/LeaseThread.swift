@@ -5,10 +5,10 @@ import MusterRuntime
 /// A member of a group whose members share the journal partitions. Each member has a row in the
 /// table `leases`.
 ///
-/// Each member renews its row three times per lease and deletes expired rows. All members compute
-/// the same shares from the remaining rows. A member that leaves deletes its row, and the others
-/// notice this at their next check. The shares are only advice, so these commits do not wait for
-/// the disk.
+/// While a group has several members, each renews its row three times per lease and deletes
+/// expired rows. All members compute the same shares from the remaining rows. A member that leaves
+/// deletes its row, and the others notice this at their next check. The shares are only advice, so
+/// these commits do not wait for the disk.
 final class LeaseThread: Sendable {
     private let file: LogFile
     private let member: LeaseRows.Member

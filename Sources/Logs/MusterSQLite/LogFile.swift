@@ -37,6 +37,10 @@ struct LogFile: Sendable {
                 log: url, reason: "SQLite uses the journal mode \"\(mode)\", not WAL")
         }
         database.stopCheckpoints()
+        // SQLite reuses the `-wal` file, and would keep the largest size that it ever had.
+        try database.execute("PRAGMA journal_size_limit = \(options.walBytesKept)")
+        // Some builds overwrite each free page with zeros: in the `-wal` file and in the main file.
+        try database.execute("PRAGMA secure_delete = FAST")
         try database.execute("PRAGMA synchronous = \(level)")
         guard try database.integer("PRAGMA synchronous") == level else {
             throw .unsafePlace(log: url, reason: "SQLite refused to synchronise every commit")
@@ -132,7 +136,7 @@ extension LogFile {
     /// - Parameter more: SQL that runs in the same transaction.
     func createIfEmpty(_ database: Database, adding more: String = "") throws(LogError) {
         if try database.integer("PRAGMA application_id") != 0 { return }
-        try database.execute("PRAGMA page_size = 8192")
+        try database.execute("PRAGMA page_size = 4096")
         try database.transaction("BEGIN EXCLUSIVE") { () throws(LogError) in
             if try database.integer("SELECT count(*) FROM sqlite_schema") == 0 {
                 try LogSchema.create(in: database)

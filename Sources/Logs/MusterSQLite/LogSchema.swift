@@ -17,12 +17,14 @@
 //   the time of the next record. `compacted` is the offset up to which compaction has come.
 // - `leases`: the members of groups, which share the work (advisory). `expires` is in milliseconds
 //   of the clock that runs since `boot`. `boot` is empty if the member cannot read the boot id.
+//   The only member of a group lets its row expire.
 // - `draft`: only in a file that a restore has made; see `SQLiteDraft`.
 //
 // The table `records` has row ids and a separate index for the offsets. Without row ids, the
 // records would be in the index itself. Each search would then read the complete records on its
 // way, and snapshots may have megabytes. A log of an earlier version keeps its table, which has the
-// same meaning. A page has 8 KiB, so decisions of one or two kilobytes fit into it.
+// same meaning. A page has 4 KiB, like a block of the file system: the commit of one heartbeat
+// writes at least two whole pages. A log of an earlier version keeps its larger pages.
 //
 // The first page of the main file contains the application id and the format from the beginning,
 // because both are written before the journal mode becomes WAL. Therefore the file of another

@@ -36,9 +36,11 @@ package final class SQLiteLog: EventLog {
         package var upkeepInterval: Duration = .seconds(60)
         /// How long to wait if another process has locked the file for writing.
         package var patience: Duration = .seconds(10)
-        /// The number of pages (8 KiB each) in the `-wal` file from which they are copied into the
-        /// main file.
+        /// The number of pages in the `-wal` file from which they are copied into the main file.
         package var checkpointPages = 1_000
+        /// The size to which a larger `-wal` file shrinks after its pages were copied. It is above
+        /// the usual size, because a commit that extends the file takes longer.
+        package var walBytesKept = 10_000_000
         /// The SQLite file layer (VFS); nil: the system's. For tests that record the written data.
         package var fileLayer: String?
         /// Called after every transaction with its number of records, on the thread of the backend.
