@@ -166,9 +166,115 @@ void bare_kafka_relay(
     }
 }
 
+static rd_kafka_topic_t *topic_of(rd_kafka_t *client, const char *prefix, const char *name) {
+    char whole[256];
+    snprintf(whole, sizeof(whole), "%s.%s", prefix, name);
+    return rd_kafka_topic_new(client, whole, NULL);
+}
+
+// Records that are written again to another topic.
+typedef struct {
+    rd_kafka_topic_t *from, *to;
+    rd_kafka_message_t **records;
+    int64_t count, sent;
+} output;
+
+static void load(output *out, bare_kafka_range range, bare_kafka_result *result) {
+    if (range.start == range.end) return;
+    out->records = calloc((size_t)(range.end - range.start), sizeof(*out->records));
+    rd_kafka_consume_start(out->from, 0, range.start);
+    for (int64_t next = range.start; next < range.end && !result->error[0]; next++) {
+        rd_kafka_message_t *message = rd_kafka_consume(out->from, 0, 30000);
+        if (out->records && message && !message->err && message->offset == next) {
+            // The first call parses the headers.
+            rd_kafka_headers_t *headers;
+            rd_kafka_message_headers(message, &headers);
+            out->records[out->count++] = message;
+        } else {
+            snprintf(
+                result->error, sizeof(result->error), "cannot load offset %lld of %s", (long long)next,
+                rd_kafka_topic_name(out->from));
+            if (message) rd_kafka_message_destroy(message);
+        }
+    }
+    rd_kafka_consume_stop(out->from, 0);
+}
+
+static void send_up_to(int64_t count, output *out, rd_kafka_t *producer, bare_kafka_result *result) {
+    while (out->sent < count && out->sent < out->count && !result->error[0]) {
+        rd_kafka_message_t *record = out->records[out->sent];
+        rd_kafka_headers_t *own;
+        rd_kafka_headers_t *headers = rd_kafka_message_headers(record, &own) ? NULL : rd_kafka_headers_copy(own);
+        rd_kafka_resp_err_t code = rd_kafka_producev(
+            producer, RD_KAFKA_V_RKT(out->to), RD_KAFKA_V_PARTITION(0), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
+            RD_KAFKA_V_KEY(record->key, record->key_len), RD_KAFKA_V_VALUE(record->payload, record->len),
+            RD_KAFKA_V_HEADERS(headers), RD_KAFKA_V_END);
+        if (!code) {
+            out->sent++;
+            continue;
+        }
+        // librdkafka owns the headers only after a success.
+        if (headers) rd_kafka_headers_destroy(headers);
+        if (code == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
+            rd_kafka_poll(producer, 10);
+        } else {
+            snprintf(result->error, sizeof(result->error), "%s", rd_kafka_err2str(code));
+        }
+    }
+}
+
+enum { journal_output, output_count = 3 };
+
+static void run_pipeline(
+    rd_kafka_t *producer, rd_kafka_t *consumer, const char *target, output *outputs, int64_t events, int window,
+    bare_kafka_result *result) {
+    output *journal = &outputs[journal_output];
+    rd_kafka_topic_t *in = topic_of(consumer, target, "events");
+    rd_kafka_topic_t *back = topic_of(consumer, target, "journal");
+    rd_kafka_queue_t *queue = rd_kafka_queue_new(consumer);
+    rd_kafka_message_t *found[batch_max];
+    int64_t read_back = 0, events_read = 0;
+    rd_kafka_consume_start_queue(back, 0, RD_KAFKA_OFFSET_END, queue);
+    rd_kafka_message_t *first = rd_kafka_consume_queue(queue, 10000);
+    if (first) rd_kafka_message_destroy(first);
+    double began = now();
+    rd_kafka_consume_start_queue(in, 0, 0, queue);
+    while (!result->error[0] && read_back < journal->count && now() - began < 120) {
+        ssize_t count = next_batch(queue, found);
+        for (ssize_t index = 0; index < count; index++) {
+            rd_kafka_message_t *message = found[index];
+            if (message->err) {
+                failed(message, result);
+            } else if (message->rkt == in) {
+                if (events_read++ == 0) began = now();
+            } else {
+                read_back++;
+            }
+            rd_kafka_message_destroy(message);
+        }
+        for (output *out = journal + 1; out < outputs + output_count; out++) {
+            send_up_to(out->count * read_back / journal->count, out, producer, result);
+        }
+        int64_t due = journal->count * events_read / events;
+        send_up_to(due < read_back + window ? due : read_back + window, journal, producer, result);
+        rd_kafka_poll(producer, 0);
+    }
+    rd_kafka_flush(producer, 10000);
+    result->seconds = now() - began;
+    result->count = read_back;
+    if (!result->error[0] && read_back != journal->count) {
+        snprintf(result->error, sizeof(result->error), "%lld records were read back", (long long)read_back);
+    }
+    rd_kafka_consume_stop(in, 0);
+    rd_kafka_consume_stop(back, 0);
+    rd_kafka_queue_destroy(queue);
+    rd_kafka_topic_destroy(in);
+    rd_kafka_topic_destroy(back);
+}
+
 void bare_kafka_pipeline(
-    const char *brokers, const char *events, const char *journal, const char *commands, int decisions, int window,
-    const void *value, size_t size, bare_kafka_result *result) {
+    const char *brokers, const char *source, const bare_kafka_range *ranges, const char *target, int64_t events,
+    int window, bare_kafka_result *result) {
     memset(result, 0, sizeof(*result));
     rd_kafka_t *producer = client(RD_KAFKA_PRODUCER, brokers, result);
     if (!producer) return;
@@ -177,55 +283,20 @@ void bare_kafka_pipeline(
         rd_kafka_destroy(producer);
         return;
     }
-    rd_kafka_topic_t *in = rd_kafka_topic_new(consumer, events, NULL);
-    rd_kafka_topic_t *back = rd_kafka_topic_new(consumer, journal, NULL);
-    rd_kafka_topic_t *to_journal = rd_kafka_topic_new(producer, journal, NULL);
-    rd_kafka_topic_t *to_commands = rd_kafka_topic_new(producer, commands, NULL);
-    rd_kafka_queue_t *queue = rd_kafka_queue_new(consumer);
-    rd_kafka_message_t *found[batch_max];
-    int64_t due = 0, in_flight = 0, read_back = 0, events_read = 0;
-    int is_read = 0;
-    rd_kafka_consume_start_queue(back, 0, RD_KAFKA_OFFSET_END, queue);
-    rd_kafka_message_t *first = rd_kafka_consume_queue(queue, 10000);
-    if (first) rd_kafka_message_destroy(first);
-    double began = now();
-    rd_kafka_consume_start_queue(in, 0, 0, queue);
-    while (!result->error[0] && !(is_read && due == 0 && in_flight == 0)) {
-        ssize_t count = next_batch(queue, found);
-        for (ssize_t index = 0; index < count; index++) {
-            rd_kafka_message_t *message = found[index];
-            if (message->err) {
-                if (!failed(message, result) && message->rkt == in) is_read = 1;
-            } else if (message->rkt == in) {
-                events_read++;
-                due += decisions;
-            } else {
-                in_flight--;
-                read_back++;
-                if (read_back % decisions == 0) append(producer, to_commands, value, size, result);
-            }
-            rd_kafka_message_destroy(message);
-        }
-        while (due > 0 && in_flight < window && !result->error[0]) {
-            append(producer, to_journal, value, size, result);
-            due--;
-            in_flight++;
-        }
-        rd_kafka_poll(producer, 0);
+    const char *const names[output_count] = {"journal", "commands", "members"};
+    output outputs[output_count] = {0};
+    for (int index = 0; index < output_count; index++) {
+        outputs[index].from = topic_of(consumer, source, names[index]);
+        outputs[index].to = topic_of(producer, target, names[index]);
+        load(&outputs[index], ranges[index], result);
     }
-    rd_kafka_flush(producer, 10000);
-    result->seconds = now() - began;
-    result->count = read_back;
-    if (!result->error[0] && read_back != events_read * decisions) {
-        snprintf(result->error, sizeof(result->error), "%lld records were read back", (long long)read_back);
+    if (!result->error[0]) run_pipeline(producer, consumer, target, outputs, events, window, result);
+    for (output *out = outputs; out < outputs + output_count; out++) {
+        for (int64_t index = 0; index < out->count; index++) rd_kafka_message_destroy(out->records[index]);
+        free(out->records);
+        rd_kafka_topic_destroy(out->from);
+        rd_kafka_topic_destroy(out->to);
     }
-    rd_kafka_consume_stop(in, 0);
-    rd_kafka_consume_stop(back, 0);
-    rd_kafka_queue_destroy(queue);
-    rd_kafka_topic_destroy(in);
-    rd_kafka_topic_destroy(back);
-    rd_kafka_topic_destroy(to_journal);
-    rd_kafka_topic_destroy(to_commands);
     rd_kafka_destroy(consumer);
     rd_kafka_destroy(producer);
 }

@@ -37,17 +37,22 @@ struct BareKafka {
         return micros
     }
 
-    /// For each record of `events`, appends several records to `journal` and one to `commands`.
+    /// The topics that `pipeline` writes, in the order of the C code.
+    static let outputs: [Topic] = [.journal, .commands, .members]
+
+    /// Reads the events of the log `target`, and writes the records to it that a manager has
+    /// written to the log `source`.
     ///
+    /// - Parameter written: the offsets of these records in each of `outputs`.
     /// - Returns: the seconds, and the number of records in the journal.
     func pipeline(
-        _ value: [UInt8], _ events: String, _ journal: String, _ commands: String,
-        decisions: Int, window: Int
+        _ written: [Range<Offset>], from source: String, to target: String, events: Int, window: Int
     ) throws -> (seconds: Double, count: Int) {
+        let ranges = written.map {
+            bare_kafka_range(start: Int64($0.lowerBound.value), end: Int64($0.upperBound.value))
+        }
         var result = bare_kafka_result()
-        bare_kafka_pipeline(
-            brokers, events, journal, commands, Int32(decisions), Int32(window), value,
-            value.count, &result)
+        bare_kafka_pipeline(brokers, source, ranges, target, Int64(events), Int32(window), &result)
         try check(&result)
         return (result.seconds, Int(result.count))
     }

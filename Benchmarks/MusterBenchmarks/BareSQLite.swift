@@ -68,6 +68,36 @@ struct BareSQLite {
         }
     }
 
+    /// Inserts records into the file of a real log, with their own offsets and times.
+    func insert(_ records: [LogRecord]) throws {
+        let insert = try prepare("INSERT INTO records VALUES (?1, 0, ?2, ?3, ?4, ?5, ?6)")
+        defer { sqlite3_finalize(insert) }
+        // SQLITE_TRANSIENT: the library copies the bytes.
+        let copying = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
+        func bind(_ place: Int32, _ bytes: [UInt8]?) {
+            sqlite3_bind_null(insert, place)
+            bytes?.withUnsafeBytes { bytes in
+                let text = bytes.baseAddress?.assumingMemoryBound(to: CChar.self)
+                sqlite3_bind_text(insert, place, text, Int32(bytes.count), copying)
+            }
+        }
+        try execute("BEGIN IMMEDIATE")
+        for record in records {
+            bind(1, Array(record.position.partition.topic.name.utf8))
+            sqlite3_bind_int64(insert, 2, Int64(record.position.offset.value))
+            sqlite3_bind_int64(insert, 3, record.appended.milliseconds)
+            bind(4, record.key)
+            bind(5, HeaderCoding.encode(record.headers))
+            bind(6, record.value)
+            guard sqlite3_step(insert) == SQLITE_DONE else {
+                throw BenchmarkFailure(
+                    "\(record.position): \(String(cString: sqlite3_errmsg(database)))")
+            }
+            sqlite3_reset(insert)
+        }
+        try execute("COMMIT")
+    }
+
     /// Reads and hashes every row of the journal's first partition.
     ///
     /// - Returns: the number of rows, and a value computed from all hashes, so that none can be

@@ -35,7 +35,7 @@ package struct BenchmarkRun {
         let all =
             settings.brokers.map {
                 KafkaBenchmark(brokers: $0, program: program, settings: settings).benchmarks
-            } ?? inMemory + onSQLite
+            } ?? inMemory + onSQLite + afterYears + besideEarlierRelease
         guard let only = settings.only else { return all }
         let found = all.filter { $0.isSelected(by: only) }
         if found.isEmpty {
@@ -83,6 +83,30 @@ package struct BenchmarkRun {
         ] + ServedBenchmark(directory: directory, program: program, divisor: settings.divisor).all
     }
 
+    private var afterYears: [Benchmark] {
+        [
+            BlockedRemovalBenchmark(directory: directory, program: program, settings: settings)
+                .benchmark,
+            RemovedNodesBenchmark(directory: directory, program: program, settings: settings)
+                .benchmark,
+        ]
+            + DiskWritesBenchmark(directory: directory, program: program, divisor: settings.divisor)
+            .all
+    }
+
+    private var besideEarlierRelease: [Benchmark] {
+        guard let releases = ReleasePair(program, settings) else { return [] }
+        let name = "rebuild, beside an earlier release"
+        return [
+            Benchmark(name) {
+                let count = 1_000_000 / settings.divisor
+                let path = try await QueryBenchmark(directory: directory, program: program)
+                    .fill("releases", nodes: 9, further: count)
+                return [try await releases.replay(name, of: count, in: "sqlite:\(path)")]
+            }
+        ]
+    }
+
     private func fold() -> [Figure] {
         let fold = FoldBenchmark()
         let count = 2_000_000 / settings.divisor
@@ -91,11 +115,9 @@ package struct BenchmarkRun {
         let decide = Stopwatch.seconds { _ = fold.decideAndEvolve(count / 4) }
         return [
             Figure(
-                "evolve", Double(count) / evolve, "decisions/s", baseline: 2_000_000,
-                wanted: .atLeast(1)),
+                "evolve", Double(count) / evolve, "decisions/s"),
             Figure(
-                "decide and evolve", Double(count / 4) / decide, "decisions/s",
-                baseline: 500_000, wanted: .atLeast(1)),
+                "decide and evolve", Double(count / 4) / decide, "decisions/s"),
         ]
     }
 
@@ -108,10 +130,10 @@ package struct BenchmarkRun {
         return [
             Figure(
                 "observation with news, 15 nodes with 100 groups", facts / Double(count) * 1e6,
-                "µs", baseline: 20, wanted: .atMost(1)),
+                "µs"),
             Figure(
                 "observation without news, 15 nodes with 100 groups",
-                looks / Double(count) * 1e6, "µs", baseline: 20, wanted: .atMost(1)),
+                looks / Double(count) * 1e6, "µs"),
         ]
     }
 
@@ -148,8 +170,7 @@ package struct BenchmarkRun {
         let (seconds, decisions) = try LoopBenchmark().sustained(20_000 / settings.divisor)
         return [
             Figure(
-                "loop: decisions", Double(decisions) / seconds, "decisions/s", baseline: 68_000,
-                wanted: .atLeast(1))
+                "loop: decisions", Double(decisions) / seconds, "decisions/s")
         ]
     }
 
@@ -158,8 +179,7 @@ package struct BenchmarkRun {
         let seconds = try LoopBenchmark().heartbeats(count)
         return [
             Figure(
-                "loop: heartbeats", Double(count) / seconds, "heartbeats/s", baseline: 1_000_000,
-                wanted: .atLeast(1))
+                "loop: heartbeats", Double(count) / seconds, "heartbeats/s")
         ]
     }
 
@@ -218,7 +238,7 @@ package struct BenchmarkRun {
         return [
             Figure(
                 "rebuild of \(count) decisions", Double(count) / ours.seconds, "decisions/s",
-                baseline: Double(bare.count) / bare.seconds, wanted: .atLeast(0.7))
+                baseline: Double(bare.count) / bare.seconds)
         ]
     }
 

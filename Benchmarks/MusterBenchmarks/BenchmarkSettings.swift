@@ -11,10 +11,16 @@ package struct BenchmarkSettings: Sendable {
     package var brokers: String?
     /// Whether to include benchmarks that take very long.
     package var isLong = false
+    /// The number of clusters in the log with a blocked removal, before the division.
+    package var clusterCount = 100
+    /// The number of nodes that have come and gone, before the division.
+    package var removedCount = 10_000
+    /// The path of the `muster` of an earlier release whose speed has to be kept; nil: none.
+    package var earlierProgram: String?
 
     package init() {}
 
-    /// Reads `-o json|table`, `--only NAME`, `--divide N`, `--brokers HOST:PORT` and `--long`.
+    /// Reads the options of `scripts/bench`, with `--brokers HOST:PORT` in place of `--kafka`.
     package init(_ arguments: [String]) throws {
         var rest = arguments[...]
         while let argument = rest.popFirst() {
@@ -28,17 +34,24 @@ package struct BenchmarkSettings: Sendable {
             case ("-o", "table"): isJSON = false
             case ("--only", let name?): only = name
             case ("--brokers", let servers?): brokers = servers
-            case ("--divide", let text?):
-                guard let number = Int(text), number > 0 else {
-                    throw BenchmarkFailure("--divide needs a number above 0, not \(text)")
-                }
-                divisor = number
+            case ("--beside", let path?): earlierProgram = path
+            case ("--divide", let text?): divisor = try Self.number(text, of: argument)
+            case ("--clusters", let text?): clusterCount = try Self.number(text, of: argument)
+            case ("--removed", let text?): removedCount = try Self.number(text, of: argument)
             default:
                 throw BenchmarkFailure(
                     "unknown argument \(argument) \(value ?? ""); usage: "
-                        + "scripts/bench [--kafka] [-o json|table] [--only NAME] [--divide N] [--long]"
+                        + "scripts/bench [--kafka] [-o json|table] [--only NAME] [--divide N] [--long] "
+                        + "[--clusters N] [--removed N] [--beside MUSTER]"
                 )
             }
         }
+    }
+
+    private static func number(_ text: String, of option: String) throws -> Int {
+        guard let number = Int(text), number > 0 else {
+            throw BenchmarkFailure("\(option) needs a number above 0, not \(text)")
+        }
+        return number
     }
 }

@@ -3,10 +3,10 @@ package struct Figure: Sendable {
     package var name: String
     package var value: Double
     package var unit: String
-    /// The value for comparison, in the same unit.
-    package var baseline: Double
-    /// The wanted ratio.
-    package var wanted: Wanted
+    /// The value for comparison, in the same unit; nil if there is none.
+    package var baseline: Double?
+    /// The wanted ratio; nil if the figure has no target.
+    package var wanted: Wanted?
 
     /// A limit for value / baseline.
     package struct Wanted: Sendable {
@@ -18,7 +18,8 @@ package struct Figure: Sendable {
     }
 
     package init(
-        _ name: String, _ value: Double, _ unit: String, baseline: Double, wanted: Wanted
+        _ name: String, _ value: Double, _ unit: String, baseline: Double? = nil,
+        wanted: Wanted? = nil
     ) {
         self.name = name
         self.value = value
@@ -28,10 +29,11 @@ package struct Figure: Sendable {
     }
 
     /// value / baseline.
-    package var ratio: Double { baseline == 0 ? 0 : value / baseline }
+    package var ratio: Double? { baseline.map { $0 == 0 ? 0 : value / $0 } }
 
-    /// Whether the ratio is within its limit.
-    package var isMet: Bool {
-        wanted.isLeast ? ratio >= wanted.bound : ratio <= wanted.bound
+    /// Whether the ratio is within its limit; nil without a target.
+    package var isMet: Bool? {
+        guard let wanted, let ratio else { return nil }
+        return wanted.isLeast ? ratio >= wanted.bound : ratio <= wanted.bound
     }
 }

@@ -8,11 +8,15 @@ package enum FigureReport {
             "| figure | value | baseline | ratio | wanted | met |", "|---|---|---|---|---|---|",
         ]
         for figure in figures {
-            let wanted = figure.wanted.isLeast ? "at least" : "at most"
-            lines.append(
-                "| \(figure.name) | \(text(figure.value)) \(figure.unit) "
-                    + "| \(text(figure.baseline)) \(figure.unit) | \(text(figure.ratio)) "
-                    + "| \(wanted) \(text(figure.wanted.bound)) | \(figure.isMet ? "yes" : "no") |")
+            let cells: [String?] = [
+                figure.name,
+                "\(text(figure.value)) \(figure.unit)",
+                figure.baseline.map { "\(text($0)) \(figure.unit)" },
+                figure.ratio.map(text),
+                figure.wanted.map { "\($0.isLeast ? "at least" : "at most") \(text($0.bound))" },
+                figure.isMet.map { $0 ? "yes" : "no" },
+            ]
+            lines.append("| \(cells.map { $0 ?? "–" }.joined(separator: " | ")) |")
         }
         return lines.joined(separator: "\n")
     }
@@ -20,12 +24,17 @@ package enum FigureReport {
     /// One JSON object per line.
     package static func json(_ figures: [Figure]) -> String {
         figures.map { figure in
-            let wanted = "\(figure.wanted.isLeast ? ">=" : "<=") \(figure.wanted.bound)"
+            let wanted = figure.wanted.map { "\"\($0.isLeast ? ">=" : "<=") \($0.bound)\"" }
             return "{\"name\":\"\(figure.name)\",\"value\":\(figure.value),"
-                + "\"unit\":\"\(figure.unit)\",\"baseline\":\(figure.baseline),"
-                + "\"ratio\":\(figure.ratio),\"wanted\":\"\(wanted)\",\"met\":\(figure.isMet)}"
+                + "\"unit\":\"\(figure.unit)\",\"baseline\":\(orNull(figure.baseline)),"
+                + "\"ratio\":\(orNull(figure.ratio)),\"wanted\":\(orNull(wanted)),"
+                + "\"met\":\(orNull(figure.isMet))}"
         }
         .joined(separator: "\n")
+    }
+
+    private static func orNull(_ value: (some CustomStringConvertible)?) -> String {
+        value?.description ?? "null"
     }
 
     private static func text(_ value: Double) -> String {

@@ -1,5 +1,7 @@
 internal import MusterAgent
+internal import MusterLog
 internal import MusterModel
+internal import MusterRuntime
 internal import Synchronization
 
 /// Raft groups with three replicas that carry out each change at once. Clients write to all of them.
@@ -35,6 +37,29 @@ final class InstantEngine: Sendable {
                 for each in own { state.replicas[each.node, default: []].insert(group) }
             }
         }
+    }
+
+    /// The agents of a new cluster on such an engine, with the default intervals.
+    ///
+    /// - Parameter connect: gives the log of a node, and whether its agent has to close it.
+    static func agents(
+        _ nodes: [NodeID], of cluster: ClusterID, groupCount: Int, in directory: String,
+        connect: (NodeID) async throws -> (any EventLog, isOwn: Bool)
+    ) async throws -> [Agent] {
+        let folders = try nodes.map {
+            try NodeFolder("\(directory)/\(cluster)/\($0)", cluster: cluster, node: $0)
+        }
+        let engine = InstantEngine(nodes: folders.map(\.mark.identity), groupCount: groupCount)
+        var agents: [Agent] = []
+        for (node, folder) in zip(nodes, folders) {
+            let (log, isOwn) = try await connect(node)
+            agents.append(
+                Agent(
+                    log: log, settings: AgentSettings(cluster: cluster), folder: folder,
+                    executor: Node(engine: engine, node: node), logger: Logger(level: .error),
+                    closesLog: isOwn))
+        }
+        return agents
     }
 
     func replicaCount(of node: NodeID) -> Int { state.withLock { $0.replicas[node]?.count ?? 0 } }

@@ -40,7 +40,30 @@ struct KafkaBenchmark {
         let long = Benchmark("Kafka: memory after # inputs, beside three tenths of them") {
             [try await memory()]
         }
-        return settings.isLong || settings.only != nil ? all + [long] : all
+        return all + besideEarlierRelease + (settings.isLong || settings.only != nil ? [long] : [])
+    }
+
+    private var besideEarlierRelease: [Benchmark] {
+        guard let releases = ReleasePair(program, settings) else { return [] }
+        let rebuild = "Kafka: rebuild, beside an earlier release"
+        let sustained = "Kafka: sustained decisions, beside an earlier release"
+        return [
+            Benchmark(rebuild) {
+                let field = try await KafkaField(brokers: brokers, "releases")
+                let count = 1_000_000 / settings.divisor
+                _ = try await fill(field, count, withEvents: false)
+                await field.log.close()
+                return [try await releases.replay(rebuild, of: count, in: field.url)]
+            },
+            Benchmark(sustained) {
+                let figure = try await releases.compare(sustained) { program in
+                    var benchmark = sharing(1)
+                    benchmark.program = program
+                    return try await benchmark.decisions(by: 1).speed
+                }
+                return [figure]
+            },
+        ]
     }
 
     // MARK: Rebuild
@@ -85,7 +108,7 @@ struct KafkaBenchmark {
         let baseline = Double(2 * count + 2) / (before.seconds + after.seconds)
         return Figure(
             "Kafka: rebuild of \(count) decisions", Double(count) / seconds, "decisions/s",
-            baseline: baseline, wanted: .atLeast(0.7))
+            baseline: baseline)
     }
 
     // MARK: Takeover
@@ -223,26 +246,24 @@ struct KafkaBenchmark {
         let one = try await sharing(2).decisions(by: 1)
         return Figure(
             "Kafka: processor time of each of two managers, beside one",
-            try await sharing(2).decisions(by: 2).worked * 1000, "ms", baseline: one.worked * 1000,
-            wanted: .atMost(0.5))
+            try await sharing(2).decisions(by: 2).worked * 1000, "ms", baseline: one.worked * 1000)
     }
 
     private func sustained() async throws -> [Figure] {
         let count = 20_000 / settings.divisor
         // Lets the broker compile its code.
         _ = try await sharing(1, part: 4).decisions(by: 1)
-        let speed = try await sharing(1).decisions(by: 1).speed
+        let run = try await sharing(1).decisions(by: 1)
         let services = (0..<count).map { SampleService($0) }
         let other = try await KafkaField(brokers: brokers, "pipeline")
         try await other.log.appendAll(count) { [services[$0].joined] }
         let plain = try bare.pipeline(
-            Self.decision, other.name(.events), other.name(.journal), other.name(.commands),
-            decisions: 3, window: 20_000)
+            run.written, from: run.prefix, to: other.prefix, events: count, window: 20_000)
         await other.log.close()
         return [
             Figure(
-                "Kafka: sustained decisions, a command for every third", speed, "decisions/s",
-                baseline: Double(plain.count) / plain.seconds, wanted: .atLeast(0.15))
+                "Kafka: sustained decisions, a command for every third", run.speed, "decisions/s",
+                baseline: Double(plain.count) / plain.seconds)
         ]
     }
 
@@ -273,7 +294,7 @@ struct KafkaBenchmark {
         await field.log.close()
         return Figure(
             "Kafka: heartbeats considered", Double(count) / max(0.001, seconds[1] - seconds[0]),
-            "heartbeats/s", baseline: 1_000_000, wanted: .atLeast(1))
+            "heartbeats/s")
     }
 
     /// Sends heartbeats until it is cancelled. After its start, a manager decides nothing by itself

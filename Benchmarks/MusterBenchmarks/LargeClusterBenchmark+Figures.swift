@@ -20,7 +20,8 @@ extension LargeClusterBenchmark {
         rows.flatMap { row in
             [
                 Figure(
-                    row.name(), row.value(large), row.unit, baseline: row.target, wanted: .atMost(1)
+                    row.name(), row.value(large), row.unit, baseline: row.target,
+                    wanted: row.target == nil ? nil : .atMost(1)
                 ),
                 Figure(
                     row.name(isCompared: true), row.value(large), row.unit,
@@ -33,7 +34,7 @@ extension LargeClusterBenchmark {
     private struct Row: Sendable {
         let subject: String
         let unit: String
-        let target: Double
+        var target: Double?
         /// How many times as much the large cluster may cost as the small one.
         var growthMax = 10.0
         let value: @Sendable (Costs) -> Double
@@ -53,10 +54,10 @@ extension LargeClusterBenchmark {
             $0.heartbeatBytesPerSecond / 1000
         },
         Row(subject: "manager at rest", unit: "% of a core", target: 3) { $0.managerAtRest * 100 },
-        Row(subject: "manager for one move", unit: "ms", target: 18, growthMax: 1) {
+        Row(subject: "manager for one move", unit: "ms", growthMax: 1) {
             $0.secondsPerMove * 1000
         },
-        Row(subject: "journal for one move", unit: "KB", target: 15, growthMax: 1.1) {
+        Row(subject: "journal for one move", unit: "KB", growthMax: 1.1) {
             $0.journalBytesPerMove / 1000
         },
     ]

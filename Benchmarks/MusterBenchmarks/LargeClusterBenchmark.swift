@@ -110,7 +110,7 @@ struct LargeClusterBenchmark {
     }
 
     private func knowsAllGroups() async throws -> Bool {
-        let tool = try await finished([
+        let tool = try await Tool.finished([
             program, "clusters", "-o", "json", "--log", "sqlite:\(path)",
         ])
         return tool.out.contains(try Regex("\"groups\": ?\(groupCount)\\b"))
@@ -128,35 +128,12 @@ struct LargeClusterBenchmark {
     /// - Throws: if the exit code is not 0, so also if `status` finds a problem.
     @discardableResult
     private func muster(_ words: String...) async throws -> Double {
-        let timed = ["bash", "-c", #"TIMEFORMAT='%3U %3S'; time "$@""#, "muster"]
-        let tool = try await finished(timed + [program] + words + ["--log", "sqlite:\(path)"])
-        let times = tool.err.split(separator: "\n").last?.split(separator: " ") ?? []
-        return times.compactMap { Double($0.replacing(",", with: ".")) }.reduce(0, +)
+        try await Tool.timed([program] + words + ["--log", "sqlite:\(path)"]).seconds
     }
 
-    /// The processor time of the server during a scrape.
     private func scrape(_ server: Tool) async throws -> Double {
-        guard let address = (server.out + server.err).firstMatch(of: /127\.0\.0\.1:[0-9]+/) else {
-            throw BenchmarkFailure("the server names no address: \(server.err)")
-        }
-        let before = ManagerProcess.processorSeconds(of: server)
-        let page = try await finished([
-            "curl", "--silent", "--fail", "--noproxy", "*", "http://\(address.0)/metrics",
-        ])
-        guard page.out.contains("muster_cluster_groups{cluster=\"large\"} \(groupCount)\n") else {
-            throw BenchmarkFailure("the metrics do not have \(groupCount) groups")
-        }
-        return ManagerProcess.processorSeconds(of: server) - before
-    }
-
-    /// Runs a program without blocking a thread, which the agents need.
-    private func finished(_ words: [String]) async throws -> Tool {
-        let tool = try Tool(words)
-        while tool.isRunning { try await Task.sleep(for: .milliseconds(10)) }
-        guard tool.wait().status == 0 else {
-            throw BenchmarkFailure("\(words) has failed: \(tool.out.suffix(2000)) \(tool.err)")
-        }
-        return tool
+        try await server.scrape(
+            expecting: "muster_cluster_groups{cluster=\"large\"} \(groupCount)\n")
     }
 
     // MARK: The log

@@ -5,7 +5,7 @@ internal import MusterTools
 ///
 /// The creator must end it with `stop` or `kill`. One thread at a time may use it.
 final class ManagerProcess {
-    private let process: Tool
+    let process: Tool
 
     /// How long Kafka waits for a manager that was killed.
     static let sessionMilliseconds = 1500.0

@@ -8,6 +8,8 @@ struct SampleFleet {
     let cluster: ClusterID
     private let nodes: [NodeIdentity]
     private let groups: [GroupID]
+    /// The round from which the last node is dead; nil if it lives. It must lead no group.
+    var death: Int?
 
     init(_ number: Int, nodeCount: Int, groupCount: Int) {
         cluster = ClusterID(unchecked: "service-\(number)")
@@ -24,10 +26,6 @@ struct SampleFleet {
     var founded: [NewRecord] {
         var patch = PolicyPatch()
         patch.joinPolicy = .listed
-        let request = Request(
-            id: RequestID(unchecked: "configure"), principal: Principal(unchecked: "bench"),
-            reason: "", validFor: .seconds(3600), onlyAt: nil, overrides: [],
-            action: .configure(patch))
         let ups = nodes.indices.map { index in
             cluster.record(
                 .fact(
@@ -40,12 +38,20 @@ struct SampleFleet {
                                     group: $0, capabilities: Capabilities(), applied: LogIndex(1))
                             }))), "up-\(index)")
         }
-        return [cluster.record(.request(request), "configure")] + ups + observed(0, isSoft: false)
+        return [configured(patch, id: "configure")] + ups + observed(0, isSoft: false)
     }
 
-    /// A heartbeat of every node.
+    func configured(_ patch: PolicyPatch, id: String) -> NewRecord {
+        let request = Request(
+            id: RequestID(unchecked: id), principal: Principal(unchecked: "bench"),
+            reason: "", validFor: .seconds(3600), onlyAt: nil, overrides: [],
+            action: .configure(patch))
+        return cluster.record(.request(request), id)
+    }
+
+    /// A heartbeat of every living node. A round takes one second.
     func beats(_ round: Int) -> [NewRecord] {
-        nodes.map {
+        living.map {
             cluster.record(
                 .heartbeat(Heartbeat(identity: $0, boot: $0.store, copies: [])), "beat-\(round)")
         }
@@ -53,14 +59,14 @@ struct SampleFleet {
 
     /// The reports of all nodes about their groups, one record per node.
     func observed(_ round: Int, isSoft: Bool) -> [NewRecord] {
-        let commit = LogIndex(UInt64(round) * 100 + 100)
-        return nodes.indices.map { index in
+        let commit = Self.commit(round)
+        return living.indices.map { index in
             let reports = groups.indices.map { group -> GroupReport in
                 let leads = group % voters == index
                 return GroupReport(
                     group: groups[group], state: leads ? .leader : .follower, term: Term(1),
                     leader: nodes[group % voters].node, applied: commit,
-                    view: leads ? view(commit) : nil)
+                    view: leads ? view(round) : nil)
             }
             let report = GroupsReport(observer: nodes[index], groups: reports)
             return cluster.record(
@@ -74,27 +80,34 @@ struct SampleFleet {
         let leader = nodes[(group + round) % voters]
         let report = GroupReport(
             group: groups[group], state: .leader, term: Term(UInt64(round) + 1),
-            leader: leader.node, applied: LogIndex(100), view: view(LogIndex(100)))
+            leader: leader.node, applied: LogIndex(100), view: view(0))
         return cluster.record(
             .fact(.groupObserved(GroupsReport(observer: leader, groups: [report]))), "news-\(index)"
         )
     }
 
+    private var living: ArraySlice<NodeIdentity> { nodes.dropLast(death == nil ? 0 : 1) }
+
+    private static func commit(_ round: Int) -> LogIndex { LogIndex(UInt64(round) * 100 + 100) }
+
     private var voters: Int { min(7, nodes.count) }
 
     private func role(_ index: Int) -> Role { index < voters ? .voter : .replica }
 
-    private func view(_ commit: LogIndex) -> LeaderView {
+    private func view(_ round: Int) -> LeaderView {
         let members = nodes.indices.map { index in
-            MemberView(
+            let reached = index < living.count ? round : death ?? round
+            return MemberView(
                 member: Member(
                     node: nodes[index].node, store: nodes[index].store,
                     role: index < voters ? .voter : .learner),
-                match: commit, contactAge: .milliseconds(20))
+                match: Self.commit(reached),
+                contactAge: .seconds(round - reached) + .milliseconds(20))
         }
         return LeaderView(
             confirmed: true, changePermitted: true, pending: false,
-            version: ConfigurationVersion(term: Term(1), index: LogIndex(1)), commit: commit,
+            version: ConfigurationVersion(term: Term(1), index: LogIndex(1)),
+            commit: Self.commit(round),
             firstIndex: LogIndex(1), members: members)
     }
 }

@@ -155,30 +155,18 @@ struct ServedBenchmark {
         return try await withThrowingTaskGroup(of: Void.self) { tasks in
             defer { tasks.cancelAll() }
             for cluster in names {
-                for agent in try await agents(of: cluster, clients) {
+                let agents = try await InstantEngine.agents(
+                    Self.nodes, of: cluster, groupCount: 3, in: directory
+                ) {
+                    (try await clients.connect($0, of: cluster), isOwn: true)
+                }
+                for agent in agents {
                     tasks.addTask { try await agent.run() }
                     try await Task.sleep(for: .milliseconds(6))
                 }
             }
             return try await costs(of: server, at: path)
         }
-    }
-
-    private func agents(of cluster: ClusterID, _ clients: ServedClients) async throws -> [Agent] {
-        let folders = try Self.nodes.map {
-            try NodeFolder("\(directory)/\(cluster)/\($0)", cluster: cluster, node: $0)
-        }
-        let engine = InstantEngine(nodes: folders.map(\.mark.identity), groupCount: 3)
-        var agents: [Agent] = []
-        for (node, folder) in zip(Self.nodes, folders) {
-            agents.append(
-                Agent(
-                    log: try await clients.connect(node, of: cluster),
-                    settings: AgentSettings(cluster: cluster), folder: folder,
-                    executor: InstantEngine.Node(engine: engine, node: node),
-                    logger: Logger(level: .error), closesLog: true))
-        }
-        return agents
     }
 
     private func costs(of server: Tool, at path: String) async throws -> [Figure] {

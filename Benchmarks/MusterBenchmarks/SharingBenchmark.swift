@@ -5,16 +5,25 @@ internal import MusterModel
 /// The number of decisions per second of managers that share the partitions of a log.
 struct SharingBenchmark {
     let brokers: String
-    let program: String
+    var program: String
     /// The number of services. In each of them a new node starts, its join starts, and its first
     /// command is issued.
     let count: Int
     let partitions: Int32
 
+    struct Run {
+        /// Decisions per second, from the first decision to the last command.
+        let speed: Double
+        /// The processor time of the busiest manager.
+        let worked: Double
+        /// The prefix of the log's topics.
+        let prefix: String
+        /// What the managers wrote meanwhile to the first partition of each of `BareKafka.outputs`.
+        let written: [Range<Offset>]
+    }
+
     /// - Parameter managerCount: one or two.
-    /// - Returns: decisions per second, from the first decision to the last command, and the processor
-    ///   time of the busiest manager.
-    func decisions(by managerCount: Int) async throws -> (speed: Double, worked: Double) {
+    func decisions(by managerCount: Int) async throws -> Run {
         let field = try await KafkaField(
             brokers: brokers, "sharing-\(managerCount)", partitions: partitions)
         let services = (0..<count).map { SampleService($0) }
@@ -37,14 +46,24 @@ struct SharingBenchmark {
             try await managers[0].until("another manager takes over")
         }
         let before = try await ends(field, .journal)
+        let starts = try await outputEnds(field)
         let idle = managers.map(\.processorSeconds)
         try await tell { $0.signs + [$0.joined] }
         try await until(field, .commands, count)
+        let written = zip(starts, try await outputEnds(field)).map { $0..<$1 }
         let worked = zip(managers, idle).map { $0.processorSeconds - $1 }.max() ?? 0
         let after = try await ends(field, .journal)
         let seconds = try await self.seconds(field, from: before)
         await field.log.close()
-        return (Double(after.reduce(0, +) - before.reduce(0, +)) / seconds, worked)
+        return Run(
+            speed: Double(after.reduce(0, +) - before.reduce(0, +)) / seconds, worked: worked,
+            prefix: field.prefix, written: written)
+    }
+
+    private func outputEnds(_ field: KafkaField) async throws -> [Offset] {
+        var ends: [Offset] = []
+        for topic in BareKafka.outputs { ends.append(try await field.end(topic)) }
+        return ends
     }
 
     private func manager(_ field: KafkaField) throws -> ManagerProcess {

@@ -78,7 +78,7 @@ import Testing
         let page = URL(filePath: #filePath).appending(path: "../../../docs/BENCHMARKS.md")
         let text = try String(contentsOf: page.standardized, encoding: .utf8)
         let rows = text.split(separator: "\n").map { $0.components(separatedBy: " | ") }
-        return rows.filter { $0.count == 5 && $0[4].hasPrefix("at ") }
+        return rows.filter { $0.count == 5 && ($0[4].hasPrefix("at ") || $0[4] == "– |") }
             .map { String($0[0].dropFirst(2)) }
     }
 
@@ -87,8 +87,10 @@ import Testing
         #expect(names.count > 20)
         for name in names {
             let brokers = name.hasPrefix("Kafka") ? ["--brokers", "unused"] : []
-            let run = BenchmarkRun(try BenchmarkSettings(["--only", name] + brokers))
-            let figuresMax = name.hasPrefix("5000 groups") ? 14 : 5
+            let run = BenchmarkRun(
+                try BenchmarkSettings(["--only", name, "--beside", "unused"] + brokers))
+            let figuresMax =
+                name.hasPrefix("5000 groups") || name.contains("removed nodes") ? 14 : 5
             #expect(try (1...figuresMax).contains(run.names().count), "\(name)")
         }
         #expect(throws: (any Error).self) {
@@ -99,7 +101,10 @@ import Testing
     @Test func `a figure says whether it meets its target, and --divide 0 is refused`() {
         let good = Figure("x", 8, "u", baseline: 10, wanted: .atLeast(0.7))
         let bad = Figure("x", 8, "u", baseline: 10, wanted: .atMost(0.7))
-        #expect(good.isMet && !bad.isMet)
+        #expect(good.isMet == true && bad.isMet == false)
+        let plain = Figure("x", 8, "u")
+        #expect(FigureReport.table([plain]).hasSuffix("| x | 8.00 u | – | – | – | – |"))
+        #expect(FigureReport.json([plain]).hasSuffix(#""wanted":null,"met":null}"#))
         let json = FigureReport.json([good])
         #expect(json.contains("\"ratio\":0.8") && json.contains("\"met\":true"))
         #expect(throws: (any Error).self) { try BenchmarkSettings(["--divide", "0"]) }

@@ -25,10 +25,19 @@ void bare_kafka_relay(
     const char *brokers, const char *events, const char *journal, const char *commands, const void *value,
     size_t size, int count, double *micros, bare_kafka_result *result);
 
-/// For every record of `events`: appends a value `decisions` times to `journal`, with at most `window` values that were not read
-/// back, and then appends the value to `commands`. The seconds count from the first record to the last acknowledgement.
+/// The offsets from `start` to before `end`.
+typedef struct {
+    int64_t start, end;
+} bare_kafka_range;
+
+/// Writes the records of a manager again, with their keys and headers. `ranges` has their offsets in the topics `journal`,
+/// `commands` and `members` of the log with the prefix `source`. They are loaded before the measurement.
+///
+/// For each of the `events` events of the log `target`, it appends a share of the decisions, with at most `window` that were not
+/// read back. For each decision that is read back, it appends a share of the commands and views. The seconds count from the first
+/// event to the last acknowledgement.
 void bare_kafka_pipeline(
-    const char *brokers, const char *events, const char *journal, const char *commands, int decisions, int window,
-    const void *value, size_t size, bare_kafka_result *result);
+    const char *brokers, const char *source, const bare_kafka_range *ranges, const char *target, int64_t events,
+    int window, bare_kafka_result *result);
 
 #endif
