@@ -43,6 +43,22 @@ struct ReferenceTests {
         }
     }
 
+    @Test(arguments: [[], ["agent"], ["configure"]])
+    func `a long help lists the ten most used entries first`(path: [String]) async throws {
+        let names = Table.program.command(at: path)?.mostUsed ?? Table.program.mostUsed
+        #expect(names.count == 10)
+        try await Scene.with { scene in
+            let parts = await scene.muster.runInProcess(["help"] + path).out.split(
+                separator: "\n\n")
+            let first = try #require(
+                parts.first { $0.contains(":\n") && !$0.hasPrefix("Examples") })
+            #expect(first.hasPrefix("Most used"))
+            for name in names {
+                #expect(first.contains(path.isEmpty ? "\n  \(name) " : " --\(name) "))
+            }
+        }
+    }
+
     @Test func `version, options, completion and man produce their output`() async throws {
         try await Scene.with { scene in
             #expect(try await scene.muster("version").out == "muster \(Release.version)\n")

@@ -55,6 +55,10 @@ package enum Table {
                     BackupCommands.backup, BackupCommands.restore,
                     RebaseCommand.command,
                 ]),
+        ],
+        mostUsed: [
+            "status", "nodes", "groups", "why", "log", "configure", "add", "remove", "replace",
+            "hold",
         ], glossary: Glossary.terms())
 
     /// The commands that the HTTP API offers.

@@ -457,8 +457,9 @@ class ChartTests(unittest.TestCase):
     def test_the_schema_knows_the_options_of_the_program(self):
         """It refuses any other name at `helm install`."""
         schema = json.loads((ROOT / "packaging/helm/muster/values.schema.json").read_text())
-        policy = self.options("configure", "--help")
-        self.assertEqual(list(schema["properties"]["etcd"]["properties"]["policy"]["properties"]), policy[:policy.index("file")])
+        # `pause` has the options of every request. The chart sets modes of its own, which `automation` would not replace.
+        policy = {*self.options("configure", "--help")} - {*self.options("pause", "--help"), "file", "automation"}
+        self.assertEqual(set(schema["properties"]["etcd"]["properties"]["policy"]["properties"]), policy)
         errands = {"help", "version", "check", "change-running", "founders", "ports", "ready", "force-new-cluster"}
         for command in ("manager", "agent"):
             known = {*self.options(command, "--help"), *self.options("options")} - errands

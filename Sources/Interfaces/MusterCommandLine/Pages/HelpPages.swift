@@ -1,4 +1,4 @@
-/// The help texts of `--help`, with examples first.
+/// The help texts of `--help`, which begin with what most people need.
 struct HelpPages {
     let program: Program
     let width: Int
@@ -11,7 +11,9 @@ struct HelpPages {
     }
 
     private func programHelp() -> String {
-        "\(program.name): \(program.summary)\n"
+        let mostUsed = program.mostUsed.compactMap { program.command(at: [$0]) }
+        return "\(program.name): \(program.summary)\n"
+            + list("Most used commands", mostUsed.map(\.item))
             + list("Examples", program.items(program.examples))
             + program.sections.map { list($0.title, $0.commands.map(\.item)) }.joined()
             + "\nMore: \"\(program.name) help COMMAND\", "
@@ -31,11 +33,18 @@ struct HelpPages {
         if !command.arguments.isEmpty {
             page += "\n" + Prose.list(command.arguments.map { ($0.name, note($0)) }, width: width)
         }
-        page += list("Options", program.items(command.options))
+        page += options(of: command)
         page += list("Exit codes", command.exitCodes.map(\.item))
         page += "\nOptions of all commands: \"\(program.name) options\""
         if command.shape != nil { page += "; the result's JSON: \"\(full) -o help\"" }
         return page + "\n"
+    }
+
+    private func options(of command: Command) -> String {
+        let first = command.mostUsed.flatMap { name in command.options.filter { $0.name == name } }
+        let others = command.options.filter { !command.mostUsed.contains($0.name) }
+        return list("Most used options", program.items(first))
+            + list(first.isEmpty ? "Options" : "Other options", program.items(others))
     }
 
     /// A part of the page; nothing without items.

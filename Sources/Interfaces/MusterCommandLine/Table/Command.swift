@@ -36,6 +36,8 @@ package struct Command: Sendable {
     package private(set) var examples: [Example] = []
     package private(set) var arguments: [CommandArgument] = []
     package private(set) var options: [CommandOption] = []
+    /// The names of the options that its help lists first.
+    package private(set) var mostUsed: [String] = []
     /// Exit codes besides 0, 1, 4 and 64.
     package private(set) var exitCodes: [ExitCode] = []
     /// Nil if it prints no result.
@@ -70,6 +72,13 @@ package struct Command: Sendable {
         self.name = name
         self.summary = summary
         self.commands = commands
+    }
+
+    /// The same command, whose help lists these options first.
+    package func with(mostUsed names: [String]) -> Command {
+        var command = self
+        command.mostUsed = names
+        return command
     }
 
     /// Itself, or all its subcommands, with their full names.

@@ -36,6 +36,8 @@ package struct Program: Sendable {
     /// The options of every command, including the standard ones.
     package let options: [CommandOption]
     package let sections: [Section]
+    /// The names of the commands with which the help begins.
+    package let mostUsed: [String]
     /// The terms that `help WORD` explains.
     package var glossary: [Term] { readGlossary() }
     /// Only `help` needs the terms, so other commands do not spend time on reading them.
@@ -45,6 +47,7 @@ package struct Program: Sendable {
     package init(
         _ name: String, _ summary: String, version: String, discussion: String = "",
         examples: [Command.Example] = [], options: [CommandOption] = [], sections: [Section],
+        mostUsed: [String] = [],
         glossary: @escaping @autoclosure @Sendable () -> [Term] = []
     ) {
         self.name = name
@@ -52,6 +55,7 @@ package struct Program: Sendable {
         self.version = version
         self.discussion = discussion
         self.examples = examples
+        self.mostUsed = mostUsed
         readGlossary = glossary
         self.options = options + StandardOptions.all
         self.sections = sections + [Section("About \(name)", BuiltInCommands.all)]

@@ -61,7 +61,7 @@ enum BacktestCommand {
                     + "removal-delay: 10m")
         }
         let file = try PolicyOptions.read(path, call)
-        let patch = try PolicyOptions.patch { file.entries[$0]?.values ?? [] }
+        let patch = try PolicyOptions.patch(from: [{ file.entries[$0]?.values ?? [] }])
         if file.entries.isEmpty {
             throw CommandError.usage("the policy file \(path) contains no settings")
         }

@@ -5,7 +5,15 @@ import MusterViews
 
 /// The settings of a policy as options of `configure`: their names with hyphens.
 enum PolicyOptions {
-    static let all: [CommandOption] = Policy.members.flatMap { member -> [CommandOption] in
+    static let all = [automation] + ofMembers
+
+    private static let automation = CommandOption(
+        "automation", value: "MODE", .word(Policy.Mode.allCases.map(\.rawValue)),
+        "the mode of all kinds of automation; --join, --promotion, --removal, --replacement and "
+            + "--placement make exceptions")
+
+    private static let ofMembers: [CommandOption] = Policy.members.flatMap {
+        member -> [CommandOption] in
         let option = option(member)
         guard case .nodes = member.place else { return [option] }
         return [
@@ -19,10 +27,7 @@ enum PolicyOptions {
     /// The changes from the options and from the file. Options take precedence.
     static func patch(_ call: Invocation) throws -> PolicyPatch {
         let file = try call.text(file.name).map { try read($0, call) }
-        return try patch { name in
-            let given = call.texts(name)
-            return given.isEmpty ? file?.entries[name]?.values ?? [] : given
-        }
+        return try patch(from: [call.texts, { file?.entries[$0]?.values ?? [] }])
     }
 
     /// Reads a YAML file with these options as keys, also in the spelling of the journal
@@ -31,15 +36,19 @@ enum PolicyOptions {
         try ConfigurationFile.read(try call.context.read(path), path: path, settings: all)
     }
 
-    /// - Parameter values: returns the valid values of an option.
-    static func patch(_ values: (String) -> [String]) throws -> PolicyPatch {
+    /// - Parameter sources: each returns the valid values of an option. The first takes precedence.
+    static func patch(from sources: [(String) -> [String]]) throws -> PolicyPatch {
+        func values(_ names: String...) -> [String] {
+            sources.flatMap { names.map($0) }.first { !$0.isEmpty } ?? []
+        }
         var patch = PolicyPatch()
         for member in Policy.members {
             let name = name(member)
             let text = values(name).last
             switch member.place {
             case .mode(let path):
-                patch[dynamicMember: path] = text.flatMap(Policy.Mode.init(rawValue:))
+                let mode = values(name, automation.name).last
+                patch[dynamicMember: path] = mode.flatMap(Policy.Mode.init(rawValue:))
             case .joinPolicy(let path):
                 patch[dynamicMember: path] = text.flatMap(Policy.JoinPolicy.init(rawValue:))
             case .count(let path):

@@ -23,7 +23,10 @@ enum RequestCommands {
             are not given. Later calls change only the given settings.
             """,
         examples: [
-            .init("configure --cluster orders --voters-min 3", "start to manage a cluster"),
+            .init(
+                "configure --cluster orders --automation observe",
+                "record what Muster would do, and act only on request"),
+            .init("configure --automation act --listed n4", "let Muster act, and let n4 join"),
             .init(
                 "configure --removal-delay 10m --reason maintenance",
                 "wait longer before removals"),
@@ -40,7 +43,10 @@ enum RequestCommands {
                     + "yaml --cluster NAME` prints them all")
         }
         return [.configure(patch)]
-    }
+    }.with(mostUsed: [
+        "cluster", "automation", "listed", "join-policy", "removal-delay", "voters-min", "replicas",
+        "file", "reason", "dry-run",
+    ])
 
     private static let add = command(
         "add", "add nodes to the cluster",

@@ -48,7 +48,10 @@ enum AgentCheck {
             if call.flag(check.name) { return try await run(call) }
             if let code = try await EtcdErrands.run(call) { return code }
             return try await agent.run?(call) ?? .ok
-        }
+        }.with(mostUsed: [
+            "cluster", "node", "data", "hooks", "etcd", "etcd-peer", "rabbitmq", "kafka-controller",
+            "zone", "check",
+        ])
     }()
 
     private static func run(_ call: Invocation) async throws -> ExitCode {
