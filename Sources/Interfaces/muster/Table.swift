@@ -28,7 +28,8 @@ package enum Table {
                 "Run",
                 [
                     DevCommand.command, CompanionProgram.demoCommand, ManagerCommand.command,
-                    AgentCheck.command, ServeCommand.command, TokenCommands.command,
+                    AgentCheck.command, SetupCommands.command, ServeCommand.command,
+                    TokenCommands.command,
                     CompanionProgram.simulateCommand,
                 ]),
             .init(

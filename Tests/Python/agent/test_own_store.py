@@ -9,7 +9,6 @@ import os
 import pathlib
 import re
 import shutil
-import signal
 import socket
 import subprocess
 import sys
@@ -165,45 +164,6 @@ class ExampleTests(unittest.TestCase):
 
     def test_a_swift_program_takes_the_place_of_the_agent(self):
         run_example(self, MUSTER, MUSTER.parent / "EmbeddedAgent")
-
-
-def end_group(group):
-    """Ends the processes of a group that still run."""
-    with contextlib.suppress(ProcessLookupError):
-        os.killpg(group, signal.SIGKILL)
-
-
-class GuideTests(unittest.TestCase):
-    def test_the_steps_of_the_guide_work_as_they_are_written(self):
-        """Runs all commands of the steps in one shell, with another directory and other ports."""
-        text = (ROOT / "docs/guides/connecting.md").read_text()
-        steps = re.findall(r"(?ms)^```sh\n(.*?)^```", text[text.index("\n## 1. "):text.index("\n## Fewer programs")])
-        folder = pathlib.Path(tempfile.mkdtemp(prefix="muster-guide-"))
-        self.addCleanup(shutil.rmtree, folder, ignore_errors=True)
-        # Ports like 4000 to 4041 of the guide.
-        first = next(port for port in free_ports(141, in_a_row=True) if port % 100 == 0)
-        script = "\n".join(steps)
-        for old, new in (("/tmp/kv", str(folder / "kv")), ("127.0.0.1:40", f"127.0.0.1:{first // 100}"), (" 4030 4040;", f" {first + 30} {first + 40};"),
-                         ("$PWD/.build/debug", str(MUSTER.parent)), ("--timeout 2m", "--timeout 9m"),
-                         # Whoever reads the guide sees who leads. Another election may come first, so the request is repeated.
-                         ('muster transfer kv n2 --reason "first command" ',
-                          "until muster transfer kv $(muster groups -o json | grep -q '\"leader\": *\"n2\"' && echo n1 || echo n2); do sleep 1; done ")):
-            self.assertIn(old, script)
-            script = script.replace(old, new)
-        self.addCleanup(lambda: [os.kill(each, signal.SIGKILL) for each in servers(folder)])
-        with open(folder / "output", "w+") as output:
-            # A failed command ends the shell. Its jobs end with it.
-            shell = subprocess.Popen(["bash", "-c", f"set -e; trap 'kill $(jobs -p); wait' EXIT\n{script}\ntrap - EXIT; echo all done"],
-                                     cwd=ROOT, stdout=output, stderr=output, start_new_session=True)
-            self.addCleanup(end_group, shell.pid)
-            code = shell.wait(1800)
-            output.seek(0)
-            said = output.read()
-        self.assertEqual(code, 0, said[-6000:])
-        self.assertIn("all done", said)
-        for part in ("n1    known", "n4 has joined", "n3 was removed (replaced)", "n5 has joined"):
-            self.assertIn(part, said)
-        self.assertEqual(servers(folder), [])
 
 
 if __name__ == "__main__":

@@ -13,10 +13,11 @@ import unittest
 import stoppable
 import systemd_machines
 import test_etcd
+from etcd_machines import Authority
 from patience import wait_for
+from step import ROOT
 from systemd_machines import SHARED, UNITS, Site
 from test_etcd import Muster
-from test_systemd_etcd import ROOT, Authority
 
 COMMON, SETTINGS = re.findall(r"```(?:conf|ini)\n(.*?)```", (ROOT / "docs/guides/nats.md").read_text(), re.DOTALL)
 COMMANDS = re.findall(r"`(\w+ = systemctl .*?)`", (ROOT / "docs/guides/hooks.md").read_text())

@@ -12,6 +12,7 @@ import tempfile
 from typing import Self
 
 from patience import PATIENCE, wait_for
+from step import ROOT
 
 UNITS = pathlib.Path("/usr/lib/systemd/system")
 SERVICES = ["dbus.service", "dbus.socket", "polkit.service", "etcd.service"]
@@ -160,10 +161,14 @@ class Machine:
         self.switch_off()
         self.boot()
 
+    @property
+    def enter(self) -> list[str]:
+        """The words before a command that is to run on the machine."""
+        return ["nsenter", f"--target={self.init}", "--mount", "--pid", "--net", "--uts", "--ipc"]
+
     def run(self, script: str, check: bool = True) -> subprocess.CompletedProcess:
         """Runs shell commands as root."""
-        done = subprocess.run(["nsenter", f"--target={self.init}", "--mount", "--pid", "--net", "--uts", "--ipc", "sh", "-ec", script],
-                              capture_output=True, text=True, timeout=PATIENCE, env=ENVIRONMENT, check=False)
+        done = subprocess.run([*self.enter, "sh", "-ec", script], capture_output=True, text=True, timeout=PATIENCE, env=ENVIRONMENT, check=False)
         if check and done.returncode != 0:
             raise AssertionError(f"{self.address}: {script}: {done.returncode}\n{done.stdout}{done.stderr}")
         return done
@@ -181,7 +186,7 @@ class Site:
 
     def __init__(self, shared: pathlib.Path, program: pathlib.Path) -> None:
         """`shared` is the folder that machines see as SHARED. They get the libraries of `program`."""
-        self.shared = shared
+        self.shared, self.program = shared, program
         linked = subprocess.run(["ldd", program], capture_output=True, text=True, check=True).stdout.split()
         folders = {pathlib.Path(word).parent for word in linked if word.startswith("/")}
         self.libraries = [folder for folder in folders if not folder.resolve().is_relative_to("/usr")]
@@ -194,6 +199,17 @@ class Site:
         """A machine that is switched off."""
         self.machines.append(Machine(self, number or len(self.machines) + 1))
         return self.machines[-1]
+
+    def machine_with_muster(self, number: int = 0) -> Machine:
+        """A running machine with the files of Muster's package."""
+        machine, package = self.new_machine(number), self.folder / "package"
+        if not package.exists():
+            subprocess.run([ROOT / "packaging/install", self.program, package], check=True, capture_output=True)
+        shutil.copytree(package, machine.folder, copy_function=os.link, dirs_exist_ok=True)
+        shutil.copytree(package / UNITS.relative_to("/"), machine.folder / "units", dirs_exist_ok=True)
+        machine.boot()
+        machine.run("systemd-sysusers muster.conf; mkdir /etc/muster")
+        return machine
 
     def __enter__(self) -> Self:
         return self

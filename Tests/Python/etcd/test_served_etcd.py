@@ -7,21 +7,17 @@ It is skipped without root.
 """
 import pathlib
 import shlex
-import shutil
 import sys
-import tempfile
 import time
 
 import stoppable
-from neighbours import Neighbours
+from etcd_machines import ETCDCTL
 from patience import wait_for
+from scenes import Scene, guide, running_etcd
 from served_log import WAIT, script
-from systemd_machines import Machine, Site
-from test_existing_etcd import commands, step
-from test_systemd_etcd import Authority, SystemdCase, blocks
+from test_systemd_etcd import SystemdCase
 
 MUSTER = pathlib.Path("muster")
-ETCDCTL = "etcdctl --endpoints https://10.0.0.1:2379 --cacert /etc/etcd/ca.pem --cert /etc/etcd/client.pem --key /etc/etcd/client-key.pem"
 WRITER = f"for number in $(seq 100000); do {ETCDCTL} put written/$number x >/dev/null && echo written/$number >>/srv/acknowledged; sleep 0.5; done"
 # Three leases until a node is down, the removal delay, and ten seconds.
 OUTAGE = 30 + 60 + 10
@@ -34,13 +30,6 @@ class ServedEtcdTests(SystemdCase):
     def wait(self, *conditions: str) -> None:
         self.ask("wait", "--cluster", "kv", *(f"--for={each}" for each in conditions), *WAIT)
 
-    def join(self, machine: Machine, name: str, settings: str) -> None:
-        """Step 2 of the page."""
-        self.manager.path(f"/{name}.credential").rename(machine.path(f"/{name}.credential"))
-        machine.write(f"/etc/muster/agent-{name}.yaml", settings)
-        machine.write(f"/etc/systemd/system/muster-agent@{name}.service.d/override.conf", blocks(step(2), "ini")[0])
-        machine.run(blocks(step(2), "sh")[0].replace("e1", name))
-
     def acknowledged(self) -> set[str]:
         return set(self.old[0].path("/srv/acknowledged").read_text().split())
 
@@ -49,10 +38,10 @@ class ServedEtcdTests(SystemdCase):
         return [machine.run(f"systemctl show --property MainPID etcd muster-agent@e{number}").stdout for number, machine in enumerate(self.old[:2], 1)]
 
     def test_a_cluster_outlives_the_failures_of_its_manager(self) -> None:
-        with tempfile.TemporaryDirectory() as shared, Site(pathlib.Path(shared), MUSTER) as self.site:
-            self.neighbours, self.authority = Neighbours(self.site.folder), Authority(self.site.folder, "ca")
-            self.program = shutil.copy(MUSTER, self.site.folder)
-            *self.old, self.new, self.manager = (self.machine(number) for number in (1, 2, 3, 4, 9))
+        with Scene(MUSTER) as self.scene:
+            running_etcd(self.scene)
+            self.site = self.scene.site
+            self.manager, *self.old, _ = self.scene.machines.values()
             self.begin()
             before = self.processes()
             for part in (self.cut_off_the_manager, self.replace_a_machine_and_kill_the_manager, self.restore_the_older_backup):
@@ -61,23 +50,12 @@ class ServedEtcdTests(SystemdCase):
                 wait_for("the client writes", lambda written=written: len(self.acknowledged()) > written)
             self.assertEqual(self.processes(), before)
             self.assertLessEqual(self.acknowledged(), set(self.old[0].run(f"{ETCDCTL} get --prefix written/ --keys-only").stdout.split()))
-            self.assertEqual(list(pathlib.Path(shared).iterdir()), [])
-            self.neighbours.check()
+            self.assertEqual([each for each in self.site.shared.iterdir() if not each.is_socket()], [])
+            self.scene.neighbours.check()
 
     def begin(self) -> None:
-        for number, machine in enumerate(self.old, 1):
-            self.found(machine, f"e{number}")
-        for machine in self.old:
-            machine.run("systemctl start etcd")
         self.old[0].run(f"touch /srv/acknowledged; setsid sh -c {shlex.quote(WRITER)} >/dev/null 2>&1 &")
-        began = time.monotonic()
-        self.manager.run(blocks(step(1), "sh")[0])
-        for number, machine in enumerate(self.old, 1):
-            self.join(machine, f"e{number}", blocks(step(2), "yaml")[0].replace("10.0.0.1", machine.address))
-        self.wait("node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=healthy")
-        print(f"steps 1 and 2 took {time.monotonic() - began:.1f} s", flush=True)
-        for words in commands(2) + commands(3):
-            self.ask(*words)
+        self.scene.reader.run(guide("existing-etcd").steps(1, 2, 3))
 
     def cut_off_the_manager(self) -> None:
         """Nothing but the gap itself would keep it from removing a member."""
@@ -94,15 +72,10 @@ class ServedEtcdTests(SystemdCase):
         self.manager.run("cd /var/lib/muster; muster backup muster.backup; chown muster muster.backup")
 
     def replace_a_machine_and_kill_the_manager(self) -> None:
-        self.certify(self.new)
-        self.install(self.new, "e4")
-        self.new.write("/etc/default/etcd", blocks(step(4), "properties")[0])
-        self.join(self.new, "e4", self.settings(self.new))
+        self.scene.reader.run(guide("existing-etcd").steps(4))
         self.old[2].switch_off()
         self.wait("node/e4=up", "node/e3=down")
-        for words in commands(4)[:-1]:
-            self.ask(*words)
-        self.ask(*commands(4)[-1], "--no-wait")
+        self.ask("replace", "e3", "--with", "e4", "--no-wait")
         wait_for("the new member is a learner", lambda: False in self.members().values())
         self.manager.run("systemctl kill --signal KILL muster-manager")
         self.wait("node/e4=member", "node/e3=removed", "change/e3=ended", "group/etcd=healthy")

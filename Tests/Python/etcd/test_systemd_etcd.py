@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Follows docs/guides/existing-etcd.md on machines with a real systemd, polkit and etcd with TLS, and with the shipped files.
+"""Tests `muster setup etcd` and the shipped hooks on machines with a real systemd, polkit and etcd with TLS.
 
   test_systemd_etcd.py MUSTER      MUSTER is the built program
 
@@ -19,36 +19,21 @@ from collections.abc import Callable
 import stoppable
 import systemd_machines
 import test_etcd
+from etcd_machines import ETCDCTL, TLS, Authority, certify, found, plant
 from neighbours import Neighbours
 from patience import wait_for
 from systemd_machines import SHARED, Machine, Site
 from test_etcd import ROOT, Muster
-from test_existing_etcd import commands, step
 
-FILES = ROOT / "examples/systemd-hooks"
+HOOKS = "/usr/share/muster/hooks/etcd"
+SETUP = f"muster setup etcd --cluster kv --log sqlite:{SHARED}/muster.db"
+CLIENT = {"tls-authority": "/etc/etcd/ca.pem", "tls-certificate": "/etc/etcd/client.pem", "tls-key": "/etc/etcd/client-key.pem"}
 # The last release whose agents had their data in /var/lib/muster, and the last one whose unit was never enabled.
 EARLIER = {"29c9f78": "/var/lib/muster", "0af09c1": "/var/lib/muster-agent"}
 
 
-def blocks(text: str, language: str) -> list[str]:
-    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", text)
-
-
-def installation(name: str) -> dict[str, str]:
-    """A column of the table of installations, by the titles of its rows."""
-    rows = [[cell.strip(" `") for cell in line.split("|")[1:-1]] for line in step(6).splitlines() if line.startswith("| ")]
-    column = rows[0].index(name)
-    return {row[0]: row[column] for row in rows[1:]}
-
-
-def changed(settings: str, **values: str) -> str:
-    for key, value in values.items():
-        settings = re.sub(rf"(?m)^{key.replace('_', '-')}: .*", f"{key.replace('_', '-')}: {value}", settings)
-    return settings
-
-
 def on_cluster(test: Callable[["SystemdTests"], None]) -> Callable[["SystemdTests"], None]:
-    """Runs a test after step 3 of the page. If it fails, the logs of the manager and the machines are printed."""
+    """Runs a test beside an observed cluster. If it fails, the logs of the manager and the machines are printed."""
     @functools.wraps(test)
     def run(self: "SystemdTests") -> None:
         with Muster() as self.muster, Site(self.muster.folder, test_etcd.MUSTER) as self.site:
@@ -60,118 +45,51 @@ def on_cluster(test: Callable[["SystemdTests"], None]) -> Callable[["SystemdTest
     return run
 
 
-class Authority:
-    """Signs certificates."""
-
-    KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
-
-    def __init__(self, folder: pathlib.Path, name: str) -> None:
-        self.certificate, self.key = folder / f"{name}.pem", folder / f"{name}.key"
-        self.openssl("-subj", f"/CN={name}", "-out", self.certificate, "-keyout", self.key)
-
-    def openssl(self, *words: object) -> None:
-        subprocess.run(["openssl", "req", "-x509", *self.KEY, "-days", "100", *words], check=True, capture_output=True)
-
-    def issue(self, machine: Machine, certificate: str, key: str, names: str = "", uses: str = "serverAuth,clientAuth") -> None:
-        machine.path(certificate).parent.mkdir(parents=True, exist_ok=True)
-        self.openssl("-CA", self.certificate, "-CAkey", self.key, "-subj", "/CN=etcd", "-addext", "basicConstraints=CA:FALSE",
-                     "-addext", f"subjectAltName={names or f'IP:{machine.address},IP:127.0.0.1'}", "-addext", f"extendedKeyUsage={uses}",
-                     "-out", machine.path(certificate), "-keyout", machine.path(key))
-
-
 @unittest.skipIf(systemd_machines.lack(), systemd_machines.lack())
 class SystemdCase(unittest.TestCase):
     def adopt(self) -> None:
-        """Starts three members, and follows the page until step 3."""
+        """Starts three members, and lets Muster observe them."""
         # The agents share the manager's log as other users.
         self.muster.folder.chmod(0o777)
         for file in self.muster.folder.glob("muster.db*"):
             file.chmod(0o666)
-        self.program = shutil.copy(test_etcd.MUSTER, self.site.folder)
         self.authority = Authority(self.site.folder, "ca")
         self.old = [self.machine() for _ in range(3)]
-        for number, machine in enumerate(self.old, 1):
-            self.found(machine, f"e{number}")
-        for number, machine in enumerate(self.old, 1):
-            machine.run("systemctl start etcd")
-            self.start_agent(machine, f"e{number}", blocks(step(2), "yaml")[0].replace("10.0.0.1", machine.address))
+        for machine in self.old:
+            certify(machine, self.authority)
+        found(self.old, self.neighbours)
+        for machine in self.old:
+            machine.run(SETUP)
         self.muster.wait("kv", "node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=healthy")
-        for words in commands(2) + commands(3):
-            self.muster.run(*words)
+        self.muster.run("configure", "--cluster", "kv", "--automation", "observe")
 
     # Machines
 
     def machine(self, number: int = 0) -> Machine:
-        """A running machine with Muster's package, Debian's folder for etcd, and the example's files."""
-        machine = self.site.new_machine(number)
-        (machine.folder / "usr/bin/muster").hardlink_to(self.program)
-        for unit in ("muster-agent@.service", "muster-manager.service"):
-            shutil.copy(ROOT / "packaging/systemd" / unit, machine.folder / "units")
-        machine.path("/etc/muster").mkdir()
-        shutil.copy(ROOT / "packaging/systemd/muster.sysusers", machine.path("/srv/muster.conf"))
-        shutil.copytree(FILES, machine.path("/srv/files"))
+        """A running machine with Muster's package, and Debian's folder for etcd."""
+        machine = self.site.machine_with_muster(number)
         machine.write("/etc/systemd/system/muster-agent@.service.d/log.conf", f"[Service]\nReadWritePaths={SHARED}\n")
-        machine.boot()
-        machine.run("systemd-sysusers /srv/muster.conf; install -d -m 700 -o etcd -g etcd /var/lib/etcd")
+        machine.run("install -d -m 700 -o etcd -g etcd /var/lib/etcd")
         return machine
 
-    def plant(self, machine: Machine, data: str, owner: str) -> None:
-        """The neighbours belong to the agent's user, so only the agent's care protects them."""
-        self.neighbours.plant(machine.path(data))
-        top = "/".join(data.split("/")[:4])
-        machine.run(f"chown -hR {owner}: {top}")
+    def set_up(self, machine: Machine, name: str, options: str = "", kind: str = "debian", host: str = "") -> None:
+        """Prepares a new machine."""
+        url = f"https://{host or machine.address}"
+        peer = "" if "--etcd-peer" in options else f"--etcd-peer {url}:2380"
+        machine.run(f"systemctl mask etcd; {SETUP} --overwrite --installation {kind} --node {name} --etcd {url}:2379 {peer} {options}")
 
-    def certify(self, machine: Machine, owner: str = "etcd") -> None:
-        """The certificates that the page names."""
-        for name in ("server", "peer", "client"):
-            self.authority.issue(machine, f"/etc/etcd/{name}.pem", f"/etc/etcd/{name}-key.pem")
-        shutil.copy(self.authority.certificate, machine.path("/etc/etcd/ca.pem"))
-        machine.run(f"chown -R {owner} /etc/etcd")
-
-    def found(self, machine: Machine, name: str) -> None:
-        """Starts one of the first members with Debian's own unit."""
-        self.certify(machine)
-        self.plant(machine, "/var/lib/etcd/default", "etcd")
-        members = ",".join(f"e{number}=https://{each.address}:2380" for number, each in enumerate(self.old, 1))
-        client, peer = f"https://{machine.address}:2379", f"https://{machine.address}:2380"
-        machine.write("/etc/default/etcd", blocks(step(4), "properties")[0] + (
-            f"ETCD_NAME={name}\nETCD_INITIAL_CLUSTER={members}\nETCD_LISTEN_CLIENT_URLS={client}\nETCD_ADVERTISE_CLIENT_URLS={client}\n"
-            f"ETCD_LISTEN_PEER_URLS={peer}\nETCD_INITIAL_ADVERTISE_PEER_URLS={peer}\n"))
-        machine.run("systemctl enable --now --no-block etcd")
-
-    def install(self, machine: Machine, name: str, file: str = "debian.conf") -> None:
-        """The commands of step 4. The packages are there already."""
-        lines = [line for line in blocks(step(4), "sh")[0].splitlines() if not line.startswith("apt-get")]
-        if file != "debian.conf":
-            lines = [line for line in lines if "/var/lib/etcd/default" not in line and (file or "debian.conf" not in line)]
-        machine.run("cd /srv/files\n" + "\n".join(lines).replace("e4", name).replace("debian.conf", file))
-
-    def start_agent(self, machine: Machine, name: str, settings: str, drop_in: str | None = None) -> None:
-        machine.write(f"/etc/muster/agent-{name}.yaml", changed(settings, log=f"sqlite:{SHARED}/muster.db"))
-        drop_in = blocks(step(2), "ini")[0] if drop_in is None else drop_in
-        machine.write(f"/etc/systemd/system/muster-agent@{name}.service.d/override.conf", drop_in)
-        machine.run(f"systemctl daemon-reload; systemctl enable muster-agent@{name}; systemctl restart muster-agent@{name}")
-
-    def settings(self, machine: Machine, **values: str) -> str:
-        return changed(blocks(step(4), "yaml")[0].replace("10.0.0.4", machine.address), **values)
-
-    def prepare_as(self, kind: str, machine: Machine, name: str, host: str) -> None:
-        """Prepares a machine whose etcd runs as root, by the table of the page."""
-        table = {key: value.replace("HOST", host) for key, value in installation(kind).items()}
-        shutil.copy(shutil.which("etcd"), machine.folder / table["program"].removeprefix("/usr/"))
-        self.authority.issue(machine, table["tls-certificate"], table["tls-key"], uses="clientAuth")
-        shutil.copy(self.authority.certificate, machine.path(table["tls-authority"]))
-        self.install(machine, name, table["file in `installations"])
-        machine.path("/etc/polkit-1/rules.d/muster-etcd.rules").unlink()
-        values = {key: table[key] for key in ("data", "tls-authority", "tls-certificate", "tls-key")}
-        self.start_agent(machine, name, self.settings(machine, **values).replace(machine.address, host), blocks(step(6), "ini")[0])
+    def prepare_as(self, kind: str, machine: Machine, name: str, host: str, authority: str) -> None:
+        """Prepares a machine whose etcd runs as root."""
+        shutil.copy(shutil.which("etcd"), machine.folder / "local/bin")
+        shutil.copy(self.authority.certificate, machine.path(authority))
+        self.set_up(machine, name, kind=kind, host=host)
+        self.assertFalse(machine.path("/etc/polkit-1/rules.d/muster-etcd.rules").exists())
 
     # The cluster
 
     def members(self) -> dict[str, bool]:
         """Whether each member votes, as etcd says."""
-        done = self.old[0].run("etcdctl --endpoints https://10.0.0.1:2379 --cacert /etc/etcd/ca.pem --cert /etc/etcd/client.pem "
-                               "--key /etc/etcd/client-key.pem --command-timeout 60s member list -w json")
+        done = self.old[0].run(f"{ETCDCTL} --command-timeout 60s member list -w json")
         return {each.get("name", ""): not each.get("isLearner") for each in json.loads(done.stdout)["members"]}
 
     def wait_for_voters(self, *names: str) -> None:
@@ -203,29 +121,28 @@ class SystemdTests(SystemdCase):
     @on_cluster
     def test_a_running_member_leaves_only_for_a_machine_that_can_start(self) -> None:
         new = self.machine()
-        self.certify(new)
-        self.install(new, "e4")
-        self.plant(new, "/var/lib/etcd/default", "etcd")
+        certify(new, self.authority)
+        plant(self.neighbours, new, "/var/lib/etcd/default", "etcd")
         # Only the leader's agent reports the group, so e3 must not lead when its agent stops.
         self.muster.request("transfer", "etcd", "e1")
         self.muster.wait("kv", "change/e1=ended")
         # etcd adds nobody beside a voter that is not healthy. Without its agent e3 counts as such, so it has to leave first.
         self.old[2].run("systemctl stop muster-agent@e3")
         self.muster.wait("kv", "node/e3=down")
-        self.start_agent(new, "e4", self.settings(new))
+        self.set_up(new, "e4", " ".join(f"--{name} {file}" for name, file in CLIENT.items()))
         self.muster.wait("kv", "node/e4=up")
-        for words in commands(4)[1:]:
-            done = self.muster.run(*words, check=False)
+        for options in (["--dry-run"], []):
+            done = self.muster.run("replace", "e3", "--with", "e4", *options, check=False)
             self.assertNotEqual(done.returncode, 0, done.stdout)
             self.assertRegex(" ".join((done.stdout + done.stderr).split()), "e3 still runs, and e4 could not start .* no ETCD_PEER_CERT_FILE")
         self.wait_for_report("e4", "needs TLS")
         self.assertEqual(self.members(), {"e1": True, "e2": True, "e3": True})
 
-        new.write("/etc/default/etcd", blocks(step(4), "properties")[0])
-        self.start_agent(new, "e4", self.settings(new, etcd_peer="https://10.0.0.44:2380"))
+        new.write("/etc/default/etcd", TLS)
+        self.set_up(new, "e4", "--etcd-peer https://10.0.0.44:2380")
         self.wait_for_report("e4", "10.0.0.44 is not this machine")
-        self.start_agent(new, "e4", self.settings(new))
-        self.muster.request(*commands(4)[-1])
+        self.set_up(new, "e4")
+        self.muster.request("replace", "e3", "--with", "e4")
         self.wait_for_voters("e1", "e2", "e4")
         self.assert_returns(new, "e4")
 
@@ -241,13 +158,13 @@ class SystemdTests(SystemdCase):
     @on_cluster
     def test_the_hook_names_what_is_missing(self) -> None:
         new = self.machine()
-        self.certify(new)
-        self.install(new, "e4")
-        new.write("/etc/default/etcd", blocks(step(4), "properties")[0])
+        certify(new, self.authority)
+        new.write("/etc/default/etcd", TLS)
+        self.set_up(new, "e4")
         self.authority.issue(new, "/srv/elsewhere.pem", "/srv/elsewhere.key", names="IP:10.0.0.44")
         self.authority.issue(new, "/srv/server.pem", "/srv/server.key", uses="serverAuth")
         Authority(self.site.folder, "other").issue(new, "/srv/other.pem", "/srv/other.key")
-        new.run("install -d -o etcd /var/lib/muster-agent/e4; cp -a /etc /srv/etc")
+        new.run("systemctl stop muster-agent@e4; cp -a /etc /srv/etc")
 
         def check(**more: str) -> subprocess.CompletedProcess:
             given = {"DATA": "/var/lib/etcd/default", "NODE": "e4", "ETCD_NAME": "e4", "ETCD_DATA_DIR": "/var/lib/etcd/default",
@@ -255,7 +172,7 @@ class SystemdTests(SystemdCase):
                      "ETCD_INITIAL_CLUSTER": "e1=https://10.0.0.1:2380,e4=https://10.0.0.4:2380", **more}
             variables = shlex.join(f"MUSTER_{key}={value}" for key, value in given.items())
             return new.run(f"systemctl daemon-reload; setpriv --reuid etcd --regid etcd --clear-groups env {variables} "
-                           "/etc/muster/hooks/checkStart", check=False)
+                           f"{HOOKS}/checkStart", check=False)
 
         def swap(source: str, name: str) -> str:
             return f"cat /srv/{source}.pem >/etc/etcd/{name}.pem; cat /srv/{source}.key >/etc/etcd/{name}-key.pem"
@@ -300,21 +217,21 @@ class SystemdTests(SystemdCase):
         # Kubespray gives its folders to the user etcd, and runs the server as root.
         folder = "/etc/ssl/etcd/ssl"
         self.authority.issue(first, f"{folder}/member.pem", f"{folder}/member-key.pem")
-        tls = re.sub(r"/etc/etcd/(server|peer)", f"{folder}/member", blocks(step(4), "properties")[0]).replace("/etc/etcd", folder)
+        tls = re.sub(r"/etc/etcd/(server|peer)", f"{folder}/member", TLS).replace("/etc/etcd", folder)
         first.write("/etc/etcd.env", tls + (
             "ETCD_DATA_DIR=/var/lib/etcd\nETCD_NAME=etcd4\nETCD_INITIAL_CLUSTER_STATE=new\nETCD_INITIAL_CLUSTER_TOKEN=k8s_etcd\n"
             "ETCD_LISTEN_CLIENT_URLS=https://10.0.0.4:2379,https://127.0.0.1:2379\nETCD_LISTEN_PEER_URLS=https://10.0.0.4:2380\n"))
         first.run(f"chmod 640 /etc/etcd.env; chown -R etcd {folder}; chmod 700 {folder}")
-        self.plant(first, "/var/lib/etcd", "etcd")
-        self.prepare_as("Kubespray", first, "etcd4", first.address)
+        plant(self.neighbours, first, "/var/lib/etcd", "etcd")
+        self.prepare_as("kubespray", first, "etcd4", first.address, f"{folder}/ca.pem")
         self.replace("e3", "etcd4")
         self.assert_returns(first, "etcd4")
 
         for kind in ("server", "peer"):
             path = f"/etc/kubernetes/pki/etcd/{kind}"
             self.authority.issue(second, f"{path}.crt", f"{path}.key", names=f"DNS:{name},IP:{second.address},IP:127.0.0.1")
-        self.plant(second, "/var/lib/etcd", "root")
-        self.prepare_as("kubeadm", second, name, name)
+        plant(self.neighbours, second, "/var/lib/etcd", "root")
+        self.prepare_as("kubeadm", second, name, name, "/etc/kubernetes/pki/etcd/ca.crt")
         self.replace("etcd4", name)
         self.assert_stays_down(first, "etcd4")
         self.assert_returns(second, name)
@@ -328,21 +245,27 @@ class SystemdTests(SystemdCase):
         last = "e3"
         for number, (commit, top) in enumerate(EARLIER.items(), 4):
             name, machine = f"e{number}", self.machine()
-            archive = subprocess.run(["git", "archive", f"{commit}:{FILES.relative_to(ROOT)}"], cwd=ROOT, capture_output=True, check=False)
+            archive = subprocess.run(["git", "archive", f"{commit}:examples/systemd-hooks"], cwd=ROOT, capture_output=True, check=False)
             if archive.returncode:
                 self.skipTest(f"the history lacks the released commit {commit}")
             machine.path("/srv/earlier.tar").write_bytes(archive.stdout)
-            self.certify(machine, "muster")
-            machine.write("/etc/muster/etcd.env", blocks(step(4), "properties")[0])
+            certify(machine, self.authority, "muster")
+            machine.write("/etc/muster/etcd.env", TLS)
             machine.write("/etc/systemd/system/etcd@.service.d/tls.conf", "[Service]\nEnvironmentFile=/etc/muster/etcd.env\n")
             machine.run(f"install -d /etc/muster/hooks; cd /etc/muster/hooks; tar -x --no-same-permissions -f /srv/earlier.tar\n"
                         f"mv etcd@.service /etc/systemd/system; mv muster-etcd.rules /etc/polkit-1/rules.d\n"
                         f"install -d -o muster -g muster {top}/{name}")
-            self.start_agent(machine, name, self.settings(machine, data=f"{top}/{name}"), drop_in="")
+            machine.write(f"/etc/muster/agent-{name}.yaml", json.dumps(CLIENT | {
+                "cluster": "kv", "log": f"sqlite:{SHARED}/muster.db", "data": f"{top}/{name}", "hooks": "/etc/muster/hooks",
+                "etcd": f"https://{machine.address}:2379", "etcd-peer": f"https://{machine.address}:2380"}))
+            machine.run(f"systemctl enable --now muster-agent@{name}")
             self.replace(last, name)
 
             machine.path("/etc/systemd/system/etcd@.service.d/tls.conf").unlink()
-            self.install(machine, name, "earlier-directory.conf" if top == "/var/lib/muster" else "")
+            if top == "/var/lib/muster":
+                machine.run(f"cp {HOOKS}/installations/earlier-directory.conf /etc/systemd/system/etcd@.service.d")
+            machine.run(f"cd {HOOKS}; install checkStart *Member prepareNode *.sh /etc/muster/hooks\n"
+                        f"cp etcd@.service /etc/systemd/system; cp muster-etcd.rules /etc/polkit-1/rules.d; systemctl enable etcd@{name}")
             self.assert_returns(machine, name)
             last = name
         self.assert_stays_down(self.site.machines[3], "e4")
@@ -352,7 +275,7 @@ class SystemdTests(SystemdCase):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2:
         sys.exit(__doc__)
-    test_etcd.MUSTER = pathlib.Path(sys.argv.pop()).resolve()
+    test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
     stoppable.main()

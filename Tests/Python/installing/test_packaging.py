@@ -127,6 +127,8 @@ class InstallTests(unittest.TestCase):
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
                     "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),
+                *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq")
+                  for path in (ROOT / "packaging/hooks" / engine).rglob("*") if path.is_file()),
                 *(f"usr/lib/systemd/system/{unit}" for unit in UNITS)})
             for page in ("man1/muster.1", "man1/muster-manager.1", "man1/muster-agent.1", "man5/muster.yaml.5"):
                 self.assertIn(f"usr/share/man/{page}", pages)
@@ -244,7 +246,7 @@ class UnitTests(unittest.TestCase):
             self.assertIn("\n[Service]\nWorkingDirectory=/var/lib/muster/old\n", file.read_text())
 
     def test_the_hooks_for_systemd_write_settings_and_call_systemctl_for_their_node_only(self):
-        hooks = ROOT / "examples/systemd-hooks"
+        hooks = ROOT / "packaging/hooks/etcd"
         with Folder() as folder:
             data, tools = folder.root / "data", folder.root / "tools"
             for place in (data / "etcd", tools):
@@ -272,7 +274,7 @@ class UnitTests(unittest.TestCase):
             self.assertEqual((tools / "called").read_text().count("\n"), 3)
 
     def test_systemd_takes_the_unit_for_etcd_with_the_file_of_each_installation(self):
-        hooks = ROOT / "examples/systemd-hooks"
+        hooks = ROOT / "packaging/hooks/etcd"
         for drop_in in (None, *hooks.glob("installations/*")):
             with self.subTest(drop_in), tempfile.TemporaryDirectory() as folder:
                 text = (hooks / "etcd@.service").read_text() + (drop_in.read_text() if drop_in else "")
@@ -282,7 +284,7 @@ class UnitTests(unittest.TestCase):
                 self.assertEqual((done.returncode, done.stdout + done.stderr), (0, ""))
 
     def test_an_agent_may_start_and_stop_the_unit_that_its_hooks_name_and_no_other(self):
-        hooks = ROOT / "examples/systemd-hooks"
+        hooks = ROOT / "packaging/hooks/etcd"
         rule = (hooks / "muster-etcd.rules").read_text()
         units, verbs = re.findall(r"/(\^.*?\$)/\.test", rule)
         (user,) = re.findall(r"(?m)^User=(.*)$", self.text(UNITS[1]))
@@ -457,8 +459,8 @@ class ChartTests(unittest.TestCase):
     def test_the_schema_knows_the_options_of_the_program(self):
         """It refuses any other name at `helm install`."""
         schema = json.loads((ROOT / "packaging/helm/muster/values.schema.json").read_text())
-        # `pause` has the options of every request. The chart sets modes of its own, which `automation` would not replace.
-        policy = {*self.options("configure", "--help")} - {*self.options("pause", "--help"), "file", "automation"}
+        # `pause` has the options of every request.
+        policy = {*self.options("configure", "--help")} - {*self.options("pause", "--help"), "file"}
         self.assertEqual(set(schema["properties"]["etcd"]["properties"]["policy"]["properties"]), policy)
         errands = {"help", "version", "check", "change-running", "founders", "ports", "ready", "force-new-cluster"}
         for command in ("manager", "agent"):

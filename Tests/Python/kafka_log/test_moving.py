@@ -5,7 +5,6 @@
 """
 import os
 import pathlib
-import re
 import subprocess
 import sys
 import unittest
@@ -16,14 +15,15 @@ from brokers import Brokers
 from confluent_kafka.admin import AdminClient, NewPartitions
 from etcd_story import Story
 from patience import PATIENCE, wait_for
+from transcript import Page
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/guides/recovery.md"
 
 
 class MovingTests(unittest.TestCase):
     def follow(self, story: Story, step: int, folder: str, **variables: str) -> None:
-        """Runs one block of commands of the runbook."""
-        text = re.findall(r"(?ms)^```sh\n(.*?)^```$", GUIDE.read_text())[step]
+        """Runs one step of the runbook."""
+        text = "\n".join(each.command for each in Page(GUIDE).steps(step))
         (story.muster.folder / folder).mkdir(exist_ok=True)
         environment = {**story.muster.environment, **variables, "PATH": f"{test_etcd.MUSTER.parent}:{os.environ['PATH']}"}
         done = subprocess.run(["sh", "-eu", "-c", text], cwd=story.muster.folder / folder, env=environment, capture_output=True, text=True,
@@ -32,10 +32,10 @@ class MovingTests(unittest.TestCase):
 
     def move(self, story: Story, new: str, folder: str) -> None:
         muster = story.muster
-        self.follow(story, 0, folder)
+        self.follow(story, 1, folder)
         muster.current.terminate()
         muster.current.wait()
-        self.follow(story, 0, folder)
+        self.follow(story, 1, folder)
         before = muster.journal()
         for server in story.etcd.servers:
             if muster.agents[server.name].poll() is None:
@@ -46,7 +46,7 @@ class MovingTests(unittest.TestCase):
         self.assertEqual(len(names), 8)
         for done in admin.delete_topics(names).values():
             done.result(PATIENCE)
-        self.follow(story, 1, folder, NEW_LOG=new)
+        self.follow(story, 3, folder, NEW_LOG=new)
         muster.environment["MUSTER_LOG"] = new
         self.assertEqual(muster.journal()[:-1], before)
 

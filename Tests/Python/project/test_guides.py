@@ -12,6 +12,8 @@ import sys
 import unittest
 
 from patience import PATIENCE
+from scenes import SCENES, guide
+from transcript import agrees, rewritten
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 MUSTER = "muster"
@@ -39,7 +41,7 @@ def told(text):
     """The commands in a page: lines in code blocks and code in the text."""
     for block in re.findall(r"(?ms)^ *```\w*\n(.*?)^ *```", text):
         for line in re.sub(r"\\\n", " ", block).splitlines():
-            line = line.strip().removeprefix("$ ")
+            line = re.sub(r"^(\$|\w+#) ", "", line.strip())
             if re.match(r"(\.build/release/)?muster [a-z]", line):
                 yield line
     for span in re.findall(r"`(muster [a-z][^`]*)`", re.sub(r"(?ms)^ *```.*?^ *```", "", text)):
@@ -133,6 +135,26 @@ class GuideTests(unittest.TestCase):
         self.assertIn("no command", problem("muster agents list"))
         self.assertIn("no option --etcds", problem("muster agent --etcds http://a"))
         self.assertIn("no option --etcd-others", problem("muster agent --etcd-others http://a"))
+
+
+class TranscriptTests(unittest.TestCase):
+    def test_a_tested_guide_has_needs_a_duration_steps_and_a_way_back(self):
+        for name in SCENES:
+            with self.subTest(name):
+                steps = re.search(r"(?s)This takes about .*?You need.*?\n## 1\. (.*)\n## Undo it\n", guide(name).path.read_text())
+                self.assertTrue(steps and guide(name).steps(1))
+                self.assertNotRegex(steps[1], "```(sh|bash)", "only blocks of the type console are run")
+
+    def test_only_what_varies_may_differ(self):
+        shown = ["n4 was removed at 2026-03-01T14:03:00.000Z", "..."]
+        self.assertTrue(agrees(shown, ["n4 was removed at 2027-01-01T00:00:00.123Z", "more"]))
+        self.assertFalse(agrees(shown, ["n3 was removed at 2026-03-01T14:03:00.000Z"]))
+        self.assertFalse(agrees(["a"], ["a", "b"]))
+        self.assertFalse(agrees(["2 of 3 voters"], ["1 of 3 voters"]))
+
+    def test_a_rewrite_leaves_out_what_was_left_out(self):
+        self.assertEqual(rewritten(["… leads", "...", "n4 has joined", "..."], ["n2 leads", "a", "b", "n4 joined", "c"]),
+                         ["… leads", "...", "n4 joined", "..."])
 
 
 def glossary():

@@ -3,10 +3,8 @@
 
   test_readme.py MUSTER      MUSTER is the built program
 
-The example with Kafka runs if MUSTER_TEST_KAFKA has the address of a broker. In a block of the type `console`, a line
-that begins with `$ ` is a command, and the lines after it are its standard output. A line `...` stands for any lines.
+The example with Kafka runs if MUSTER_TEST_KAFKA has the address of a broker. guides/transcript.py explains the form of the examples.
 """
-import dataclasses
 import os
 import pathlib
 import re
@@ -20,6 +18,7 @@ import unittest
 import uuid
 
 from patience import PATIENCE, wait_for
+from transcript import Page, agrees
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 README = (ROOT / "README.md").read_text()
@@ -33,40 +32,7 @@ STORY = [
     "event n4: publishes muster.nodeUp.v1", "decision n4: starts to join", "command n4: syncGroup", "command n4: addMember",
     "decision n4: has joined", "command n4: removeMember", "decision n4: is removed", "rebuild the manager's live projection exactly",
 ]
-# What differs between two runs: times, hashes, and the number of decisions.
-VARYING = [
-    (r"\d{4}-\d\d-\d\dT[\d:.]+Z", "TIME"),
-    (r"\b[0-9a-f]{64}\b", "HEX"),
-    (r"\b\d+(?= +TIME)", "NUMBER"),
-]
-
-
-@dataclasses.dataclass
-class Example:
-    command: str
-    shown: list[str]
-
-
-def examples() -> list[Example]:
-    found: list[Example] = []
-    for block in re.findall(r"(?ms)^```console\n(.*?)^```", README):
-        for line in block.replace("\\\n", "").splitlines():
-            if line.startswith("$ "):
-                found.append(Example(line[2:], []))
-            else:
-                found[-1].shown.append(line)
-    return found
-
-
-def steady(line: str) -> str:
-    for pattern, name in VARYING:
-        line = re.sub(pattern, name, line)
-    return " ".join(line.split())
-
-
-def agrees(shown: list[str], printed: str) -> bool:
-    pattern = "".join(r"(?:.*\n)*" if line.strip() == "..." else re.escape(steady(line)) + r"\n" for line in shown)
-    return re.fullmatch(pattern, "".join(steady(line) + "\n" for line in printed.splitlines())) is not None
+EXAMPLES = Page(ROOT / "README.md").examples
 
 
 class Reader:
@@ -106,7 +72,7 @@ class ReadmeTests(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.reader = Reader(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="muster-readme-")))
-        here, on_kafka = (example.command for example in examples() if example.command.startswith("scripts/run"))
+        here, on_kafka = (example.command for example in EXAMPLES if example.command.startswith("scripts/run"))
         assert "--stay" in here and EXAMPLE_LOG in on_kafka
         commands = {"here": here}
         if KAFKA:
@@ -125,15 +91,15 @@ class ReadmeTests(unittest.TestCase):
 
     def test_the_story_and_the_examples_print_what_is_shown(self) -> None:
         self.check_story("here")
-        typed = [example for example in examples() if not example.command.startswith("scripts/run")]
+        typed = [example for example in EXAMPLES if not example.command.startswith("scripts/run")]
         self.assertLessEqual({"publish", "why", "replay"}, {shlex.split(example.command)[1] for example in typed})
         for example in typed:
             # A reader types more slowly than the manager decides. So a query may be repeated, but an event is published once.
             end = time.monotonic() + (0 if " publish " in example.command else PATIENCE / 10)
-            while not agrees(example.shown, (done := self.reader.type(example.command)).stdout) and time.monotonic() < end:
+            while not agrees(example.shown, (done := self.reader.type(example.command)).stdout.splitlines()) and time.monotonic() < end:
                 time.sleep(0.5)
             said = f"{example.command}\n{done.stdout}{done.stderr}"
-            self.assertTrue(done.returncode == 0 and agrees(example.shown, done.stdout), said)
+            self.assertTrue(done.returncode == 0 and agrees(example.shown, done.stdout.splitlines()), said)
         process, _ = self.stories["here"]
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 0)
@@ -152,12 +118,6 @@ class ComparisonTests(unittest.TestCase):
         self.assertLessEqual({"scripts/run", "scripts/test"}, {line.split()[0] for line in lines})
         for line in lines:
             self.assertTrue(os.access(ROOT / line.split()[0], os.X_OK), line)
-
-    def test_only_what_varies_may_differ(self) -> None:
-        shown = ["n4 was removed at 2026-03-01T14:03:00.000Z", "..."]
-        self.assertTrue(agrees(shown, "n4 was removed at 2027-01-01T00:00:00.123Z\nmore\n"))
-        self.assertFalse(agrees(shown, "n3 was removed at 2026-03-01T14:03:00.000Z\n"))
-        self.assertFalse(agrees(["a"], "a\nb\n"))
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests examples/rabbitmq-hooks: when systemd starts a broker.
+"""Tests packaging/hooks/rabbitmq: when systemd starts a broker.
 
   test_rabbit_unit.py
 """
@@ -14,7 +14,7 @@ import unittest
 
 from patience import PATIENCE
 
-EXAMPLE = pathlib.Path(__file__).resolve().parents[3] / "examples/rabbitmq-hooks"
+SHIPPED = pathlib.Path(__file__).resolve().parents[3] / "packaging/hooks/rabbitmq"
 INSTALLED = "/etc/muster/hooks"
 DEBIAN_UNIT = pathlib.Path("/lib/systemd/system/rabbitmq-server.service")
 HOST = socket.gethostname().split(".")[0]
@@ -22,8 +22,8 @@ HOST = socket.gethostname().split(".")[0]
 
 def condition():
     """The program that the unit runs before the broker."""
-    (path,) = re.findall(r"(?m)^ExecCondition=(.*)$", (EXAMPLE / "muster.conf").read_text())
-    return path.replace(INSTALLED, str(EXAMPLE))
+    (path,) = re.findall(r"(?m)^ExecCondition=(.*)$", (SHIPPED / "muster.conf").read_text())
+    return path.replace(INSTALLED, str(SHIPPED))
 
 
 def may_start(environment):
@@ -83,7 +83,7 @@ class UnitTests(unittest.TestCase):
 
         def hook(name):
             environment = {"PATH": f"{self.root}:/usr/bin:/bin", "MUSTER_DATA": str(self.base)}
-            subprocess.run([EXAMPLE / name], env=environment, timeout=PATIENCE, check=True)
+            subprocess.run([SHIPPED / name], env=environment, timeout=PATIENCE, check=True)
 
         hook("startMember")
         self.assertEqual([self.may_start(), self.may_start()], [True, False])
@@ -96,13 +96,13 @@ class UnitTests(unittest.TestCase):
             self.assertFalse(self.may_start())
         self.assertEqual({*(self.root / "called").read_text().splitlines()},
                          {"start --no-block rabbitmq-server.service", "stop rabbitmq-server.service"})
-        self.assertIn('"rabbitmq-server.service"', (EXAMPLE / "muster-rabbitmq.rules").read_text())
+        self.assertIn('"rabbitmq-server.service"', (SHIPPED / "muster-rabbitmq.rules").read_text())
 
     def test_systemd_accepts_the_unit_of_debian_with_the_addition(self):
         unit = pathlib.Path(shutil.copy(DEBIAN_UNIT, self.root))
         addition = self.root / f"{unit.name}.d/muster.conf"
         addition.parent.mkdir()
-        addition.write_text((EXAMPLE / "muster.conf").read_text().replace(INSTALLED, str(EXAMPLE)))
+        addition.write_text((SHIPPED / "muster.conf").read_text().replace(INSTALLED, str(SHIPPED)))
         done = subprocess.run(["systemd-analyze", "verify", unit], capture_output=True, text=True, timeout=PATIENCE, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertNotIn("muster.conf", done.stderr)

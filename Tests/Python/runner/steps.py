@@ -6,6 +6,7 @@ from typing import Optional
 import reach
 import released
 import versions
+from scenes import SCENES
 from step import PYTHON, ROOT, Level, Step, ran_tests
 
 STORY = "DevStoryTests"
@@ -39,6 +40,8 @@ MIXED_SEEDS = ("--placed --disks --seed 905000010", "--stops --liars --seed 9050
                "--rough --placed --weak --seed 930501584", "--bad-nodes --weak --seed 930202005", "--rough --bad-nodes --weak --seed 930602739")
 # The engines of the random trial, and what each needs.
 TRIED = {"etcd": (), "kafka": ("KAFKA_HOME",), "nats": (), "rabbitmq": (), "zookeeper": ()}
+# The guides with which the four parts of the manual begin.
+FIRST_TASKS = ("connecting", "existing-etcd", "auditing", "publishing")
 SIMULATED = "MusterSimulationTests"
 
 
@@ -60,6 +63,11 @@ def claim(name: str, command: str, **more) -> Step:
 def search(name: str, command: str, limit: int, **more) -> Step:
     """A long search. A random one has a new seed in each run."""
     return Step(name, command, limit, level=Level.SEARCH, **more)
+
+
+def guide(name: str, level: Level) -> Step:
+    """Runs the commands of a guide, and compares their output."""
+    return Step(f"guide-{name}", f"{PYTHON}guides/test_transcripts.py {{muster}} {name}", level=level)
 
 
 def printed_figures(output: str) -> Optional[str]:
@@ -139,6 +147,7 @@ def of_claims() -> list[Step]:
         claim("trial-etcd", trial("etcd", "1", minutes=1)),
         claim("demo-etcd", PYTHON + "etcd/test_demo.py {muster}"),
         claim("own-store", PYTHON + "agent/test_own_store.py {muster}", without="each_of_ten_mistakes"),
+        *(guide(name, Level.CI) for name in FIRST_TASKS),
         claim("nats-start", ORDINARY_STORES + " NatsTests -k adds_a_voter"),
         claim("etcd-agents", PYTHON + "etcd/test_agents.py {muster}"),
         claim("etcd-kept", PYTHON + "etcd/test_kept_etcd.py {muster}"),
@@ -166,7 +175,7 @@ def of_claims() -> list[Step]:
         claim("https-agents", PYTHON + "serving/test_served_agents.py {muster} {build}/ClientService SQLiteTests"),
         claim("packaging", PYTHON + "installing/test_packaging.py {muster}"),
         claim("monitoring", PYTHON + "serving/test_monitoring.py {muster}"),
-        claim("etcd-existing", PYTHON + "etcd/test_existing_etcd.py {muster}"),
+        claim("setup-command", PYTHON + "etcd/test_setup_command.py {muster}"),
         claim("benchmarks", "{build}/muster-benchmarks --divide 200", judge=printed_figures),
         claim("benchmarks-kafka", "{build}/muster-benchmarks --divide 2000 --long --brokers {kafka}", needs=KAFKA, judge=printed_figures),
         # It starts four Java processes at once, and its broker may not start on a busy machine.
@@ -278,6 +287,7 @@ def of_muster() -> list[Step]:
         *(Step(f"rolling-upgrade-{number}", PYTHON + f"manager/test_released.py {{muster}} {number}", lanes=2, after=WITH_RELEASES)
           for number in released.RELEASES),
         Step("external-package", PYTHON + "installing/test_external_package.py {muster}", lanes=2),
+        *(guide(name, Level.ALL) for name in SCENES if name not in FIRST_TASKS),
         Step("only-observing", ONLY_OBSERVING + " EtcdTests RabbitTests NatsTests ZooKeeperTests"),
         Step("only-observing-kafka", ONLY_OBSERVING + " KafkaTests", needs=KAFKA),
         Step("agents", PYTHON + "agent/test_agent_input.py {muster}"),

@@ -191,7 +191,7 @@ enum AgentCommand {
     }
 
     /// Checks the name of the cluster, and that a credential is the right one.
-    private static func check(
+    static func check(
         _ log: any EventLog, isFor role: CredentialOwner.Role, _ node: NodeID?,
         of cluster: ClusterID,
         _ call: Invocation

@@ -83,7 +83,7 @@ class RabbitMQ(Engine):
                       + f"{RECONCILIATION} = true\n" * self.reconciles
                       + "".join(f"cluster_formation.classic_config.nodes.{each.number} = {self.node(each)}\n" for each in peers))
         for name in ("startMember", "stopMember", "prepareNode", "mayStart"):
-            machine.write(f"/etc/muster/hooks/{name}", (ROOT / "examples/rabbitmq-hooks" / name).read_text(), 0o755)
+            machine.write(f"/etc/muster/hooks/{name}", (ROOT / "packaging/hooks/rabbitmq" / name).read_text(), 0o755)
         if peers:
             (machine.disk.folder / FOUNDED).touch()
         machine.install_unit("rabbitmq-server", f"""

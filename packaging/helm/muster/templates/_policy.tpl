@@ -37,7 +37,7 @@
 {{- $allowsShortDelay := eq "true" (get .Values.manager.settings "allow-short-removal-delay" | toString) }}
 {{- $highest := dict "voters-max" 99 "disk-use-max" 100 }}
 {{- $mayBeZero := list "trust-delay" "replicas" "moves-per-node-max" }}
-{{- range $name, $value := omit $policy "join" "promotion" "removal" "replacement" "placement" "join-policy" "listed" "listed-none" }}
+{{- range $name, $value := omit $policy "automation" "join" "promotion" "removal" "replacement" "placement" "join-policy" "listed" "listed-none" }}
 {{- $number := include "muster.number" $value | int64 }}
 {{- if and (eq $number 0) (not (has $name $mayBeZero)) }}
 {{- fail (printf "etcd.policy: %s must be more than 0" $name) }}

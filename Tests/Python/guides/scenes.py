@@ -1,0 +1,138 @@
+"""What the guides tell their readers to have before the first step, on throwaway machines with Muster's package."""
+import contextlib
+import importlib.metadata
+import pathlib
+import shutil
+import tempfile
+import zipfile
+from collections.abc import Callable
+
+from etcd_machines import ETCDCTL, Authority, certify, found
+from neighbours import Neighbours
+from reader import Reader, Terminal
+from step import ROOT
+from systemd_machines import ENVIRONMENT, SHARED, UNITS, Machine, Site
+from transcript import Page
+
+
+def guide(name: str) -> Page:
+    return Page(ROOT / f"docs/guides/{name}.md")
+
+
+class Scene(contextlib.ExitStack):
+    """Machines with a terminal each. ssh and the package registries are stand-ins."""
+
+    def __init__(self, muster: pathlib.Path) -> None:
+        super().__init__()
+        self.site = self.enter_context(Site(pathlib.Path(self.enter_context(tempfile.TemporaryDirectory())), muster))
+        self.neighbours = Neighbours(self.site.folder)
+        self.machines: dict[str, Machine] = {}
+        self.reader = Reader({})
+
+    def add(self, name: str, number: int) -> Machine:
+        """The prompt `$` belongs to the first machine."""
+        self.machines[name] = machine = self.site.machine_with_muster(number)
+        for program in ("ssh", "scp", "sshd"):
+            shutil.copy(ROOT / "Tests/Python/guides/ssh", machine.folder / "local/bin" / program)
+        # The machine has the programs of all packages already.
+        (machine.folder / "local/bin/apt-get").symlink_to("/bin/true")
+        machine.write("/etc/systemd/system/ssh.socket", f"[Socket]\nListenStream={SHARED}/{name}.socket\nAccept=yes\n")
+        machine.write("/etc/systemd/system/ssh@.service", "[Service]\nExecStart=/usr/local/bin/sshd\nStandardInput=socket\n")
+        machine.write("/etc/systemd/system/ssh@.service.d/output.conf", "[Service]\nStandardOutput=socket\n")
+        machine.run(f"hostname {name}; systemctl daemon-reload; systemctl start ssh.socket")
+        for each in self.machines.values():
+            each.write("/etc/hosts", "127.0.0.1 localhost\n" + "".join(f"{other.address} {host}\n" for host, other in self.machines.items()))
+        terminal = self.enter_context(Terminal(machine.enter, ENVIRONMENT | {"HOME": "/srv", "USER": "root", "LANG": "C.UTF-8"}))
+        terminal.type("cd /srv")
+        self.reader.terminals = {"": terminal} | self.reader.terminals | {name: terminal}
+        return machine
+
+
+def one_machine(scene: Scene) -> None:
+    scene.add("desk", 1)
+
+
+def two_machines(scene: Scene) -> None:
+    scene.add("manager", 9)
+    scene.add("n1", 1)
+
+
+def checkout(scene: Scene) -> None:
+    """A machine with the repository's examples, whose pip finds the Raft library."""
+    machine = scene.add("desk", 1)
+    shutil.copytree(ROOT / "examples", machine.path("/srv/examples"))
+    library = importlib.metadata.distribution("pysyncobj")
+    with zipfile.ZipFile(machine.path(f"/srv/pysyncobj-{library.version}-py3-none-any.whl"), "w") as wheel:
+        for file in library.files:
+            if file.parts[0] != ".." and file.suffix != ".pyc":
+                wheel.write(file.locate(), str(file))
+    machine.write("/etc/pip.conf", "[global]\nno-index = true\nfind-links = /srv\n")
+
+
+def running_etcd(scene: Scene) -> None:
+    """Three members with TLS, of which e1 leads, and a fourth machine with certificates."""
+    scene.add("manager", 9)
+    authority = Authority(scene.site.folder, "ca")
+    machines = [scene.add(f"e{number}", number) for number in range(1, 5)]
+    for machine in machines:
+        # The guides show the leader, so a stall of a busy host should cause no election.
+        machine.write("/etc/systemd/system/etcd.service.d/calm.conf", "[Service]\nEnvironment=ETCD_ELECTION_TIMEOUT=5000\n")
+        machine.run("install -d -m 700 -o etcd -g etcd /var/lib/etcd")
+        certify(machine, authority)
+    found(machines[:3], scene.neighbours)
+    endpoints = ",".join(f"https://{each.address}:2379" for each in machines[1:3])
+    machines[0].run(f"{ETCDCTL} --endpoints {endpoints} move-leader $({ETCDCTL} member list | grep ' e1,' | cut -d , -f 1)")
+
+
+def running_rabbitmq(scene: Scene) -> None:
+    """Three brokers with Debian's unit. The queue `orders` was declared when the cluster had only the first."""
+    scene.add("manager", 9)
+    first, *others = machines = [scene.add(f"mq{number}", number) for number in range(1, 4)]
+    for machine in machines:
+        shutil.copy(UNITS / "rabbitmq-server.service", machine.folder / "units")
+        machine.write("/var/lib/rabbitmq/.erlang.cookie", "GUIDE")
+        machine.write("/etc/rabbitmq/rabbitmq-env.conf", "SERVER_ADDITIONAL_ERL_ARGS='+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'\n")
+        machine.write("/etc/rabbitmq/rabbitmq.conf", "cluster_formation.classic_config.nodes.1 = rabbit@mq1\n")
+        machine.run("mkdir /var/log/rabbitmq /var/lib/rabbitmq/mnesia; chmod 400 /var/lib/rabbitmq/.erlang.cookie\n"
+                    "chown -R rabbitmq: /var/lib/rabbitmq /var/log/rabbitmq; systemctl enable rabbitmq-server")
+    first.run("""systemctl start rabbitmq-server
+        HOME=/var/lib/rabbitmq /usr/lib/rabbitmq/bin/rabbitmqctl eval 'rabbit_amqqueue:declare(rabbit_misc:r(<<"/">>, queue, <<"orders">>),
+            true, false, [{<<"x-queue-type">>, longstr, <<"quorum">>}], none, <<"guest">>).'""")
+    for machine in others:
+        machine.run("systemctl start rabbitmq-server")
+
+
+def after(name: str, last_step: int) -> Callable[[Scene], None]:
+    """The scene that the first steps of another guide leave."""
+    def prepare(scene: Scene) -> None:
+        SCENES[name](scene)
+        scene.reader.run(guide(name).steps(*range(1, last_step + 1)))
+
+    return prepare
+
+
+def etcd_without_majority(scene: Scene) -> None:
+    after("existing-etcd", 4)(scene)
+    for name in ("e2", "e3"):
+        scene.machines[name].switch_off()
+    scene.machines["manager"].run("muster wait --for node/e2=down --for node/e3=down --timeout 5m")
+
+
+# The guides whose transcripts are tested.
+SCENES = {
+    "publishing": one_machine,
+    "existing-etcd": running_etcd,
+    "auditing": one_machine,
+    "connecting": checkout,
+    "agents": after("existing-etcd", 1),
+    "backtest": after("auditing", 1),
+    "console": after("publishing", 3),
+    "etcd-recovery": etcd_without_majority,
+    "http-api": after("publishing", 3),
+    "https": two_machines,
+    "operations": after("existing-etcd", 3),
+    "rabbitmq": running_rabbitmq,
+    "reacting": after("publishing", 3),
+    "recovery": after("publishing", 3),
+    "upgrading": after("existing-etcd", 3),
+}
