@@ -28,7 +28,8 @@ package enum Table {
                 "Run",
                 [
                     DevCommand.command, CompanionProgram.demoCommand, ManagerCommand.command,
-                    AgentCheck.command, ServeCommand.command, TokenCommands.command,
+                    AgentCheck.command, SetupCommands.command, ServeCommand.command,
+                    TokenCommands.command,
                     CompanionProgram.simulateCommand,
                 ]),
             .init(
@@ -55,6 +56,10 @@ package enum Table {
                     BackupCommands.backup, BackupCommands.restore,
                     RebaseCommand.command,
                 ]),
+        ],
+        mostUsed: [
+            "status", "nodes", "groups", "why", "log", "configure", "add", "remove", "replace",
+            "hold",
         ], glossary: Glossary.terms())
 
     /// The commands that the HTTP API offers.
