@@ -23,6 +23,7 @@ import leftovers
 import listing
 import memory
 import metalog
+import stalls
 import streams
 import syntax
 from survey import Survey, peer_id
@@ -82,7 +83,27 @@ class Observations(unittest.TestCase):
         look = survey.look(with_consumers=True)
         groups = streams.groups_of(peer_id(node), survey, look, memory.positions())
         memory.note_positions(survey, look)
+        stalls.note(peer_id(node), groups, look)
         return memory.with_missing(groups, survey, look, leftovers.on_server(peer_id(node), survey, look))
+
+
+class StallTests(Observations):
+    def warnings_after(self, seconds, lagging=("n3",), messages=90, node="n1"):
+        self.clock.return_value += seconds
+        state = {server: stream(server, messages if server == "n3" else 90, consumers=[consumer(server, 0, lagging=lagging)]) for server in SERVERS}
+        self.observe(Servers(state, version="2.9.10"), node)
+        return stalls.warnings()
+
+    def test_the_leader_names_a_consumer_while_a_replica_stays_behind(self):
+        self.assertEqual(self.warnings_after(0) + self.warnings_after(30), [])
+        self.assertIn("`nats consumer cluster step-down orders reader`", self.warnings_after(30)[0])
+        self.assertEqual(self.warnings_after(1, lagging=()) + self.warnings_after(1), [])
+
+    def test_a_replica_that_waits_for_the_messages_has_not_stalled(self):
+        self.assertEqual(self.warnings_after(0, messages=5) + self.warnings_after(600, messages=50), [])
+
+    def test_followers_say_nothing(self):
+        self.assertEqual(self.warnings_after(0, node="n2") + self.warnings_after(600, node="n2"), [])
 
 
 class ProofTests(Observations):

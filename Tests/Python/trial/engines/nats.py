@@ -138,3 +138,10 @@ class Nats(Engine):
         with contextlib.closing(Connection(machine, "muster")) as connection:
             name = json.loads(connection.stream.readline().removeprefix(b"INFO"))["server_name"]
         ask(other, "$JS.API.SERVER.REMOVE", {"peer": name}, "muster")
+
+    def follow(self, advice: str) -> bool:
+        consumers = re.findall(r"`nats consumer cluster step-down (\S+) (\S+)`", advice)
+        for stream, consumer in consumers:
+            running = [each for each in self.machines if each.runs(self.program)]
+            ask(self.chance.choice(running or self.machines), f"$JS.API.CONSUMER.LEADER.STEPDOWN.{stream}.{consumer}")
+        return bool(consumers)
