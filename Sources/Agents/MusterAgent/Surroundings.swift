@@ -16,6 +16,8 @@ package struct Surroundings: Sendable {
     var presentDisks = SortedMap<NodeID, StoreID>()
     /// Those of these nodes that the journal lists with their present disk in all their groups.
     var membersOnPresentDisk: [NodeID] = []
+    /// The voters that have a permit to stop, or whose request for one is being checked.
+    var permitted: [NodeID] = []
 
     /// The node and the disk for each of the engine's ids (rule 1.12). If several have an id, it means the
     /// member.

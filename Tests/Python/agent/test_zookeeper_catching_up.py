@@ -30,7 +30,7 @@ def release():
 
 
 class EngineTests(Servers, unittest.TestCase):
-    """ZooKeeper alone. Among servers with the same data, the one with the highest number is elected."""
+    """ZooKeeper without agents. Among servers with the same data, the one with the highest number is elected."""
 
     kind = ZooKeeper
 
@@ -71,6 +71,29 @@ class EngineTests(Servers, unittest.TestCase):
         leader.kill()
         self.launch(witness)
         return WRITES - self.through(witness, self.engine.read)
+
+    def test_a_server_that_is_catching_up_may_stop_only_when_it_is_stuck(self):
+        self.edit_common("sslQuorum=true", "sslQuorum=false")
+        self.engine.of_founders = f"{LINE}\n"
+        behind, witness, leader = self.founders = [self.node(name) for name in ("n1", "n2", "n3")]
+        self.relay = Relay(free_ports(1)[0], leader.port + 1)
+        self.addCleanup(self.relay.close)
+        self.relay.is_armed = True
+        self.launch(leader)
+        self.launch(witness)
+        self.through(witness, self.engine.prepare)
+        self.launch(behind)
+        wait_for("the catching up is interrupted", lambda: self.relay.is_broken)
+        wait_for("the hooks see it without a leader", lambda: "candidate" in self.run_hook(behind).stdout)
+
+        def answer():
+            members = json.dumps({node.name: node.address for node in self.founders})
+            return self.run_hook(behind, "checkStop", MUSTER_STOP="restart", MUSTER_MEMBERS=members).returncode
+
+        self.assertEqual(answer(), 75 if release() < (3, 9, 3) else 69)
+        note = behind.data / "muster-state/leaderless.json"
+        note.write_text(json.dumps(json.loads(note.read_text()) | {"since": 0}))
+        self.assertEqual(answer(), 69)
 
     def test_a_broken_link_loses_writes_before_3_9_3(self):
         self.assertEqual(self.lost_by_a_broken_link(""), WRITES if release() < (3, 9, 3) else set())
@@ -142,6 +165,47 @@ class HookTests(Stops, unittest.TestCase):
         self.muster("add", "n4", "--timeout", "5m")
         self.assertNotIn(LINE, (spare.data / "muster-state/zoo.cfg").read_text())
         self.permit(self.founders[0], "--wait")
+
+
+class OverlapTests(Stops, unittest.TestCase):
+    """With five voters, the majority alone would allow a second stop."""
+
+    kind = ZooKeeper
+
+    def assert_waits(self, reason, node, action="checkStop", **variables):
+        """Later releases have nothing against it."""
+        answer = self.run_hook(node, action, **variables)
+        self.assertEqual((answer.returncode, reason in answer.stderr), (75, True) if release() < (3, 9, 3) else (0, False), answer.stderr)
+
+    def test_no_working_voter_goes_while_another_one_has_to_catch_up(self):
+        self.begin(5)
+        leader, (away, other, *_) = self.nodes[self.group()["leader"]], self.followers()
+        numbers = {node.name: (node.data / "myid").read_text().strip() for node in self.founders}
+        self.assertEqual("upgrade to 3.9.4" in self.muster("status"), release() < (3, 9, 3))
+        self.permit(away, "--wait")
+        self.assert_waits(f"permit of {away.name}", leader, MUSTER_STOP="restart", MUSTER_PERMITTED=json.dumps([away.name]))
+        if release() < (3, 9, 3):
+            self.assertIn(f"permit of {away.name}", self.permit(other, code=6))
+
+        away.kill_server()
+        for node in (leader, other):
+            self.assert_waits(away.address, node, MUSTER_STOP="restart")
+            self.assert_waits(away.address, leader, MUSTER_STOP="removeMember", MUSTER_ID=numbers[node.name])
+        self.assertEqual(self.run_hook(leader, "checkStop", MUSTER_STOP="removeMember", MUSTER_ID=numbers[away.name]).returncode, 69)
+        if release() < (3, 9, 3):
+            self.assertIn("before 3.9.3", self.permit(leader, code=6))
+
+        self.start_founder(away)
+        self.wait_for_release()
+        self.permit(leader, "--wait")
+        self.assert_nothing_is_lost()
+
+    def test_an_observer_gets_no_vote_during_a_permit(self):
+        self.engine.observers = ["n4"]
+        self.begin(4)
+        leader = self.nodes[self.group()["leader"]]
+        self.assert_waits(f"permit of {leader.name}", leader, "promoteMember", MUSTER_NODE="n4", MUSTER_ID="4",
+                          MUSTER_PERMITTED=json.dumps([leader.name]))
 
 
 if __name__ == "__main__":

@@ -62,7 +62,13 @@ package struct HookCall: Sendable {
 
     /// The variables of the program `checkStop`, without the cluster and the agent's own address.
     static func of(_ check: StopCheck, data: String) -> [String] {
-        [path, "MUSTER_DATA=" + data, state(in: data)] + check.variables
+        [path, "MUSTER_DATA=" + data, state(in: data)] + check.variables + permits(check.known)
+    }
+
+    /// The variable with the voters that may stop at any moment; nothing if there are none.
+    static func permits(_ known: Surroundings) -> [String] {
+        let names = known.permitted.map { JSONString.quoted($0.text) }
+        return names.isEmpty ? [] : ["MUSTER_PERMITTED=[" + names.joined(separator: ",") + "]"]
     }
 
     /// The variable with a path that belongs to the hooks, and does not count as data.

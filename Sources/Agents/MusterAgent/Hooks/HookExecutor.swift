@@ -269,8 +269,9 @@ package struct HookExecutor: Executor {
         let said = Mutex(HookProgress())
         let group = work.command.group
         let isCopy = work.command.action.name == "syncGroup"
+        let permits = HookCall.permits(memory.surroundings.withLock { $0 })
         let (end, errors) = await run(
-            call.program, call.variables + extra, call.input, isCopy: isCopy
+            call.program, call.variables + permits + extra, call.input, isCopy: isCopy
         ) { line in
             guard let copied = said.withLock({ $0.take(line) }) else { return false }
             if let group {

@@ -61,6 +61,9 @@ package struct MembersView: Sendable {
         var surroundings = Surroundings(
             own: identity, members: addresses(of: nil), ids: ids, removed: removed, serving: serving
         )
+        surroundings.permitted = records.values.filter { record in
+            record.question != nil && record.groups.contains { $0.role == .voter }
+        }.map(\.node)
         // Only a node with several ids can have two members.
         for (node, record) in records where record.inventory?.ids.count ?? 0 > 1 {
             surroundings.presentDisks[node] = record.store
