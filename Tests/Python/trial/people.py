@@ -202,6 +202,8 @@ class Person:
             self.tell(f"reads, and does: {sentence}")
             self.empty_and_delete(self.installation.machine(found[1]), found[2].split())
             return
+        if self.is_over.is_set() and self.start_stopped(sentence):
+            return
         for line in re.findall(r"`muster ([^`]+)`", sentence):
             line = line.replace("NODE", next(iter(self.nodes(are_members=False)), "NODE"))
             if line.split()[0] in ("node", "nodes", "why", "changes", "groups", "removals", "doctor", "log", "placement", "managers", "manager"):
@@ -222,6 +224,17 @@ class Person:
         # Faults that still last would undo work on a machine.
         if self.is_over.is_set() and (step := re.search(r"(?<!do not )\b(re)?start (it|its|the)\b[^;]*", sentence)):
             self.work_on_machine(sentence, step[0])
+
+    def start_stopped(self, sentence: str) -> bool:
+        """The first step after the loss of a majority. Returns whether it has brought a server back."""
+        step = re.search(r"; start ((?:[\w@-]+\d )+)again", sentence)
+        named = map(self.installation.machine, step[1].split() if step else ())
+        stopped = [each for each in named if each and not each.processes(self.engine.program)]
+        for machine in stopped:
+            self.tell(f"reads: {sentence}; and starts the server of {machine}")
+            machine.shell(f"systemctl start {self.engine.units}")
+            time.sleep(2)
+        return any(each.processes(self.engine.program) for each in stopped)
 
     def empty_and_delete(self, machine: Machine, names: list[str]) -> None:
         """A store that lacks acknowledged writes stays for the judge."""
