@@ -178,12 +178,18 @@ package final class RabbitExecutor: Executor {
         let isKnown = folder.mark.engine != nil
         switch failure {
         case .absent(let why), .starting(let why):
+            var advice =
+                "wait if it is starting; if pause_minority has paused it, repair the network or start the other brokers; "
+                + "after `rabbitmqctl stop_app`, start it with `rabbitmqctl start_app`"
             // A broker that is being reset is noticed when it answers again.
-            if case .absent = failure { try await checkData() }
+            if case .absent = failure {
+                try await checkData()
+                advice =
+                    isKnown ? "start it" : "start it, or correct --rabbitmq and --rabbitmq-port"
+            }
             let problem = NodeProblem(
                 .serverDown, "the broker \(name) does not run: \(why)",
-                advice: isKnown
-                    ? "start it" : "start it, or correct --rabbitmq and --rabbitmq-port")
+                advice: advice)
             return try await lastKnown(problem)
         case .refused(let why):
             throw .blocked(
