@@ -16,8 +16,8 @@ REWRITES = os.environ.get("MUSTER_REWRITE") == "1"
 # A reader types more slowly than Muster decides. So a command that only looks may be repeated for some seconds, but no other.
 QUERY = re.compile(r"muster (status|nodes?|groups|why|removals|placement|managers)\b|cat [^<>]*$")
 QUERY_SECONDS = 10 if REWRITES else 60
-# The manual leaves out the note with which each query says how fresh its answer is.
-FRESHNESS = re.compile(r"read (just now|\d.* ago)")
+# The manual leaves out the notes that say how fresh an answer is, and how far a slow command has come.
+NOTES = re.compile(r"read (just now|\d.* ago)|.* \d+ done, \d+/s")
 
 
 class Terminal:
@@ -39,7 +39,7 @@ class Terminal:
         print(f"(exit {self.code}); eval {shlex.quote(command)} </dev/null; echo {self.END}$?", file=self.shell.stdin, flush=True)
         found = wait_for(f"`{command}` ends", lambda: re.match(rf"(?s)(.*){self.END}(\d+)\n", self.screen.read_bytes()[seen:].decode(errors="replace")))
         self.code = int(found[2])
-        return [line.rstrip() for line in found[1].rstrip().splitlines() if not FRESHNESS.match(line)]
+        return [line.rstrip() for line in found[1].rstrip().splitlines() if not NOTES.match(line)]
 
     def __enter__(self) -> Self:
         return self

@@ -16,6 +16,7 @@ GAP = "..."
 LENGTH = r"\d+(?:\.\d+)? (?:ms|s|m|h)\b"
 # What differs between two runs: times, ids, and the numbers of decisions.
 VARYING = [
+    (rf"(?<=: done) after {LENGTH}(?: {LENGTH})*", ""),
     (r"\d{4}-\d\d-\d\d(?:T[\d:.]+Z)?|\b\d\d:\d\d:\d\d(?:\.\d+)?", "TIME"),
     (rf"(?:\bin )?\b{LENGTH}(?: {LENGTH})*(?: ago)?|(?<=  )now\b", "TIME"),
     (r"\b[0-9a-f]{12,64}\b", "ID"),
