@@ -99,6 +99,7 @@ class SystemdCase(unittest.TestCase):
         wait_for(f"status says {words}", lambda: re.search(f"{name}: .*{words}", self.muster.run("status", check=False).stdout), every=0.5)
 
     def replace(self, old: str, new: str) -> None:
+        self.muster.wait("kv", f"node/{new}=up")
         self.muster.request("replace", old, "--with", new)
         self.muster.wait("kv", f"node/{new}=member", f"node/{old}=removed", "group/etcd=healthy")
         self.wait_for_voters("e1", "e2", new)
