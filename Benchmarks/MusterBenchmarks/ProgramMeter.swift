@@ -34,8 +34,10 @@ struct ProgramMeter {
     func scrape() async throws -> Double {
         let server = try Tool([program, "serve", "--listen", "127.0.0.1:0"] + logOption)
         defer { server.signal(SIGKILL); server.wait() }
-        _ = try await start(of: server) { server.address != nil }
-        return try await best { try await server.scrape(expecting: "muster_cluster_groups{") }
+        let line = "muster_cluster_groups{"
+        // The server listens before it has read the log.
+        _ = try await start(of: server) { (try? await server.scrape(expecting: line)) != nil }
+        return try await best { try await server.scrape(expecting: line) }
     }
 
     /// The start of a manager that takes over, and its memory afterwards.

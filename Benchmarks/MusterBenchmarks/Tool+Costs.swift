@@ -27,7 +27,7 @@ extension Tool {
     }
 
     /// Where this `muster serve` listens; nil until it has said so.
-    var address: Substring? { (out + err).firstMatch(of: /127\.0\.0\.1:[0-9]+/)?.0 }
+    private var address: Substring? { (out + err).firstMatch(of: /127\.0\.0\.1:[0-9]+/)?.0 }
 
     /// The processor time of this `muster serve` during a scrape.
     func scrape(expecting line: String) async throws -> Double {
