@@ -14,7 +14,7 @@ import test_etcd
 from amqp_reader import read_stream
 from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
-from test_rabbitmq import POLICY, Muster, is_old, until
+from test_rabbitmq import POLICY, Muster, is_old, record, until
 
 # The arguments of queues that have their only copy on the broker at which they are declared.
 SINGLES = {
@@ -45,6 +45,7 @@ HALF_DECLARE = """begin
     State = #{name => "__half_1000000000", leader_node => node(), nodes => [node()], replica_nodes => []},
     {created, _} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(Queue, State), false),
     1 end"""
+COORDINATOR = "{rabbit_stream_coordinator, node()}"
 
 
 class CopyTests(unittest.TestCase):
@@ -78,7 +79,7 @@ class CopyTests(unittest.TestCase):
     def messages(self, name):
         """What a client reads before a message that it has just published through the binding."""
         until(f"{name} accepts a message", lambda: self.publishes(name, "last"))
-        found = read_stream(("127.0.0.1", self.client.amqp), name, "last") if name == "single" else self.client.messages(name)
+        found = read_stream(("127.0.0.1", self.client.amqp), name, "last") if name in ("single", "events") else self.client.messages(name)
         return [text for text in found if text != "last"]
 
     def is_protected(self, name):
@@ -162,13 +163,90 @@ class CopyTests(unittest.TestCase):
         self.victim.start()
         self.victim.until_started()
 
+    def test_no_broker_joins_while_a_half_declared_stream_would_prevent_its_start(self):
+        if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
+            self.skipTest("this release starts beside such a stream")
+        new = self.cluster.new_broker()
+        said = self.muster.beside(new)
+        self.muster.wait("mq", f"node/{new.name}=up")
+        self.muster.request("add", new.name, cluster="mq")
+        self.muster.run("configure", "--replicas", "4")
+        self.first.evaluate(HALF_DECLARE)
+        self.muster.starts(new)
+        until("the start fails", lambda: "cannot be started" in said.read_text())
+        self.assertNotIn(new.name, self.first.peers())
+
+    def test_a_broker_that_gets_a_queue_during_its_stop_is_started_again(self):
+        stopping = self.victim.folder / "stop"
+        with (self.muster.folder / "systemctl").open("a") as script:
+            print(f'while [ -e "{stopping}" ]; do sleep 0.2; done', file=script)
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.muster.run("remove", self.victim.name, "--no-wait")
+        until("the hook stops the broker", stopping.exists)
+        # Muster must not move the new member before the broker has stopped.
+        for broker in self.cluster.brokers[:2]:
+            self.muster.ends(broker)
+        self.declares(PAIR)
+        self.victim.kill()
+        stopping.unlink()
+        self.muster.starts(self.victim)
+        self.victim.until_started()
+        self.assertEqual(self.messages("pair"), ["old"])
+
+    def declares_stream(self):
+        self.declares({"events": {"x-queue-type": "stream"}})
+        until("all brokers have the message", lambda: all(each.evaluate(FILLED_COPIES) == 1 for each in self.cluster.brokers))
+        until("Muster knows the stream", lambda: self.is_protected("events"))
+
+    def test_a_coordinator_with_half_of_its_members_gets_its_majority_back(self):
+        self.declares_stream()
+        # A broker that was stopped for its removal is still a member. Nothing may drop it before the disk is lost.
+        self.first.evaluate(f"element(1, ra:add_member({COORDINATOR}, {{rabbit_stream_coordinator, removed@localhost}}))")
+        self.victim.kill()
+        self.muster.ends(self.victim)
+        self.victim.lose_disk()
+        self.assertEqual(self.first.evaluate(f"length(element(2, ra:members({{local, {COORDINATOR}}})))"), 4)
+        self.muster.beside(self.victim)
+        self.muster.starts(self.victim)
+        self.victim.until_started()
+        until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
+        self.assertEqual({*self.messages("events")}, {"old"})
+
+    def test_a_stream_that_a_new_coordinator_does_not_know_returns_by_the_advice(self):
+        self.declares_stream()
+        writer = f"amqqueue:get_pid({record('events')})"
+        for text in ("second epoch", "third epoch"):
+            earlier = self.first.evaluate(f"begin Writer = {writer}, exit(Writer, kill), erlang:phash2({{node(Writer), Writer}}) end")
+            until("it has a new writer", lambda earlier=earlier: self.first.evaluate(f"erlang:phash2({{node({writer}), {writer}}})") != earlier)
+            until("it accepts a message", lambda text=text: self.publishes("events", text))
+        for broker in self.cluster.brokers:
+            broker.evaluate(f"ra:force_delete_server(coordination, {COORDINATOR})")
+        self.declares({"later": {"x-queue-type": "stream"}})
+        advice = until("status has the advice", lambda: re.search(r"forgotten a stream.*?rabbitmqctl eval '(.*?)'`", self.status()))
+        self.assertNotEqual(self.muster.run("status", check=False).returncode, 0)
+        self.first.control("eval", advice[1])
+        self.assertEqual({*self.messages("events")}, {"old", "second epoch", "third epoch"})
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+
+    def test_a_coordinator_whose_raft_subsystem_has_ended_needs_a_restart_and_no_removal(self):
+        if not is_old(self.first):
+            self.skipTest("the metadata store may need that subsystem too")
+        self.declares_stream()
+        self.victim.evaluate("supervisor:terminate_child(ra_systems_sup, coordination)")
+        until("status names the cause", lambda: "Raft subsystem has ended" in self.status())
+        self.assertNotIn("remove_member", self.status())
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+        self.victim.kill()
+        self.victim.start()
+        self.victim.until_started()
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertEqual({*self.messages("events")}, {"old"})
+
     def test_a_broker_without_quorum_queues_is_started_on_a_new_disk_for_its_stream(self):
         self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
         self.muster.request("drain", self.victim.name, cluster="mq")
         self.muster.request("release", self.victim.name, cluster="mq")
-        self.declares({"events": {"x-queue-type": "stream"}})
-        until("all brokers have the message", lambda: all(each.evaluate(FILLED_COPIES) == 1 for each in self.cluster.brokers))
-        until("Muster knows the stream", lambda: self.is_protected("events"))
+        self.declares_stream()
         self.assertNotIn(self.victim.name, self.muster.voters()["orders"])
         self.powers_off()
         self.victim.lose_disk()

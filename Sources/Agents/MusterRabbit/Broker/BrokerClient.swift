@@ -141,6 +141,12 @@ final class BrokerClient: Sendable {
         return try Self.read { () throws(ErlangTerm.Mismatch) in Int(try answer.count()) }
     }
 
+    /// The number of quorum queues that name a stopped broker, and have no majority without it.
+    func stranded(without node: NodeID) async throws(ErlangProblem) -> Int {
+        let answer = try await call("stranded", .text(node.text))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in Int(try answer.count()) }
+    }
+
     /// The queues that need the disk of a broker.
     ///
     /// - Parameter returns: whether the broker returns with another disk.

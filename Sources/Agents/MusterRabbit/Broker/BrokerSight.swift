@@ -20,8 +20,7 @@ package struct BrokerSight: Hashable, Sendable {
     package var records: DiskRecords
     /// The resources that are used up: `memory`, `disk`.
     package var alarms: [String]
-    /// Whether a half-declared stream keeps every broker from starting.
-    var hasStartBlocker = false
+    var defects: Set<Defect> = []
     package var queues: [Queue]
     /// Whether `rabbitmq-upgrade drain` has put the broker into maintenance.
     package var isInMaintenance: Bool
@@ -30,6 +29,16 @@ package struct BrokerSight: Hashable, Sendable {
     /// The classic queues of this broker.
     var classics: [ClassicQueue] = []
     var ownGroups: [OwnGroupSight] = []
+
+    /// A fault for which RabbitMQ has no alarm.
+    enum Defect: String, Sendable {
+        /// A half-declared stream keeps every broker from starting.
+        case startBlocker = "start_blocker"
+        /// The broker runs without its Raft subsystem.
+        case raftEnded = "raft_ended"
+        /// The stream coordinator, which this broker leads, does not know a stream.
+        case forgottenStream = "forgotten_stream"
+    }
 
     /// A stream, whose replicas Muster does not move.
     package struct Stream: Hashable, Sendable {
@@ -101,8 +110,8 @@ extension BrokerSight {
         records = try DiskRecords(fields[7])
         alarms = []
         for alarm in try fields[8].elements() { alarms.append(try alarm.string()) }
-        hasStartBlocker = alarms.contains("start_blocker")
-        alarms.removeAll { $0 == "start_blocker" }
+        defects = Set(alarms.compactMap(Defect.init))
+        alarms.removeAll { Defect(rawValue: $0) != nil }
         queues = []
         for queue in try fields[9].elements() { queues.append(try Queue(queue)) }
         isInMaintenance = try fields[10].bool()

@@ -23,10 +23,18 @@ extension BrokerSight {
                     advice: restart))
         }
         // A broker with an alarm gets no replicas, so only the first one reports what concerns all.
-        if hasStartBlocker,
+        if defects.contains(.startBlocker),
             !roster.values.contains(where: { $0.node < own && Self.reportsStartBlocker($0) })
         {
             found.append(Self.problemOfStartBlocker)
+        }
+        if defects.contains(.forgottenStream) { found.append(Self.problemOfForgottenStream) }
+        if defects.contains(.raftEnded) {
+            found.append(
+                NodeProblem(
+                    .alarm,
+                    "the broker runs, but its Raft subsystem has ended, as it does on a full disk",
+                    advice: restart))
         }
         if reconciles {
             found.append(
@@ -80,6 +88,17 @@ extension BrokerSight {
             "it has no messages; to delete it, run `rabbitmqctl eval '[rabbit_amqqueue:internal_delete("
             + "amqqueue:get_name(Q), <<>>) || Q <- rabbit_amqqueue:list(), amqqueue:get_pid(Q) =:= none, "
             + "amqqueue:get_type(Q) =:= rabbit_stream_queue].'` on its machine")
+
+    /// The coordinator begins with the first epoch. The end of the writer makes it hold an election.
+    private static let problemOfForgottenStream = NodeProblem(
+        .alarm,
+        "the stream coordinator has forgotten a stream, so clients cannot use that stream",
+        advice:
+            "if a client was deleting it, delete it again; otherwise, while all brokers run, run "
+            + "`rabbitmqctl eval 'C = rabbit_stream_coordinator, [{exit(P, kill), spawn(C, new_stream, "
+            + "[Q, node(P)])} || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_stream_queue, "
+            + "P <- [amqqueue:get_pid(Q)], is_pid(P), C:members(maps:get(name, "
+            + "amqqueue:get_type_state(Q))) =:= {error, not_found}].'` on its machine")
 
     private static func reportsStartBlocker(_ record: MemberRecord) -> Bool {
         record.isActive && record.problems.contains(where: problemOfStartBlocker.isSame)

@@ -80,6 +80,9 @@ extension RabbitExecutor {
             let stops = isRunning && hooks.missing(["stopMember"]).isEmpty
             if stops, let refusal = await refusalByCheck(of: work) { return refusal }
             let outcome = await hooks.carryOutHere(work) { _ in }
+            if stops, case .succeeded = outcome, let undone = await undoStopIfNeeded(work, hooks) {
+                return undone
+            }
             guard case .failed(let failure, _) = outcome, failure.code == .unsupported else {
                 return outcome
             }
@@ -87,6 +90,27 @@ extension RabbitExecutor {
         return .succeeded(
             detail: isRunning
                 ? "the broker has no queue and continues to run" : "the broker does not run")
+    }
+
+    /// Starts the broker again if a queue needs it. RabbitMQ gives it members of new queues until it has
+    /// stopped, so no check before the stop can know them all.
+    ///
+    /// - Returns: nil if the broker stays stopped.
+    private func undoStopIfNeeded(_ work: Work, _ hooks: HookExecutor) async -> CommandOutcome? {
+        // If no broker answers, the reports of the queue's other members show its trouble.
+        guard let other = try? await otherBroker(),
+            let count = try? await client(of: other.node).stranded(without: options.node),
+            count > 0,
+            // A broker must not vote in place of an earlier disk.
+            (try? await recordedDisk(other.sight)) == work.command.store
+        else { return nil }
+        var start = work
+        start.command.action = .startMember(index: nil, minTerm: nil, votedFor: nil)
+        let need = "the broker is needed for the majority of \(counted(count, "new queue"))"
+        guard case .succeeded = await hooks.carryOutHere(start, progress: { _ in }),
+            await waitForBroker() != nil
+        else { return .failed(.failed, "\(need), and could not be started again; start it") }
+        return .failed(.preconditionFailed, "\(need), so it was started again")
     }
 
     /// The queues that Muster does not move and that would lose messages without the broker's data; nil

@@ -53,6 +53,7 @@ extension RabbitExecutor {
             }
             if let other, sight.nodes == [options.node] {
                 try await checkStrangers()
+                try await checkJoin(to: other.node)
                 try await client.join(other.node)
             }
             // The broker has the records of the cluster now.
@@ -94,13 +95,26 @@ extension RabbitExecutor {
         if isNew { try await replaceDisk(at: other.node, isRunning: sight != nil) }
     }
 
+    /// Fails if the broker would not go on running after its join. RabbitMQ would count it for its
+    /// majorities and give it members of new queues nevertheless.
+    private func checkJoin(to other: NodeID) async throws(ErlangProblem) {
+        if let own = try await members()[options.node], own.membership == .removed,
+            own.store == folder.mark.identity.store
+        {
+            throw .failed("its node was removed meanwhile")
+        }
+        if try await client(of: other).hasStartBlocker() {
+            throw .failed(BrokerSight.problemOfStartBlocker.text)
+        }
+    }
+
     /// Fails if the broker would delete files of others when it joins the cluster.
     private func checkStrangers() async throws(ErlangProblem) {
         if let problem = await problemOfStrangers() { throw .failed(problem.sentence) }
     }
 
     /// The disk on which this broker has its members, as a broker knows it.
-    private func recordedDisk(_ sight: BrokerSight) async throws(ErlangProblem) -> StoreID? {
+    func recordedDisk(_ sight: BrokerSight) async throws(ErlangProblem) -> StoreID? {
         disks(sight, try await members())[options.node]
     }
 
@@ -113,7 +127,7 @@ extension RabbitExecutor {
     /// What the broker says; nil if it does not answer.
     private func sight() async -> BrokerSight? { try? await client.look() }
 
-    private func waitForBroker() async -> BrokerSight? {
+    func waitForBroker() async -> BrokerSight? {
         let end = ContinuousClock.now + options.startLimit
         while ContinuousClock.now < end, !Task.isCancelled {
             if let sight = await sight() { return sight }

@@ -26,6 +26,14 @@ needing(Node) ->
   Ending = each(fun(Q) -> is_ending(Q, Node) end, Queues),
   [Q || {Q, IsEnding} <- lists:zip(Queues, Ending), IsEnding =/= true].
 
+%% The number of quorum queues that name a stopped broker, and have no majority without it.
+stranded(Text) ->
+  Node = binary_to_atom(Text, utf8),
+  Working = fun(Q) ->
+    answers_of(running(recorded(Q), Node), erlang, whereis, [server(Q)], fun erlang:is_pid/1)
+  end,
+  length([Q || Q <- needing(Node), length(Working(Q)) < majority(recorded(Q))]).
+
 is_ending(Q, Node) ->
   Running = running(recorded(Q), Node),
   States = erpc:multicall(Running, ets, lookup, [ra_state, element(1, amqqueue:get_pid(Q))], 2000),

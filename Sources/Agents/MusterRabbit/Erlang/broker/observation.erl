@@ -3,7 +3,7 @@
 
 -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
-  make_up/1, has_start_blocker/1]).
+  make_up/1, has_start_blocker/1, stranded/1]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.
@@ -38,7 +38,7 @@ sight(Globals) ->
     || {Q, {Name, _, _} = Entry} <- Here],
   {application:get_env(rabbit, quorum_membership_reconciliation_enabled) =:= {ok, true},
     has_learners(), disk(), proplists:get_value(internal_cluster_id, Globals), nodes_known(),
-    nodes(), partitions(), records(Globals), alarms() ++ [start_blocker || blocks_starts(All)],
+    nodes(), partitions(), records(Globals), alarms() ++ defects(All),
     [Queue || {Q, Queue} <- Seen, is_current(Q) orelse incarnation(Q) =:= undefined],
     is_in_maintenance(node()), stream_sights(All), [classic(Q) || Q <- classic_queues(All)],
     own_groups(nodes_known())}.
@@ -104,6 +104,11 @@ partitions() -> case catch rabbit_node_monitor:partitions() of {'EXIT', _} -> []
 
 alarms() ->
   [What || {{resource_limit, What, _}, _} <- rabbit_alarm:get_local_alarms(2000)].
+
+%% What RabbitMQ has no alarm for. `BrokerSight.Defect` has these words.
+defects(All) ->
+  [start_blocker || blocks_starts(All)] ++ [raft_ended || has_raft_ended()] ++
+    [forgotten_stream || has_forgotten_stream(All)].
 
 here(Q, Name) ->
   case ets:lookup(ra_state, Name) of

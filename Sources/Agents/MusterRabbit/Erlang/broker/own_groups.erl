@@ -34,12 +34,19 @@ coordinator(Brokers) ->
     {_, []} when not HasData -> none;
     {_, []} -> {coordinator, Brokers, majority(Brokers), Answers, false};
     {_, Members} ->
-      IsReset = not HasData andalso lists:member(node(), Members),
+      IsReset = not HasData andalso not has_raft_ended() andalso lists:member(node(), Members),
       {coordinator, Members, majority(Members), Answers, IsReset}
   end.
 
 has_coordinator_data() ->
   is_binary((catch ra_directory:uid_of(coordination, rabbit_stream_coordinator))).
+
+%% A write to a full disk can end RabbitMQ's Raft subsystem, while the broker goes on running. Its
+%% data is still there, and only a restart reads it again.
+has_raft_ended() ->
+  try ra_directory:uid_of(coordination, rabbit_stream_coordinator) of _ -> false
+  catch _:_ -> rabbit:is_booted()
+  end.
 
 majority(Members) -> length(Members) div 2 + 1.
 
@@ -61,6 +68,9 @@ answer(Id) ->
 %% The coordinator keeps a broker whose data was reset as a member that never runs again. Without
 %% that member, RabbitMQ adds the broker anew.
 join_coordinator(_) ->
+  within(5000, timeout, fun() ->
+    global:trans({muster_coordinator, self()}, fun restore_majority/0, running(nodes_known(), none))
+  end),
   case coordinator(nodes_known()) of
     {_, Members, _, _, IsReset} ->
       Others = [{rabbit_stream_coordinator, Node} || Node <- running(Members, node())],
@@ -71,6 +81,28 @@ join_coordinator(_) ->
       ok;
     none -> ok
   end.
+
+%% If exactly half of the members are left, they can remove nobody. Early releases then found a second
+%% coordinator on the empty brokers, and one of the two loses its streams. So this broker takes its old
+%% place with an empty log. That is safe for one member of an even number: any two majorities share
+%% two members, and the other one has forgotten nothing.
+restore_majority() ->
+  {_, Members, _, Answers, true} = coordinator(nodes_known()),
+  Intact = [Node || {Node, {Applied, Known}} <- Answers, Applied > 0, lists:member(Node, Members),
+    lists:sort(Known) =:= lists:sort(Members)],
+  Answering = [Node || {Node, _} <- Answers, lists:member(Node, Members)],
+  Intact =:= Answering andalso 2 * length(Intact) =:= length(Members)
+    andalso start_empty_member(hd(Intact), Members).
+
+%% The settings differ between releases, so they are those of another member.
+start_empty_member(Other, Members) ->
+  OtherId = erpc:call(Other, ra_directory, uid_of, [coordination, rabbit_stream_coordinator]),
+  Folder = erpc:call(Other, ra_env, server_data_dir, [coordination, OtherId]),
+  {ok, #{log_init_args := Log} = Settings} = erpc:call(Other, ra_log, read_config, [Folder]),
+  Id = ra:new_uid(<<"rabbit_stream_coordinator">>),
+  ra:start_server(coordination, Settings#{id => {rabbit_stream_coordinator, node()}, uid => Id,
+    log_init_args => Log#{uid => Id},
+    initial_members => [{rabbit_stream_coordinator, Node} || Node <- Members]}).
 
 %% Once a minute, the coordinator's leader adds a new broker and drops one that has left RabbitMQ's
 %% cluster. This lets it look now. The query waits until an earlier change is committed.

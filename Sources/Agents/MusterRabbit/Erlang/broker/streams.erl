@@ -23,6 +23,20 @@ is_half_declared(Q) ->
     _ -> false
   end.
 
+%% A coordinator that was founded anew does not know the earlier streams. Only its leader tells.
+%% During a deletion, the record of a stream outlasts the coordinator's entry for a moment.
+has_forgotten_stream(All) ->
+  Look = fun() ->
+    Unknown = [Q || is_leader(rabbit_stream_coordinator), Q <- streams(All), is_unknown(Q)],
+    Unknown =/= [] andalso timer:sleep(500),
+    lists:any(fun(Q) -> rabbit_amqqueue:lookup(amqqueue:get_name(Q)) =:= {ok, Q} end, Unknown)
+  end,
+  within(1500, false, Look) =:= true.
+
+is_unknown(Q) ->
+  #{name := Id} = amqqueue:get_type_state(Q),
+  rabbit_stream_coordinator:members(Id) =:= {error, not_found}.
+
 stream_sights(All) ->
   {Here, Elsewhere} = lists:partition(fun(Q) -> is_on(Q, node()) end, streams(All)),
   [stream(Q, Ends) || {Q, Ends} <- with_ends(Here)] ++
