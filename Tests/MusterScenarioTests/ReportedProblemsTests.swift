@@ -29,7 +29,8 @@ import Testing
         let problem = NodeProblem(
             .other, group: GroupID(unchecked: "g1"), "it is half deleted", advice: "delete it")
         runner.world.state.nodes.update(NodeID(unchecked: "n3")) { $0.problems = [problem] }
-        #expect(loss().contains("not n2 n3; n3: it is half deleted; delete it; start n2 again;"))
+        #expect(
+            loss().contains("missing: n2 n3; n3: it is half deleted; delete it; start n2 again;"))
         runner.world.state.nodes.update(NodeID(unchecked: "n2")) {
             $0.identity.store = Identifier(high: 7, low: 7)
         }

@@ -183,7 +183,7 @@ extension FindingCode {
                 meaning:
                     "The disk of a node, or the space that the engine may use, is full or nearly "
                     + "full.",
-                risk: "the engine refuses writes, or its server stops",
+                risk: "on a full disk, the engine refuses writes or its server stops",
                 action: "Free or add space. Where replicas are placed, add a node.")
         case .addressWrong:
             FindingGuide(

@@ -54,13 +54,7 @@ struct NodeWords {
                 "\(node) sends heartbeats, but has never announced itself, so they have no effect",
                 ["its service must publish nodeUp when it starts"])
         case .reported(let problem): wording(problem)
-        case .identityConflict(let refusal):
-            Wording(
-                "node \(node): \(refusal.sentence)",
-                [
-                    "find the copy; if it has told Muster no address, look for a machine that was cloned or started when the conflict began. The file muster-node in its data directory has the id of its disk",
-                    "stop the agent and the server of the copy; then restart the agent of the real \(node), but not its server",
-                ], detail: acceptedDisk)
+        case .identityConflict(let refusal): identityConflict(refusal)
         case .agentOnOtherDisk(let store):
             Wording(
                 "an agent runs as \(node) on disk \(store), but the cluster knows \(node) on a disk that is down",
@@ -125,13 +119,31 @@ struct NodeWords {
             "\(cause). Muster has begun to remove \(node). It is safe to start it with its disk: \(returning)"
     }
 
-    private var acceptedDisk: String? {
-        context.state.nodes[node].map { known in
-            "a machine was probably cloned, or two agents have the same --node. The \(node) that Muster has accepted has the "
-                + "disk \(known.identity.store)"
-                + (known.address.isEmpty ? "" : " and the address \(known.address)")
-                + ", and its agent started at \(Messages.moment(known.started)). The other one is probably the copy"
+    /// The disk of a clone has the same id as the original, so only its machine tells the two apart.
+    private func identityConflict(_ refusal: Refusal) -> Wording {
+        let cause = "node \(node): \(refusal.sentence)"
+        let restart = "restart the agent of the real \(node), but not its server"
+        guard let known = context.state.nodes[node],
+            let rival = context.snapshot.evidence?.nodes[node]?.rival
+        else {
+            return Wording(
+                cause,
+                ["make sure that only one agent and one server run as \(node); then \(restart)"])
         }
+        let isClone = rival.store == known.identity.store
+        let origin =
+            isClone
+            ? "a second agent sends heartbeats from a copy of the disk of \(node), so the machine was cloned or restored from a snapshot"
+            : "a second agent sends heartbeats from another disk, so it probably has a wrong --node"
+        let search =
+            isClone
+            ? "find the clone of \(node) among your virtual machines or containers"
+            : "find the second agent: the file muster-node in its data directory has the disk \(rival.store)"
+        let place =
+            known.address.isEmpty ? "" : ". The real \(node) is the machine at \(known.address)"
+        return Wording(
+            cause, ["\(search), and stop its agent and its server", "then \(restart)"],
+            detail: origin + place)
     }
 
     private func held(_ hold: Interval) -> Wording {
@@ -144,7 +156,7 @@ struct NodeWords {
                     release)
             ],
             detail:
-                "this is planned maintenance, and nothing has to be repaired. Muster does not remove \(node) before the hold ends"
+                "this is planned maintenance, and nothing has to be repaired. Muster does not remove \(node) before the hold ends; if it is still down then, its removal delay begins"
         )
     }
 

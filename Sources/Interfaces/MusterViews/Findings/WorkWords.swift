@@ -50,10 +50,11 @@ struct WorkWords {
     private func blockedLeave(of node: NodeID, by refusal: Refusal) -> Wording {
         var wording = blocked("\(node) asks to be removed, but is needed", by: refusal)
         wording.detail =
-            "\(node) has asked for that itself, as an agent with --leave does when it is stopped. It is still a member, so keep its server running"
+            "the request came from \(node) itself, for example from a script that scales the cluster in. It is still a member, so keep its server running"
             + (refusal.code == .floor ? ". " + Wording.newNode : "")
         wording.steps.append(
-            "if \(node) should stay, restart its agent, which withdraws the request")
+            "if \(node) should stay, restart its agent: each start of an agent withdraws such a request"
+        )
         return wording
     }
 
