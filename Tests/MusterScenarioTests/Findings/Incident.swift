@@ -60,7 +60,7 @@ enum Incident {
         case .duplicateNode:
             .cluster(
                 fault: ["clone n3; wait 30s"], nodes: ["n3"],
-                says: "stop the agent and the server of the copy",
+                says: "restart the agent of the real",
                 remedy: ["unclone n3; wait 15s; restart n3"])
         case .separateGroup:
             .cluster(

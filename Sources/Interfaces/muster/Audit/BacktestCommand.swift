@@ -150,27 +150,27 @@ struct BacktestRun {
         let begin = from ?? .zero
         var state: ClusterState?
         var decisions: [HistoryEntry] = []
-        let query = try await Query.history(call, log) { entry, after in
-            guard entry.cluster == id, entry.decision.at <= end else { return }
-            if entry.decision.at < begin {
-                state = after
-            } else {
+        func keepInitialState(_ before: ClusterState, next: Decision, _: Offset) {
+            if before.id == id, state == nil, next.at >= begin || next.at > end { state = before }
+        }
+        let query = try await Query.history(call, log, beforeApplying: keepInitialState) {
+            entry, _ in
+            if entry.cluster == id, entry.decision.at >= begin, entry.decision.at <= end {
                 decisions.append(entry)
             }
         }
-        let reader = query.projection.reader
-        guard let header = reader.header, let partition = reader.partition(of: id),
-            let genesis = reader.headers[partition]
+        guard let header = query.projection.reader.header, let initial = state ?? query.decided(id)
         else { throw ProjectionError.empty(log: log.url) }
-        if decisions.isEmpty, state == nil {
+        let isNew = initial.head.sequence.value == 0
+        if decisions.isEmpty, isNew {
             throw CommandError(
                 .notFound, "there were no decisions about cluster \(id) until that time",
                 advice: "`muster log` lists the decisions with their times")
         }
+        // The replayed managers would spend their time on the empty days before the first decision.
         let first = decisions.first?.decision.at ?? begin
         return Backtest.Recording(
-            header: header, state: state ?? ClusterState(id: id, genesis: genesis),
-            from: from ?? first, decisions: decisions)
+            header: header, state: initial, from: isNew ? first : begin, decisions: decisions)
     }
 
     private func kept(_ recording: Backtest.Recording, lead: Duration) async throws -> Kept {
