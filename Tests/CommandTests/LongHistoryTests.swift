@@ -47,7 +47,8 @@ import Testing
                 groupsVersion: 1, groups: [])
             let loser = record(of: .removed(node, store: store, reason: .request))
             for event in [
-                NodeEvent.started(up, replaced: nil), .removed(node, store: store, reason: .leave),
+                NodeEvent.started(up, replaced: nil),
+                .removed(node, store: store, reason: .external),
                 .forgotten(node),
             ] {
                 let next = record(of: event)
@@ -68,8 +69,11 @@ import Testing
             let near = try await scene.muster("why", "auto700", "-o", "json").json()
             let whole = try await scene.muster("why", "auto700", "--all", "-o", "json").json()
             let answer = try #require(near["answer"] as? String)
-            #expect(answer.contains("asked to be removed") && answer == whole["answer"] as? String)
+            #expect(answer.contains("not by Muster") && answer == whole["answer"] as? String)
             #expect((near["decisions"] as? [Any])?.count == 3)
+            #expect(
+                near["story"] as? [String] != whole["story"] as? [String],
+                "the story says that only a part was read")
             let events = try await scene.muster("log", "--node", "auto700", "-o", "jsonl").out
             #expect(events.split(separator: "\n").count == 3)
             #expect(

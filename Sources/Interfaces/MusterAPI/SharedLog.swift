@@ -231,7 +231,8 @@ package actor SharedLog {
     }
 
     private func addSilenceSummaries() {
-        for summary in checkpoints.values.flatMap(\.silences.values) {
+        // The reading began where these checkpoints said. Newer ones may be ahead of it.
+        for summary in follower?.projection.checkpoints.flatMap(\.silences.values) ?? [] {
             guard let state = follower?.state(of: summary.cluster) else { continue }
             summary.extend(&evidence[state.id, default: Evidence()], of: state)
         }

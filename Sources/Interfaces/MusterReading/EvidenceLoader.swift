@@ -88,7 +88,11 @@ package struct EvidenceLoader {
         }
         if let newest = found.lazy.map(\.heard.appended).max() {
             // The log's clock may be ahead of this machine's, so also count back from its last record.
-            let end = max(now, newest - timeSinceNow())
+            // A summary that was written meanwhile counts only together with its last view.
+            let summarized = starts.keys.compactMap { checkpoints.silenceSummary(of: $0) }.flatMap(
+                \.absences
+            ).map(\.until).max()
+            let end = max(now, newest - timeSinceNow(), summarized ?? now)
             found.removeAll { $0.heard.appended > end }
         }
         return found.sorted { $0.heard.appended < $1.heard.appended }

@@ -39,11 +39,13 @@ package struct JournalTail {
             else { return nil }
             entries += chained
         }
-        // In a copy of the journal, the append times need not be those of the decisions.
-        let isComplete = reader.clusters.allSatisfy {
-            $0.state.at < moment || heads[$0.state.id] != $0.state.head
+        // Append times are only an estimate. The tail is complete if the decision before it is too old.
+        for state in query.projection.clusters where state.at >= moment {
+            guard let previous = heads[state.id]?.sequence, previous.value > 0 else { continue }
+            let found = try await ChainWalk(query, state).decisions(numbered: [previous])
+            guard let time = found.first?.decision.at, time < moment else { return nil }
         }
-        return isComplete ? entries : nil
+        return entries
     }
 
     /// Whether the walk back through the record's cluster has ended above the record's number.

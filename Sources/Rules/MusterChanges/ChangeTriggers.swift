@@ -116,8 +116,14 @@ package struct ChangeTriggers: ComponentWithAllocator {
         {
             return .wait(waitBuilder.wait(for: lostEntries, since: now))
         }
-        if tombstone.reason == .silence { return nil }
-        return .joinRefused(node, .tombstoned(node, tombstone.reason.rawValue))
+        guard tombstone.reason == .silence else {
+            return .joinRefused(node, .tombstoned(node, tombstone.reason.rawValue))
+        }
+        // An operator may have removed the node later, when it had another disk.
+        guard let last = cluster.newestTombstone(of: node), last.reason == .request,
+            !cluster.isMember(node)
+        else { return nil }
+        return .joinRefused(node, .tombstoned(node, last.reason.rawValue))
     }
 
     /// Rule 1.7: removes a node whose server has added itself as a voter with a removed disk. If

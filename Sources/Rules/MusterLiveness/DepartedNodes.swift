@@ -25,16 +25,19 @@ package struct DepartedNodes: RuleComponent {
 
     /// The events that forget the nodes which have departed long ago, the earliest first.
     package var eventsForgettingOldest: [Event] {
+        lazy var mustBeStopped = mayServersAddThemselves
         var departures: [(time: Timestamp, node: NodeID)] = []
         nodes.eachValue { nodeState in
             guard nodeState.liveness == .down, let removal = tombstones[nodeState.identity.store],
-                !isStillNeeded(copy nodeState)
+                removal.stopped || !mustBeStopped, !isStillNeeded(copy nodeState)
             else { return }
             departures.append((max(removal.at, nodeState.livenessSince), nodeState.identity.node))
         }
         if departures.isEmpty { return [] }
-        let withCopies = nodesInProtectedGroups
-        departures.removeAll { withCopies[$0.node] != nil }
+        let (withCopies, problems) = (nodesInProtectedGroups, reportedProblems)
+        departures.removeAll { _, node in
+            withCopies[node] != nil || problems.contains { $0.contains(node.text) }
+        }
         departures.sort(by: <)
         let expired = departures.prefix { situation.hasReached($0.time + Self.retention) }
         let count = max(expired.count, departures.count - Self.retainedCountMax)
@@ -43,7 +46,7 @@ package struct DepartedNodes: RuleComponent {
         }
     }
 
-    /// Whether work on the node is unfinished, or its data may be wanted again.
+    /// Whether work on the node is unfinished, or its data or its role may be wanted again.
     private func isStillNeeded(_ nodeState: NodeState) -> Bool {
         let node = nodeState.identity.node
         let hasUnfinishedWork =
@@ -52,6 +55,21 @@ package struct DepartedNodes: RuleComponent {
         return cluster.isMember(node) || hasUnfinishedWork
             || nodeState.hasPermit || nodeState.isHeld(at: now) || nodeState.missesLastCopies
             || DataAdoption(cluster).wasExcludedByAdoption(nodeState)
+            || cluster.roleBeforeRemovalForSilence(of: node) != nil
+    }
+
+    /// Rule 6.15: whether a server that Muster could not stop makes itself a voter when it boots. Muster
+    /// then has to know whose server it is.
+    private var mayServersAddThemselves: Bool {
+        nodes.hasValue {
+            $0.liveness != .down && $0.groups.contains(where: \.capabilities.votesOnStart)
+        }
+    }
+
+    /// The texts of the problems that running agents report. An agent that cannot finish a removal in
+    /// its engine names the removed node there, and asks for a request about that node.
+    private var reportedProblems: [String] {
+        nodes.values.filter { $0.liveness != .down }.flatMap(\.problems).map(\.text)
     }
 
     /// The nodes on which the engine still counts a copy. A proof has to know that such a node is

@@ -101,6 +101,11 @@ package struct NodeReports: RuleComponent {
         var up = up
         up.role = cluster.roleBeforeRemovalForSilence(of: node) ?? up.role
         var events: [Event] = [.node(.started(up, replaced: replaced))]
+        // Rule 1.7: a removed disk that starts again may run its server again. Only the start of a known
+        // node marks that, so a forgotten node gets two events: the first one makes it known.
+        if nodes[node] == nil, tombstones[up.identity.store]?.stopped == true {
+            events.append(.node(.started(up, replaced: nil)))
+        }
         if let nodeState = nodes[node], nodeState.removal != nil {
             events.append(.removal(.cancelled(node, why: .heard)))
         }

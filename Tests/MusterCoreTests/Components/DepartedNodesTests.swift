@@ -56,6 +56,35 @@ import Testing
         #expect(livenessDecision.read?.nodes.keys == (0..<3).map(VotingGroup.name))
     }
 
+    @Test mutating func `a node stays if Muster must recognize it later`() {
+        let nodes = depart(4)
+        let stores = nodes.map { VotingGroup.identity($0).store }
+        state.tombstones[stores[0]]?.stopped = false
+        state.nodes[VotingGroup.name(0)]?.groups[0].capabilities.votesOnStart = true
+        state.tombstones[stores[1]]?.reason = .silence
+        state.nodes[nodes[1]]?.role = .replica
+        state.nodes[VotingGroup.name(0)]?.problems = [
+            NodeProblem(.other, "streams still list the removed broker \(nodes[2])")
+        ]
+        #expect(forgotten(at: VotingGroup.now + DepartedNodes.retention) == [nodes[3]])
+    }
+
+    @Test mutating func `an older disk does not readmit a node that an operator has removed`() {
+        let node = depart(1)[0]
+        state.policy?.joinPolicy = .open
+        state.nodes[node]?.liveness = .up
+        evidence.nodes[node]?.heard.appended = VotingGroup.now
+        let store = VotingGroup.identity(node).store
+        state.tombstones[store]?.reason = .silence
+        state.tombstones[Identifier(high: 9, low: 9)] = Tombstone(
+            node: node, reason: .request, at: VotingGroup.now, stopped: true)
+        let input = Input(cluster: state.id, source: .manager, content: .wake(.change(node)))
+        #expect(
+            state.decide(input, evidence: evidence, at: VotingGroup.now) == [
+                .node(.joinRefused(node, store: store, .tombstoned(node, "request")))
+            ])
+    }
+
     @Test mutating func `the return of a removed node is noticed`() {
         let node = depart(1)[0]
         evidence.nodes[node]?.heard.appended = VotingGroup.now

@@ -172,7 +172,12 @@ struct PastState: ResultObject {
             where !isOver[index]
                 && !moment.includes(next, numbered: state.head.sequence.next, at: offset)
             {
-                found[index] = last.map { PastState(state: state, entry: $0) }
+                found[index] = last.map { last in
+                    // Before a decision that skips damaged ones, the head is already that of the skipped.
+                    var state = state
+                    state.head = Head(sequence: last.sequence, hash: last.hash)
+                    return PastState(state: state, entry: last)
+                }
                 isOver[index] = true
             }
         }

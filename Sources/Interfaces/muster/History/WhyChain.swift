@@ -32,7 +32,7 @@ struct WhyChain {
             if !isWhole, !isSmall([], state), state.membership(of: node) == nil,
                 let removal = state.newestTombstone(of: node)
             {
-                return try await search.history(ofForgotten: node, removedAt: removal.at)
+                return try await search.history(ofForgotten: node, removal)
             }
             let copies = state.nodes[node].map { Array($0.sync.keys) } ?? []
             let groups = Set(state.groups(of: node) + copies).sorted()
@@ -84,7 +84,7 @@ private struct WhySearch {
         let trail = state.trail.sequences
         // The policy before the first change is in an earlier decision.
         let missing = Set(trail).subtracting(entries.map(\.sequence))
-        if !known.isEmpty, !missing.isEmpty {
+        if !missing.isEmpty, !known.isEmpty || missing.contains(where: { $0 > oldest }) {
             known += try await walk.decisions(numbered: missing)
                 .filter { $0.decision.newPolicy != nil }
         }
@@ -122,7 +122,8 @@ private struct WhySearch {
                 """,
                 advice: """
                     `\(CommandText("nodes", of: state.id).description)` and \
-                    `\(CommandText("groups", of: state.id).description)` list the nodes and groups
+                    `\(CommandText("groups", of: state.id).description)` list the nodes and groups; \
+                    for a queue or stream that was given up, use copies/NAME
                     """)
         }
         var chain = try await chain(
@@ -134,25 +135,16 @@ private struct WhySearch {
     }
 
     /// The state has no trail of a forgotten node, so its decisions are searched around the time of
-    /// its removal. The search widens until it has that removal and a start of the node.
-    func history(ofForgotten node: NodeID, removedAt time: Timestamp) async throws -> WhyChain {
-        if let center = try await walk.sequence(near: time)?.value {
+    /// its removal. The search widens until it has the beginning and the end of that removal.
+    func history(ofForgotten node: NodeID, _ removal: Tombstone) async throws -> WhyChain {
+        if let center = try await walk.sequence(near: removal.at)?.value {
             for reach in [128, 1024, WhyChain.countSmall] {
                 let first = center - min(reach, center - 1)
                 let last = min(center + reach / 4, state.head.sequence.value)
                 let found = try await walk.decisions(
                     numbered: Set((first...last).map { SequenceNumber($0) }))
                 let kept = found.filter { $0.concerns(node, inputs) }
-                let hasStart = kept.flatMap(\.decision.events).contains {
-                    if case .node(.started(let up, _)) = $0 {
-                        up.identity.node == node
-                    } else {
-                        false
-                    }
-                }
-                guard kept.contains(where: { $0.decision.at == time }),
-                    hasStart || reach == WhyChain.countSmall
-                else { continue }
+                guard Self.containsWholeRemoval(removal, kept) else { continue }
                 var chain = try await chain(
                     kept, of: found, about: node, WhyOutcomes(found), from: SequenceNumber(first))
                 chain.rest = "(only the decisions around its removal were read; see --all)"
@@ -162,6 +154,25 @@ private struct WhySearch {
         return try await history([], related: [], about: node, isWhole: true) {
             $0.concerns(node, inputs)
         }
+    }
+
+    /// Whether the decisions about a node have its removal, the change that led to it, and the silence
+    /// or the wish that caused that change.
+    private static func containsWholeRemoval(_ removal: Tombstone, _ entries: [HistoryEntry])
+        -> Bool
+    {
+        var hasChange = removal.reason == .external
+        var hasCause = removal.reason != .silence && removal.reason != .leave
+        for event in entries.filter({ $0.decision.at <= removal.at }).flatMap(\.decision.events) {
+            switch event {
+            case .change(.started(let change, _))
+            where change.node == removal.node && change.kind.removesMember: hasChange = true
+            case .node(.down(removal.node, _, _)), .node(.leaveAnnounced(removal.node, _)):
+                hasCause = true
+            default: continue
+            }
+        }
+        return hasChange && hasCause && entries.contains { $0.decision.at == removal.at }
     }
 
     /// The decisions that blocked and unblocked all removals while the node's was pending.

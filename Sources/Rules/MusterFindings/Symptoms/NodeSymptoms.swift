@@ -190,7 +190,7 @@ struct NodeSymptoms {
                 }
             return Symptom(
                 .separateGroup, of: node,
-                .leadsSeparateGroup(stray, acceptance: acceptance, clearance)
+                .leadsSeparateGroup(stray, acceptance: acceptance, clearance), since: stray.since
             )
             .advising(
                 acceptance == .earlierVotersWithoutLeader ? [] : examined.advice(on: .stray(node))
