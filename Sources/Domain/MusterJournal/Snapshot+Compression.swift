@@ -28,6 +28,7 @@ extension Snapshot {
             else { return nil }
             json = content
         }
+        // The caller folds the journal instead.
         try? self.init(json, reader: reader)
     }
 }

@@ -10,7 +10,8 @@ internal import MusterState
 /// group on n1, n2 and n3 moves one replica from its most loaded node to n4.
 package struct BalanceChooser {
     /// A smaller difference in the use of two disks is not worth copying large replicas.
-    private static let toleratedDifferenceInUse = 0.2
+    /// The unit is a millionth of a disk.
+    private static let toleratedDifferenceInUse: Int128 = 200_000
 
     private let placement: Placement
 
@@ -70,10 +71,9 @@ package struct BalanceChooser {
         guard let source = placement.disk(of: old), let target = placement.disk(of: new),
             placement.loadAboveFairShare(of: new) <= -Placement.loadOfOneReplica
         else { return false }
-        let size = Double(bytes)
-        let difference = source.expectedUse(gaining: 0) - target.expectedUse(gaining: 0)
+        let difference = source.expectedUse() - target.expectedUse()
         return difference > Self.toleratedDifferenceInUse
-            && target.expectedUse(gaining: size) <= source.expectedUse(gaining: -size)
+            && target.expectedUse(gaining: bytes) <= source.expectedUse(losing: bytes)
     }
 
     /// A move to a node in `targets` that has no replica and is not receiving one; nil if no such

@@ -49,10 +49,11 @@ extension Placement {
             isInDoubt ? 0 : stayingBytes.saturating(minus: nearlyFullThreshold)
         }
 
-        /// The part of the disk that is in use after all running moves, and after a further change
-        /// by `gain` bytes. A full disk has 1.
-        func expectedUse(gaining gain: Double) -> Double {
-            (Double(stayingBytes) + Double(incomingBytes) + gain) / Double(space.total)
+        /// How many millionths of the disk are in use after all running moves, and after it has
+        /// gained or lost some more bytes.
+        func expectedUse(gaining gain: UInt64 = 0, losing loss: UInt64 = 0) -> Int128 {
+            let bytes = Int128(stayingBytes) + Int128(incomingBytes) + Int128(gain) - Int128(loss)
+            return bytes * 1_000_000 / Int128(max(space.total, 1))
         }
 
         private var stayingBytes: UInt64 {
