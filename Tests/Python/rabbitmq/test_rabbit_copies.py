@@ -193,6 +193,12 @@ class CopyTests(unittest.TestCase):
         self.victim.until_started()
         self.assertEqual(self.messages("pair"), ["old"])
 
+    def test_a_broker_whose_process_runs_without_rabbitmq_returns_by_the_advice(self):
+        self.victim.control("stop_app")
+        until("status has the advice", lambda: f"`rabbitmqctl -n {self.victim.name} start_app`" in self.status())
+        self.victim.control("start_app")
+        until("the queue has its members", self.is_whole)
+
     def declares_stream(self):
         self.declares({"events": {"x-queue-type": "stream"}})
         until("all brokers have the message", lambda: all(each.evaluate(FILLED_COPIES) == 1 for each in self.cluster.brokers))

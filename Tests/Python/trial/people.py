@@ -250,5 +250,7 @@ class Person:
             units = "agent" if re.search("agent|process|right one", step) else self.engine.units
             if re.search("agents? and (its )?server", step):
                 units += f" {self.engine.units}"
-            self.tell(f"reads: {sentence}; and restarts {units} on {machine}")
-            machine.shell(f"systemctl restart {units}")
+            # A restart in place of a start would end a slow start again and again.
+            verb = "start" if step == "start it" else "restart"
+            self.tell(f"reads: {sentence}; and {verb}s {units} on {machine}")
+            machine.shell(f"systemctl {verb} {units}")

@@ -177,6 +177,14 @@ package final class RabbitExecutor: Executor {
         // Before the broker was seen, its name may be wrong.
         let isKnown = folder.mark.engine != nil
         switch failure {
+        case .starting(let why) where isKnown:
+            // Its process can outlast a failed start, and a service manager then sees nothing to start.
+            return try await lastKnown(
+                NodeProblem(
+                    .serverDown, "the broker \(name) does not run: \(why)",
+                    advice:
+                        "wait while it starts, or pauses during a partition; if it stays so, run "
+                        + "`rabbitmqctl -n \(name) start_app` on its machine"))
         case .absent(let why), .starting(let why):
             // A broker that is being reset is noticed when it answers again.
             if case .absent = failure { try await checkData() }

@@ -171,6 +171,10 @@ class RabbitMQ(Engine):
         """What `rabbitmq-queues shrink` does."""
         self.act(machine, "rabbit_quorum_queue:shrink_all(node())")
 
+    def has_failed_start(self, machine: Machine) -> bool:
+        log = (machine.logs / f"{self.node(machine)}.log").read_bytes()
+        return log.rfind(b"BOOT FAILED") > log.rfind(b"Starting RabbitMQ")
+
     def follow(self, advice: str) -> bool:
         if f"set {RECONCILIATION} = false" in advice:
             for machine in self.machines:
@@ -178,6 +182,11 @@ class RabbitMQ(Engine):
                 with contextlib.suppress(Unavailable):
                     self.act(machine, "application:set_env(rabbit, quorum_membership_reconciliation_enabled, false)")
             return True
+        for machine in self.machines:
+            # The advice is not for a broker that pauses during a partition, or is just starting.
+            if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed_start(machine):
+                self.act(machine, "spawn(fun() -> group_leader(whereis(user), self()), rabbit:start() end)")
+                return True
         for expression in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`", advice):
             self.act(next(each for word in re.findall(r"rabbit@(m\d)", advice) for each in self.machines if each.name == word), expression)
             return True
