@@ -96,4 +96,16 @@ import Testing
         #expect(found.contains { $0.sentence.hasPrefix("n3: it does not run") })
         #expect(!found.contains { $0.sentence.contains("n4") })
     }
+
+    @Test func `the stopped server of a node that has only protected copies is a problem`() throws {
+        var scene = try PlacedScene(nodes: 3, groups: 1)
+        try scene.run("up n4", "wait 10s", "trouble n4")
+        var (state, inventory) = (scene.world.state, Inventory())
+        let node = NodeID(unchecked: "n4")
+        inventory.protected = [ProtectedGroups("orders", copies: [node])]
+        state.nodes[node]?.inventory = inventory
+        let found = ClusterProblems(
+            of: state, scene.world.evidence, now: scene.world.now, isAlone: false)
+        #expect(found.problems.contains { $0.sentence.hasPrefix("n4: it does not run") })
+    }
 }

@@ -48,7 +48,9 @@ extension ClusterState {
         let hasFailedToStart = seats.all.contains {
             $0.node == node && $0.step.name == .start && $0.step.attempt > 1
         }
-        if hasFailedToStart { return false }
+        // `blank` is from the agent's start. Only a server that has run since reports copies of its own.
+        let hasRun = nodeState.inventory?.protected.contains { $0.isOn(node) } ?? false
+        if hasFailedToStart || hasRun { return false }
         return !groups(of: node).contains { group in
             isVoter(node, in: group)
                 && groups[group]?.member(node)?.isOn(nodeState.identity.store) == true

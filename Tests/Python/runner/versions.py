@@ -62,7 +62,7 @@ ETCD_STORIES = "test_etcd_stories.py {muster} two_of_five_are_lost a_leader_is_r
 NATS_TESTS = ("test_ordinary_stores.py NatsTests -k come_and_go", "test_nats_setups.py -k an_edit -k login -k RemovedServerTests",
               "test_nats_copies.py -k raised -k last_delivery -k snapshot -k encrypted -k without_a_leader")
 ZOOKEEPER_TESTS = ("test_ordinary_stores.py ZooKeeperTests -k come_and_go", "test_zookeeper_setups.py -k observer -k without_reconfig",
-                   "test_zookeeper_catching_up.py EngineTests HookTests")
+                   "test_zookeeper_catching_up.py EngineTests HookTests OverlapTests")
 KAFKA_3_9 = Step("kafka-3.9-contract", launcher("on_kafka_3_9.py", "{swift_test} --filter ^MusterLogTests[.]Contract"),
                  needs=("kafka",), judge=ran_tests, lanes=4)
 NEW_CLIENT = Step("kafka-new-client", launcher("on_new_librdkafka.py", PYTHON + "kafka_log/test_kafka.py {muster} ClientTests"),

@@ -186,18 +186,12 @@ package final class RabbitExecutor: Executor {
                         "wait while it starts, or pauses during a partition; if it stays so, run "
                         + "`rabbitmqctl -n \(name) start_app` on its machine"))
         case .absent(let why), .starting(let why):
-            var advice =
-                "wait if it is starting; if pause_minority has paused it, repair the network or start the other brokers; "
-                + "after `rabbitmqctl stop_app`, start it with `rabbitmqctl start_app`"
             // A broker that is being reset is noticed when it answers again.
-            if case .absent = failure {
-                try await checkData()
-                advice =
-                    isKnown ? "start it" : "start it, or correct --rabbitmq and --rabbitmq-port"
-            }
+            if case .absent = failure { try await checkData() }
             let problem = NodeProblem(
                 .serverDown, "the broker \(name) does not run: \(why)",
-                advice: advice)
+                advice: isKnown
+                    ? "start it" : "start it, or correct --rabbitmq and --rabbitmq-port")
             return try await lastKnown(problem)
         case .refused(let why):
             throw .blocked(
