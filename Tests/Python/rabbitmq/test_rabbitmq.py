@@ -18,7 +18,7 @@ import test_etcd
 import status_answer
 from patience import wait_for
 from rabbit_cluster import PATH, PROGRAMS, RabbitCluster, name_in_url
-from test_rabbit_unit import EXAMPLE, may_start
+from test_rabbit_unit import SHIPPED, may_start
 
 # Nobody is removed because the machine is busy, and what has failed for that reason is soon tried again.
 POLICY = ["--heartbeat-interval", "1s", "--lease", "4s", "--observation-interval", "500ms", "--observation-age-max", "10s",
@@ -55,7 +55,7 @@ class Muster(test_etcd.Muster):
         control.write_text(SYSTEMCTL)
         control.chmod(0o755)
         for name in ("startMember", "stopMember"):
-            (self.hooks / name).write_text((EXAMPLE / name).read_text().replace("exec systemctl", f"exec {control}"))
+            (self.hooks / name).write_text((SHIPPED / name).read_text().replace("exec systemctl", f"exec {control}"))
             (self.hooks / name).chmod(0o755)
 
     def beside(self, broker, cluster="mq", cookie=None, data=None, program=None, more=()):

@@ -62,7 +62,7 @@ struct ClusterWords {
                     "if the agents run, check that they reach Muster's log",
                 ],
                 detail: nodes.contains { context.state.nodes[$0]?.liveness == .up }
-                    ? "an agent is the process `muster agent` beside a server; the servers may still work. No manager has recorded the silence yet. Managers and agents can be started in any order"
+                    ? "an agent is Muster's process beside a server; the servers may still work. No manager has recorded the silence yet. Managers and agents can be started in any order"
                     : nil)
         case .partition(let links):
             Wording(

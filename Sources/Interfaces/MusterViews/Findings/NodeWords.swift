@@ -32,7 +32,7 @@ struct NodeWords {
                         "start or restart its agent, and check that the agent reaches Muster's log")
                 ),
                 detail:
-                    "the agent is the process `muster agent` beside the server, and the log is Muster's own database. "
+                    "the agent is Muster's process beside the server, and the log is Muster's own database. "
                     + "Leave the server running: Muster removes no node for silence while its server works"
             )
         case .neverHeard:
@@ -105,7 +105,7 @@ struct NodeWords {
 
     private var detailOfDownMember: String {
         let cause =
-            "its machine is probably off or cut off: neither the server nor the process `muster agent` beside it is heard"
+            "its machine is probably off or cut off: neither the server nor Muster's agent beside it is heard"
         guard let change = context.state.changes[node],
             change.kind.isRemoval || change.kind == .replace
         else {

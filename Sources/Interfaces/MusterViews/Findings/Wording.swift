@@ -16,7 +16,7 @@ struct Wording: Sendable {
     }
 
     static let newNode =
-        "A new node is a machine with an empty data directory on which `muster agent` runs under a new name"
+        "A new node is a machine with an empty data directory on which Muster's agent runs under a new name"
 
     var sentence: String { ([cause] + steps.map(\.sentence)).joined(separator: "; ") }
 }
