@@ -113,7 +113,7 @@ extension EtcdExecutor {
         }
         let others = members.filter { $0.id != me.id }
         for peer in me.peers {
-            guard await isListening(peer) else { continue }
+            guard await isListening(peer), await mayServePeers(at: peer, of: me) else { continue }
             switch await machine(of: peer, others) {
             // The list has the same place in another form, for example by name.
             case .own:
@@ -125,6 +125,22 @@ extension EtcdExecutor {
             }
         }
         return false
+    }
+
+    /// Whether the port of a listed URL may carry Raft's traffic. A port other than the server's own may
+    /// be forwarded to it, but it may also be the port for clients, or that of another program.
+    private func mayServePeers(at url: String, of me: EtcdMember) async -> Bool {
+        let port = HTTPPlace(url)?.port
+        if port == HTTPPlace(options.peer)?.port { return true }
+        if await answersAsPeer(url) { return true }
+        // The agent may have no certificate for the peer port. It can then only compare the ports.
+        if await answersAsPeer(options.peer) { return false }
+        return !(me.clients + [options.endpoint]).contains { HTTPPlace($0)?.port == port }
+    }
+
+    private func answersAsPeer(_ url: String) async -> Bool {
+        // Any error means that the URL has not shown it.
+        (try? await client.peerURLs(knownAt: url))?.isEmpty == false
     }
 
     /// Notes that these URLs in the list lead to the server.

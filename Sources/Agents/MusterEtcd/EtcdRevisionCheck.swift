@@ -49,7 +49,8 @@ final class EtcdRevisionCheck: Sendable {
             "its etcd lacks writes that \(finding.other) has: it has a lower revision after the same entries",
             advice: "`muster replace \(node) --with \(node) --cluster \(cluster)` "
                 + "gives it the data of the leader, so first transfer the leadership "
-                + "to a member without this problem")
+                + "to a member without this problem; if it is joining after --force-new-cluster, "
+                + "restore the cluster from an `etcdctl snapshot save` of \(finding.other) instead")
     }
 
     /// Begins the next comparison if it is due. It runs beside the observations, because a frozen member

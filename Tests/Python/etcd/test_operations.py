@@ -142,6 +142,16 @@ class OperationsTests(unittest.TestCase):
             muster.wait("kv", "group/etcd=healthy")
             self.assertEqual(self.listed(other)[moved.name], [new])
 
+    def test_the_port_for_clients_is_no_address_for_peers(self):
+        with Members(3) as etcd, Muster() as muster:
+            self.begin(etcd, muster)
+            leader = etcd.leader()
+            wrong = next(server for server in etcd.servers if server is not leader)
+            member = post(wrong.client, "maintenance/status", {})["header"]["member_id"]
+            post(leader.client, "cluster/member/update", {"ID": member, "peerURLs": [wrong.client]})
+            wait_for("the agent names both addresses",
+                     lambda: f"{wrong.client} for this member, but the member listens at {wrong.peer}" in muster.text_of(wrong.name))
+
     def test_a_learner_that_has_moved_stays_a_learner(self):
         """`member update` turns a learner into a voter in etcd's list, but not in Raft."""
         with Members(3) as etcd, Muster() as muster:

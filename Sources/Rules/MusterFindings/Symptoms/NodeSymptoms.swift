@@ -278,7 +278,7 @@ struct NodeSymptoms {
         state.tombstones.values
             .filter {
                 $0.reason == .external && examined.now - $0.at < .seconds(24 * 3600)
-                    && !state.isMember($0.node)
+                    && !state.isMember($0.node) && state.newestTombstone(of: $0.node) == $0
             }
             .map { Symptom(.nodeOutside, of: $0.node, .removedByOthers, .notice, since: $0.at) }
     }
