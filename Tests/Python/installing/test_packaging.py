@@ -123,9 +123,9 @@ class InstallTests(unittest.TestCase):
                 "usr/share/muster/Caddyfile", "usr/share/muster/alerts.md", "usr/libexec/muster/keep-agent-data",
                 "usr/libexec/muster/spare-servers", "usr/libexec/muster/muster-demo",
                 "usr/lib/systemd/system/muster-server@.service", "usr/share/muster/hooks/muster-server.rules",
-                *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "snapshots")),
+                *(f"usr/share/muster/hooks/zookeeper/{name}.py" for name in ("config", "ensemble", "founder", "links", "overlap", "snapshots")),
                 *(f"usr/share/muster/hooks/nats/{name}.py" for name in (
-                    "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "streams", "survey", "syntax")),
+                    "assignments", "barrier", "config", "leftovers", "listing", "memory", "metalog", "s2", "stalls", "streams", "survey", "syntax")),
                 *(f"usr/share/muster/hooks/{engine}/{name}" for engine in ("nats", "zookeeper") for name in ("default", "checkStart", "checkStop", "client.py", "server.py", "service.py")),
                 *(f"usr/share/muster/{path.relative_to(ROOT / 'packaging')}" for engine in ("etcd", "rabbitmq")
                   for path in (ROOT / "packaging/hooks" / engine).rglob("*") if path.is_file()),
