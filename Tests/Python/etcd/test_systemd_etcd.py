@@ -111,6 +111,9 @@ class SystemdCase(unittest.TestCase):
         self.assertEqual(machine.state(f"etcd@{name}"), "active")
         wait_for(f"{name} works again", lambda: '"true"' in self.old[0].run(answers, check=False).stdout, every=0.5)
 
+    def start_of(self, name: str) -> int:
+        return int(self.muster.ask("node", name, "--cluster", "kv")["start"])
+
     def assert_stays_down(self, machine: Machine, name: str) -> None:
         wait_for(f"{name} is stopped", lambda: machine.state(f"etcd@{name}") == "inactive", every=0.5)
         machine.reboot()
@@ -142,7 +145,9 @@ class SystemdTests(SystemdCase):
         new.write("/etc/default/etcd", TLS)
         self.set_up(new, "e4", "--etcd-peer https://10.0.0.44:2380")
         self.wait_for_report("e4", "10.0.0.44 is not this machine")
+        start = self.start_of("e4")
         self.set_up(new, "e4")
+        wait_for("the corrected agent is announced", lambda: self.start_of("e4") > start, every=0.5)
         self.muster.request("replace", "e3", "--with", "e4")
         self.wait_for_voters("e1", "e2", "e4")
         self.assert_returns(new, "e4")
@@ -269,7 +274,11 @@ class SystemdTests(SystemdCase):
                         f"cp etcd@.service /etc/systemd/system; cp muster-etcd.rules /etc/polkit-1/rules.d; systemctl enable etcd@{name}")
             self.assert_returns(machine, name)
             last = name
+        start = self.start_of("e4")
         self.assert_stays_down(self.site.machines[3], "e4")
+        # Muster stops a removed disk again after each start of its agent.
+        wait_for("the agent is back", lambda: self.start_of("e4") > start, every=0.5)
+        self.muster.wait("kv", "change/e4=ended")
         self.muster.request("add", "e4")
         self.wait_for_voters("e1", "e2", "e4", "e5")
         self.assertTrue(self.site.machines[3].path("/var/lib/muster/e4/etcd/member/wal").exists())
