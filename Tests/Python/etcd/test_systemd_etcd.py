@@ -145,9 +145,9 @@ class SystemdTests(SystemdCase):
         new.write("/etc/default/etcd", TLS)
         self.set_up(new, "e4", "--etcd-peer https://10.0.0.44:2380")
         self.wait_for_report("e4", "10.0.0.44 is not this machine")
-        start = self.start_of("e4")
         self.set_up(new, "e4")
-        wait_for("the corrected agent is announced", lambda: self.start_of("e4") > start, every=0.5)
+        wait_for("the corrected agent has withdrawn its problem",
+                 lambda: "10.0.0.44" not in json.dumps(self.muster.ask("node", "e4", "--cluster", "kv")), every=0.5)
         self.muster.request("replace", "e3", "--with", "e4")
         self.wait_for_voters("e1", "e2", "e4")
         self.assert_returns(new, "e4")
