@@ -147,7 +147,7 @@ class SystemdTests(SystemdCase):
         self.wait_for_report("e4", "10.0.0.44 is not this machine")
         self.set_up(new, "e4")
         wait_for("the corrected agent has withdrawn its problem",
-                 lambda: "10.0.0.44" not in json.dumps(self.muster.ask("node", "e4", "--cluster", "kv")), every=0.5)
+                 lambda: "10.0.0.44" not in json.dumps(self.muster.ask("node", "e4", "--cluster", "kv").get("problems")), every=1)
         self.muster.request("replace", "e3", "--with", "e4")
         self.wait_for_voters("e1", "e2", "e4")
         self.assert_returns(new, "e4")
