@@ -136,9 +136,10 @@ class InstallTests(unittest.TestCase):
             self.assertGreater(len(commands), 40)
             for command in commands:
                 self.assertIn(f"usr/share/man/man1/muster-{command.replace(' ', '-')}.1", pages)
+            hooks = ("default", "checkStart", "checkStop", "mayStart", "prepareNode", "startMember", "stopMember")
             for path in folder.root.rglob("*"):
                 if path.is_file():
-                    is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/")) or path.name in ("default", "checkStart", "checkStop")
+                    is_program = str(path.relative_to(folder.root)).startswith(("usr/bin/", "usr/libexec/")) or path.name in hooks
                     self.assertEqual(path.stat().st_mode & 0o777, 0o755 if is_program else 0o644, path)
 
     def test_the_installed_alerts_link_to_the_installed_runbook(self):
