@@ -129,9 +129,14 @@ struct DevTests {
         #expect(removal["journal"] != nil, "the removal has its time in the journal")
         let promotions = try #require(json["promotions"] as? [[String: Any]])
         #expect(promotions.count == 6, "\(test.out)")
-        #expect(
-            promotions.allSatisfy { $0["verdict"] as? String == "same" || isMissed($0) },
-            "\(test.out)")
+        // n2 and n3 catch up at the same moment. A replay may take them in the other order, and then
+        // finds one of them promoted already. It has to say so. n4 joins alone.
+        let notes = try #require(json["notes"] as? [String]).joined()
+        for row in promotions where row["verdict"] as? String != "same" {
+            let node = try #require(row["node"] as? String)
+            #expect(row["verdict"] as? String == "onlyJournal", "\(test.out)")
+            #expect(hasStalled || node != "n4" && notes.contains("of \(node)"), "\(test.out)")
+        }
         try scene.write("stabilization: 30s\n", to: "slow.yaml")
         let slow = try await muster("backtest", "--policy", "slow.yaml", "-o", "json")
         #expect(slow.status == 0, "\(slow.err)")
