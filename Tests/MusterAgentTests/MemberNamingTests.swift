@@ -32,6 +32,23 @@ struct MemberNamingTests {
         }
     }
 
+    @Test func `an agent does not vouch for the server of another node`() async throws {
+        try await TemporaryFolder.with { files in
+            let text =
+                #"{"blank":false,"serverName":"n2","groups":[{"group":"g1","state":"follower"}]}"#
+            try files.program("observe", "echo '\(text)'")
+            let hooks = HookExecutor(folder: try HookFolder(files.path), data: files.path)
+            func observe(as node: String) async throws -> NodeObservation {
+                try await hooks.beside(NodeID(unchecked: node), of: ClusterID(unchecked: "c"))
+                    .observe()
+            }
+            #expect(try await observe(as: "n2").groups.map(\.state) == [.follower])
+            let error = await #expect(throws: ExecutorProblem.self) { try await observe(as: "n3") }
+            guard case .blocked(let problem)? = error else { throw try #require(error) }
+            #expect(problem.code == .wrongServer)
+        }
+    }
+
     private func surroundings(recordedDisk: StoreID) -> Surroundings {
         var inventory = Inventory()
         inventory.ids = [

@@ -23,6 +23,8 @@ package struct HookExecutor: Executor {
     private var extra: [String] = []
     /// The variables of the program `observe`.
     private var own: [String] = []
+    /// The agent's node; nil if the hooks serve a built-in engine.
+    private var ownNode: NodeID?
     private let server = HookServer()
     private let ages = HookAges()
     private let memory = HookMemory()
@@ -52,6 +54,7 @@ package struct HookExecutor: Executor {
     package func beside(_ node: NodeID, of cluster: ClusterID) -> HookExecutor {
         var other = self
         other.own = ["MUSTER_CLUSTER=" + cluster.text, "MUSTER_NODE=" + node.text]
+        other.ownNode = node
         return other
     }
 
@@ -71,7 +74,8 @@ package struct HookExecutor: Executor {
             NodeProblem(
                 .hookMissing,
                 "\(folder.path) has no program \(absent.joined(separator: ", ")), so the commands "
-                    + "with these names will fail", advice: "create what your changes need")
+                    + "with these names will fail",
+                advice: "install the hooks of your engine there, or write these programs")
         ]
     }
 
@@ -107,14 +111,16 @@ package struct HookExecutor: Executor {
         guard end == .exited(0) else {
             throw .unavailable("\(program) \(end.sentence(limit: timeMax)): \(said)")
         }
+        let stated: StatedObservation
         do throws(ExecutorProblem) {
-            let text = lines.withLock { $0.joined(separator: "\n") }
-            let seen = memory.observation(try ObservationText(text: text).read())
-            ages.note(seen)
-            return seen
+            stated = try ObservationText(text: lines.withLock { $0.joined(separator: "\n") }).read()
         } catch {
             throw .unavailable("\(program) \(error)")
         }
+        if let problem = ownNode.flatMap(stated.problemIfServerIsNot) { throw .blocked(problem) }
+        let seen = memory.observation(stated)
+        ages.note(seen)
+        return seen
     }
 
     /// As `Executor` has it: the program that starts the server must exist, and the optional program

@@ -8,6 +8,8 @@ struct StatedObservation {
     private var groups: [StatedReport]
     private var protected: [StatedProtection]?
     private var unreached: [StatedMember]
+    /// The name under which the observed server takes part in its groups; nil if it states none.
+    private var serverName: NodeID?
 
     /// The id of the node's own member; nil if it states none.
     var id: String? { plain.id }
@@ -23,6 +25,7 @@ struct StatedObservation {
         plain.id = try? object.member("id").map(NodeID.init(reading:))?.text
         protected = try object.member("protected").map([StatedProtection].init(reading:))
         unreached = try object.member("unreached").map([StatedMember].init(reading:)) ?? []
+        serverName = try object.member("serverName").map(NodeID.init(reading:))
         plain.serverStart = try object.member("serverStart")?.integer()
         let warnings = try object.member("warnings").map([String].init(reading:)) ?? []
         let alarms = try object.member("alarms").map([String].init(reading:)) ?? []
@@ -37,6 +40,16 @@ struct StatedObservation {
             plain.list[place].capabilities.learnersMax = 0
             plain.list[place].capabilities.startsAfterAdd = false
         }
+    }
+
+    /// The problem if the observed server belongs to another node. Such an observation must not be
+    /// published: it would vouch for a voter that may be dead.
+    func problemIfServerIsNot(of node: NodeID) -> NodeProblem? {
+        guard let serverName, serverName != node else { return nil }
+        return NodeProblem(
+            .wrongServer,
+            "the program observe asks the server of \(serverName), not that of \(node)",
+            advice: "correct the server's address in the hooks, or the agent's --node")
     }
 
     /// The ids in its views that no agent has reported.
