@@ -61,6 +61,10 @@ extension EtcdExecutor {
             return await carryThrough("remove", member) { $0 == nil }
         case (.promoteMember, .member(let member)):
             if !member.isLearner { return .succeeded(detail: "it is a voter already") }
+            if let reason = await revisions.reasonAgainstPromotion(of: member, at: urls(of: member))
+            {
+                return .failed(.failed, reason)
+            }
             return await carryThrough("promote", member) { $0?.isLearner == false }
         default:
             return .failed(.rejected, retryable: false, "\(command.node) is not a member")

@@ -15,8 +15,25 @@ extension EtcdExecutor {
                     + "node can be added"
             ]
         }
+        if !seen.blank, let problem = await problemOfReaddedMember() {
+            seen.problems.append(problem)
+        }
         seen.isBasedOnDiskFiles = true
         return seen
+    }
+
+    private func problemOfReaddedMember() async -> NodeProblem? {
+        // Nothing is advised about data that cannot be read, or that may belong to another server.
+        guard let disk = try? await disk(), let owner = disk.owner?.member, let place = disk.place,
+            disk.data.doubts.isEmpty
+        else { return nil }
+        readdition.checkIfDue(dataOf: owner, peer: options.peer) {
+            guard let asked = try? await self.askNeighbours() else { return nil }
+            // Muster itself makes room for a member that it has added.
+            return asked.members.filter { $0.id == owner || asked.bindings[$0.id] == nil }
+        }
+        return readdition.problem(
+            withDataOf: owner, in: "\(folder.path)/\(place.member)", group: options.group)
     }
 
     /// Whether the disk has no data that the member could continue with: it was emptied or replaced,

@@ -45,6 +45,12 @@ extension EtcdExecutor {
             return await start(work, own, asked.members, asked.bindings, hooks)
         }
         if let own {
+            // Somebody has added this address again, and is about to start a server that the hook could stop.
+            if case .stopMember = command.action, asked.bindings[own.id] == nil, own.name.isEmpty,
+                await !isRunning()
+            {
+                return .succeeded(detail: "etcd has ended by itself")
+            }
             return .failed(.preconditionFailed, "this disk is the member \(own.hex)")
         }
         guard case .prepareNode = command.action else {

@@ -18,7 +18,8 @@ package final class EtcdExecutor: Executor {
     let folder: NodeFolder
     let hooks: (any ServerControl)?
     let client: EtcdClient
-    private let revisions: EtcdRevisionCheck
+    let revisions: EtcdRevisionCheck
+    let readdition = EtcdReadditionCheck()
     let state = Mutex(State())
 
     struct State {

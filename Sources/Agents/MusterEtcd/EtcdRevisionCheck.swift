@@ -82,6 +82,39 @@ final class EtcdRevisionCheck: Sendable {
         }
     }
 
+    /// Why this leader must not give the learner a vote; nil if the learner has all its writes.
+    ///
+    /// The learner's own agent compares only every few seconds, and a promotion can come before that.
+    func reasonAgainstPromotion(of learner: EtcdMember, at urls: [String]) async -> String? {
+        let unknown =
+            "the data of the learner \(learner.hex) could not be compared with the leader's"
+        guard let leader = try? await client.status(endpoint) else { return unknown }
+        for url in urls {
+            guard let status = await status(of: learner, at: url, afterApplying: leader.index)
+            else {
+                continue
+            }
+            if status.revision >= leader.revision { return nil }
+            return
+                "the learner \(learner.hex) lacks writes: it has a lower revision than the leader after the same entries"
+        }
+        return unknown
+    }
+
+    /// A status whose revision includes that entry; nil if the member does not get that far within a second.
+    private func status(of member: EtcdMember, at url: String, afterApplying index: UInt64) async
+        -> EtcdStatus?
+    {
+        let end = ContinuousClock.now + .seconds(1)
+        // A member that does not answer cannot be compared.
+        while let status = try? await client.status(url), status.member == member.id {
+            if status.applied >= index { return try? await client.status(url) }
+            if .now > end { break }
+            try? await Task.sleep(for: .milliseconds(20))
+        }
+        return nil
+    }
+
     /// etcd reads the revision of a status before its indexes. So the other member's revision is at most that of its
     /// committed entry, and the second status of this member has at least the revision of what the first has applied.
     private func compare(with member: EtcdMember, at urls: [String]) async -> Comparison {
