@@ -14,11 +14,13 @@ extension ClusterProblems {
     ) async throws {
         self.init(of: state, evidence, now: now, isAlone: isAlone)
         for index in problems.indices {
+            if let place = try await RivalPlace.sentence(for: problems[index].symptom, state, log) {
+                problems[index].add(fact: place)
+            }
             guard let failing = problems[index].failing,
                 let reason = try await FailedCommands.lastReason(of: failing, state, log)
             else { continue }
             problems[index].add(lastReason: reason)
         }
-        problems += try await RivalPlace.problems(of: state, log)
     }
 }

@@ -2,31 +2,25 @@ internal import MusterFindings
 internal import MusterJournal
 import MusterLog
 import MusterModel
-import MusterViews
 import MusterWire
 
 /// Finds the addresses of two processes that use the name of the same node.
 enum RivalPlace {
-    /// A problem for each conflict in which the other process has announced its address.
-    static func problems(of state: ClusterState, _ log: any EventLog) async throws -> [Problem] {
-        var found: [Problem] = []
-        for (id, node) in state.nodes {
-            guard let conflict = node.conflict, conflict.code == .identityConflict,
-                let other = try await address(of: conflict.text, id, node, state, log)
-            else { continue }
-            let own =
-                switch node.address {
-                case "": ""
-                case other: ", as the accepted one has; if that has ended, start the node again"
-                default: ", and the accepted one is at \(node.address)"
-                }
-            found.append(
-                Problem(
-                    .duplicateNode,
-                    "node \(id.text): the other process has the address \(other)\(own)",
-                    cluster: state.id, nodes: [id]))
-        }
-        return found
+    /// Where the other process of a conflict is; nil for other symptoms, or if it has announced no address.
+    static func sentence(for symptom: Symptom, _ state: ClusterState, _ log: any EventLog)
+        async throws -> String?
+    {
+        guard case .node(let id, .identityConflict(let conflict)) = symptom.condition,
+            conflict.code == .identityConflict, let node = state.nodes[id],
+            let other = try await address(of: conflict.text, id, node, state, log)
+        else { return nil }
+        let own =
+            switch node.address {
+            case "": ""
+            case other: ", as the accepted one has"
+            default: ", and the accepted one is at \(node.address)"
+            }
+        return "the other process has the address \(other)\(own)"
     }
 
     /// The last announced address of a disk or process.

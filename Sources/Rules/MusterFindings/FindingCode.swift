@@ -21,7 +21,7 @@ package enum FindingCode: String, CaseIterable, Sendable {
     // Muster's work
     case removalsSuspended, removalBlocked, changeStuck, nodeAvoided, diskStaysFull
     // Facts that are worth knowing
-    case tooFewVoters, fragileGroup, weakerProof, nodeWarning, nodeOutside, noServer
+    case nodeOutside, tooFewVoters, fragileGroup, weakerProof, nodeWarning, noServer
 
     /// What a symptom can cause, and what it can follow from. `KnownCauses` has the rules.
     enum CausalRole {

@@ -16,6 +16,8 @@ internal import MusterVerdicts
 /// | a planned outage            | the hold of one of its nodes                               |
 /// | foreign data                | data of the same foreign cluster on another node           |
 /// | any symptom of groups       | the deletion of all these groups                           |
+/// | a removal by other tools    | wrong data on its nodes                                    |
+/// | too few voters              | a fault of the next voter, or a removal by other tools     |
 /// | a fault that names no node  | faults of all its groups                                   |
 /// | a broken link               | an unplanned fault at either end, preferably a partition   |
 /// | any other fault             | faults of all its nodes                                    |
@@ -61,6 +63,7 @@ struct KnownCauses {
         var findingByHeldNode = SortedMap<NodeID, Int>()
         var findingByDeletedGroup = SortedMap<GroupID, Int>()
         var findingByForeignCluster = SortedMap<String, Int>()
+        var findingOfExternalRemoval: Int?
         var outages: [Cause] = []
     }
 
@@ -73,6 +76,7 @@ struct KnownCauses {
             ?? Self.explanationByHold(of: symptom, recorded)
             ?? Self.explanationBySameForeignData(of: symptom, recorded)
             ?? Self.explanationByDeletedGroups(of: symptom, recorded)
+            ?? Self.explanationOfMissingMembers(symptom, recorded)
             ?? Self.explanationByFaults(of: symptom, recorded)
     }
 
@@ -81,6 +85,11 @@ struct KnownCauses {
     /// - Parameter nodes: those nodes of the symptom for which the finding is responsible.
     mutating func record(_ symptom: Symptom, on nodes: [NodeID], inFinding index: Int) {
         let role = symptom.code.causalRole
+        if case .node(_, .removedByOthers) = symptom.condition, let cluster = symptom.cluster {
+            clusters.update(cluster, default: ClusterCauses()) {
+                $0.findingOfExternalRemoval = index
+            }
+        }
         if symptom.severity == .notice, role != .hold, role != .deletion { return }
         let cause = Cause(
             finding: index, code: symptom.code, isPlanned: symptom.severity == .planned,
@@ -153,6 +162,23 @@ struct KnownCauses {
         let deletions = symptom.groups.compactMap { recorded.findingByDeletedGroup[$0] }
         guard deletions.count == symptom.groups.count else { return nil }
         return deletions.first.map { Explanation(finding: $0) }
+    }
+
+    private static func explanationOfMissingMembers(_ symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation?
+    {
+        let finding: Int?
+        switch symptom.condition {
+        case .node(let node, .removedByOthers) where symptom.nodes.count == 1:
+            finding =
+                recorded.causesByNode[node]?.first(where: \.code.isAboutIdentityOrData)?.finding
+        case .group(_, .tooFewVoters(_, _, _, let newVoter)):
+            finding =
+                newVoter.flatMap { recorded.causesByNode[$0]?.first?.finding }
+                ?? recorded.findingOfExternalRemoval
+        default: finding = nil
+        }
+        return finding.map { .attributing(symptom, to: $0) }
     }
 
     private static func explanationByFaults(of symptom: Symptom, _ recorded: ClusterCauses)

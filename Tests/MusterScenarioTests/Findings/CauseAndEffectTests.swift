@@ -130,6 +130,34 @@ import Testing
         #expect(!scene.text.contains("; start it"))
     }
 
+    @Test func `servers with different URLs are not described by the URL of the first`() throws {
+        func silence(_ host: Int) -> NodeProblem {
+            NodeProblem(.serverDown, "nothing answers at http://10.0.0.\(host)")
+        }
+        let scene = try scene(
+            after: "server n4 off; server n5 off", .report(silence(4), on: "n4"),
+            .report(silence(5), on: "n5"))
+        #expect(scene.problems == ["serverDown n4", "serverDown n5"])
+    }
+
+    @Test func `a missing hook is the cause once a join needs it`() throws {
+        let missing = NodeProblem(.hookMissing, "there is no program startMember").preventingStart
+        var scene = try scene(after: "policy joins=observe; up n6", .report(missing, on: "n6"))
+        #expect(scene.problems == [])
+        try scene.play(["defect n6 rejects; request add n6; wait 2m"])
+        #expect(scene.problems == ["serverDown n6"], "\(scene.text)")
+    }
+
+    @Test(arguments: [(IncidentScene.threeVoters, true), (IncidentScene.fiveVoters, false)])
+    func `a removal that will need a successor says so before its deadline`(
+        beginning: String, needsSuccessor: Bool
+    ) throws {
+        let scene = try scene(beginning, after: "silence n3")
+        #expect(scene.problems == ["memberDown n3"])
+        let codes = scene.findings.flatMap(\.symptoms).map(\.code)
+        #expect(codes.contains(.removalBlocked) == needsSuccessor)
+    }
+
     @Test func `the restore of all nodes is one finding`() throws {
         var scene = try scene(IncidentScene.threeVoters, after: "restore new")
         #expect(scene.problems == ["foreignData n1 n2 n3"])

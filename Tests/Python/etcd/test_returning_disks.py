@@ -3,7 +3,9 @@
 
   test_returning_disks.py MUSTER [-k NAME]      MUSTER is the built program
 """
+import base64
 import contextlib
+import json
 import os
 import pathlib
 import re
@@ -11,6 +13,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import time
 import unittest
 
 import stoppable
@@ -95,6 +98,46 @@ class ReturningDiskTests(unittest.TestCase):
             self.assertIn("the data was moved to", self.muster.text_of(server.name))
             self.assertEqual(self.etcd.voters(), {"e1": True, "e2": True, "e3": True})
             self.muster.run("verify", "--strict")
+
+    def findings(self):
+        return json.loads(self.muster.run("status", "-o", "json", check=False).stdout)["findings"]
+
+    def test_a_member_is_removed_and_added_by_hand_but_keeps_its_data(self):
+        with self.managed(Members(3)) as server:
+            first = wait_for("it takes a write", lambda: self.voter(server))
+            # etcd refuses changes in the first five seconds of its connections.
+            time.sleep(6)
+            server.kill()
+            self.etcd.control("member", "remove", f"{int(first):x}")
+            self.etcd.control("member", "add", server.name, "--peer-urls", server.peer)
+            server.start(self.etcd.servers, "existing")
+            wait_for("one finding names the cause", lambda: [each["code"] for each in self.findings()] == ["diskLost"])
+            step = self.findings()[0]["actions"][0]["sentence"]
+            server.kill()
+            os.rename(re.search(r"move (\S+) out of", step)[1], self.etcd.folder / "old")
+            server.start(self.etcd.servers, "existing")
+            self.wait_for_new_voter(server, first)
+            wait_for("no finding is left", lambda: not self.findings())
+
+    def test_a_learner_that_lacks_writes_gets_no_vote(self):
+        """A forced recovery after a crash can cut entries from the log that the database has. A learner gets only the log."""
+        with self.managed(Members(3)):
+            last, *lost = self.etcd.servers
+            for number in range(20):
+                post(last.client, "kv/put", {"key": "a2V5", "value": base64.b64encode(bytes([number])).decode()})
+            # etcd commits its database every 100 ms.
+            time.sleep(1)
+            for server in self.etcd.servers:
+                server.kill()
+            last.start(self.etcd.servers, "existing", "--force-new-cluster")
+            self.muster.wait("kv", *(f"node/{each.name}=removed" for each in lost), "group/etcd=healthy")
+            wait_for("the recovery is one finding", lambda: [each["nodes"] for each in self.findings()] == [["e2", "e3"]])
+            newcomer = self.etcd.new_server()
+            self.muster.beside(self.etcd, newcomer)
+            self.muster.wait("kv", "node/e4=up")
+            self.muster.run("add", "e4", "--no-wait")
+            wait_for("the difference is found", lambda: any(each["code"] == "dataCorrupt" for each in self.findings()))
+            self.assertEqual(self.etcd.voters(), {"e1": True, "e4": False})
 
     def test_a_machine_is_set_back_to_a_snapshot(self):
         etcd = Members(3)

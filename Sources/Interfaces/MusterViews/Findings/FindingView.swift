@@ -59,7 +59,8 @@ package struct FindingView: ResultObject {
         let ownNodes = Set(nodes)
         // Other nodes with the same restored data are accepted together with the first one.
         let effects = finding.effects.filter {
-            $0.weight == .trouble && !($0.symptom.code == .foreignData && !cause.advice.isEmpty)
+            ($0.weight == .trouble || $0.symptom.code == .tooFewVoters)
+                && !($0.symptom.code == .foreignData && !cause.advice.isEmpty)
         }
         let ofEffects = effects.flatMap { effect in
             // A forced recovery can lose writes, so the return of the other voters has to stand before it.

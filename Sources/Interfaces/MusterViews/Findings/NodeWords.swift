@@ -55,6 +55,16 @@ struct NodeWords {
                 ["its service must publish nodeUp when it starts"])
         case .reported(let problem): wording(problem)
         case .identityConflict(let refusal): identityConflict(refusal)
+        case .startedOnOtherDisk:
+            Wording(
+                "\(node) has started with another disk, or an emptied one, and its earlier disk has just become silent",
+                [
+                    "if its earlier disk still exists, stop the server and the agent, mount it, and start both",
+                    "otherwise look again in \(Messages.length(context.state.lease * Policy.downLeases))",
+                ],
+                detail:
+                    "Muster first makes sure that no second machine runs as \(node) on the earlier disk"
+            )
         case .agentOnOtherDisk(let store):
             Wording(
                 "an agent runs as \(node) on disk \(store), but the cluster knows \(node) on a disk that is down",
@@ -96,7 +106,9 @@ struct NodeWords {
         case .needsRequestToRejoin(let refusal):
             Wording("\(node) is up, but is no member: \(refusal.sentence)", requests)
         case .removedByOthers:
-            Wording("\(node) was removed outside of Muster, and Muster accepts that")
+            Wording(
+                "\(symptom.nodes.spaced) \(symptom.nodes.count == 1 ? "was" : "were") removed outside of Muster, and Muster accepts that"
+            )
         case .held(let hold): held(hold)
         case .permitted(let permit):
             Wording("node \(node) is held: " + PermitWords(of: node).standing(permit))
@@ -175,18 +187,19 @@ struct NodeWords {
     }
 
     private func wording(_ problem: NodeProblem) -> Wording {
+        let reporters = symptom.nodes.filter { context.state.nodes[$0] != nil }
         var steps: [Remedy] = []
         if !problem.advice.isEmpty {
             let step: Remedy =
                 problem.unreached.isEmpty ? "\(problem.advice)" : .guess(problem.advice)
-            steps.append(symptom.nodes.count == 1 ? step.prefixed(by: "for \(node)") : step)
+            steps.append(reporters.count == 1 ? step.prefixed(by: "for \(node)") : step)
         }
         steps +=
             problem.addressChange == nil
             ? requests.map { $0.prefixed(by: "only if the server cannot return with its replicas") }
             : requests
         return Wording(
-            "\(symptom.nodes.spaced): \(problem.text)", steps,
+            "\(reporters.spaced): \(problem.text)", steps,
             detail: detail(of: problem))
     }
 

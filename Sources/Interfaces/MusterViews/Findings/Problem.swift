@@ -63,6 +63,9 @@ package struct Problem: Sendable {
         }
     }
 
+    /// Adds something about the cause that only the log shows.
+    package mutating func add(fact: String) { wording.cause += "; " + fact }
+
     /// Adds what an agent has said about the last failure.
     package mutating func add(lastReason reason: String) {
         // The refusal of a failed move contains it.

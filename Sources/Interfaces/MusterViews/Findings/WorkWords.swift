@@ -15,6 +15,10 @@ struct WorkWords {
         switch condition {
         case .removalBlocked(let node, let refusal):
             blocked("the removal of \(node) is blocked", by: refusal)
+        case .removalNeedsSuccessor(let node):
+            Wording(
+                "the removal of \(node) will need a new node that replaces it, because too few voters would be left"
+            )
         case .leaveBlocked(let node, let refusal):
             blockedLeave(of: node, by: refusal)
         case .stalled(let change, let refusal, let attempts):
@@ -26,7 +30,7 @@ struct WorkWords {
                 (context.serverChecks.isEmpty
                     ? [
                         Remedy(
-                            "remove the cause; for the details, see",
+                            "correct that error; for the details, see",
                             CommandText.why(change.node, in: state, of: context.named))
                     ] : [checkOfNewServer(change.joiningNode.node)]) + context.requests,
                 detail: nextAttempt(of: change))
@@ -61,7 +65,9 @@ struct WorkWords {
     private func handwork(for work: StuckWork) -> [Remedy] {
         switch (work.kind, work.workItem) {
         case (_, .dispute): [.newElection]
-        case (.fails, .seat): [.guess("remove the cause")] + context.serverChecks
+        case (.fails, .seat):
+            [.guess("correct the error that the agent reports; Muster then tries again by itself")]
+                + context.serverChecks
         case (.needsPerson, .replicas)
         where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:
             ["start a new node, which can take the replicas"]

@@ -58,11 +58,14 @@ package enum Messages {
         DurationText.text(milliseconds: duration.milliseconds)
     }
 
-    /// Turns `code: sentence`, which programs read, into `sentence [code]`. Other texts stay as they are.
+    /// Turns `code: sentence`, which programs read, into `sentence [code]`, also after a
+    /// label such as `waits:`. Other texts stay as they are.
     package static func withCodeBeside(_ text: String) -> String {
-        let parts = text.split(separator: ": ", maxSplits: 1)
-        guard parts.count == 2, Refusal.Code(rawValue: String(parts[0])) != nil else { return text }
-        return "\(parts[1]) [\(parts[0])]"
+        var parts = text.split(separator: ": ", maxSplits: 2).map(String.init)
+        guard let place = parts.dropLast().firstIndex(where: { Refusal.Code(rawValue: $0) != nil })
+        else { return text }
+        let code = parts.remove(at: place)
+        return "\(parts.joined(separator: ": ")) [\(code)]"
     }
 
     /// A time in UTC.

@@ -1,4 +1,5 @@
 internal import MusterCore
+internal import MusterFindings
 internal import MusterJournal
 package import MusterModel
 internal import MusterState
@@ -61,12 +62,9 @@ extension RequestOutcome {
         let changes = changes(in: state)
         switch request.action {
         case .add(let node, _, _, _) where changes.isEmpty && !isIdle:
-            return StartObstacle(ofAdmitted: node, in: state)?.sentence
+            return JoinObstacle(ofAdmitted: node, in: state)?.sentence
         case .add, .replace, .approve, .retry:
-            return changes.compactMap {
-                StartObstacle(of: $0, in: state)?.sentence
-                    ?? LearnerObstacle(of: $0, in: state)?.sentence
-            }.first
+            return changes.compactMap { JoinObstacle(of: $0, in: state) }.first?.sentence
         default: return nil
         }
     }

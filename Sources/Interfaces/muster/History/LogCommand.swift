@@ -102,6 +102,8 @@ enum LogCommand {
             })
         {
             call.output.note("there is no node \(ShellWords.quoted(node.text))")
+        } else if rows.isEmpty, filter.since > .zero, !call.flag("follow") {
+            call.output.note("no such event was recorded since \(Messages.moment(filter.since))")
         }
         try stream.send(rows)
         guard call.flag("follow") else { return }

@@ -28,7 +28,8 @@ enum AtCommand {
     ) { call in
         let moment = try Moment(call.argument("MOMENT") ?? "", call)
         return try await call.withHistory { log in
-            try call.show(PastCluster(past: try await PastState.find([moment], call, log)[0]))
+            let past = try await PastState.find([moment], call, log)[0]
+            try call.show(PastCluster(past: past, askedTime: moment.time))
             return .ok
         }
     }
@@ -36,9 +37,11 @@ enum AtCommand {
 
 private struct PastCluster: ResultObject {
     let past: PastState
+    /// Nil if the question names a decision.
+    let askedTime: Timestamp?
 
     private var state: ClusterState { past.state }
-    private var snapshot: ClusterSnapshot { ClusterSnapshot(past.state) }
+    private var snapshot: ClusterSnapshot { ClusterSnapshot(past.state, now: askedTime) }
 
     static let form = ResultForm<PastCluster>([
         .init("cluster", "the cluster's name") { $0.state.id },
@@ -224,6 +227,8 @@ struct Moment {
 
     private let text: String
     fileprivate let point: Point
+
+    fileprivate var time: Timestamp? { if case .time(let time) = point { time } else { nil } }
 
     init(_ text: String, _ call: Invocation) throws(CommandError) {
         self.text = text

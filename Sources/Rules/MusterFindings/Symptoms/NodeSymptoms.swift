@@ -22,6 +22,8 @@ package enum NodeCondition: Sendable {
     case reported(NodeProblem)
 
     case identityConflict(Refusal)
+    /// A second disk has announced the node's name, and the recorded disk is silent but not down yet.
+    case startedOnOtherDisk
     /// An agent sends heartbeats under the node's name from this disk, while the node is recorded
     /// as down on another disk.
     case agentOnOtherDisk(StoreID)
@@ -150,10 +152,25 @@ struct NodeSymptoms {
 
     private func symptomOfIdentityConflict(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        return nodeState.conflict.map {
-            Symptom(.duplicateNode, of: node, .identityConflict($0))
-                .asking(for: [.startAgent(node)]).blocking([.change(node)], by: $0)
-        }
+        guard let conflict = nodeState.conflict else { return nil }
+        let symptom =
+            if let since = silenceBeforeOtherDisk(of: nodeState) {
+                Symptom(.diskLost, of: node, .startedOnOtherDisk, since: since)
+            } else {
+                Symptom(.duplicateNode, of: node, .identityConflict(conflict))
+            }
+        return symptom.asking(for: [.startAgent(node)]).blocking([.change(node)], by: conflict)
+    }
+
+    /// The last heartbeat of the recorded disk, if only another disk is heard now. A machine that restarts
+    /// quickly on an empty disk looks like this until its earlier disk counts as down.
+    private func silenceBeforeOtherDisk(of nodeState: NodeState) -> Timestamp? {
+        guard nodeState.liveness != .down,
+            let heard = examined.evidence.nodes[nodeState.identity.node],
+            let rival = heard.rival, rival.store != nodeState.identity.store,
+            rival.heard.appended - heard.heard.appended > state.lease / 2
+        else { return nil }
+        return heard.heard.appended
     }
 
     /// Finds an agent that sends heartbeats from another disk than the recorded one. This happens
@@ -273,14 +290,25 @@ struct NodeSymptoms {
             .advising(advice).blocking([], by: refusal)
     }
 
-    /// The members that were removed without Muster within the last day.
+    /// The members that were removed without Muster within the last day. Those that have gone within one
+    /// lease, as in a forced recovery, share a symptom.
     private var symptomsOfExternalRemovals: [Symptom] {
-        state.tombstones.values
-            .filter {
-                $0.reason == .external && examined.now - $0.at < .seconds(24 * 3600)
-                    && !state.isMember($0.node) && state.newestTombstone(of: $0.node) == $0
+        let removals = state.tombstones.values.filter {
+            $0.reason == .external && examined.now - $0.at < .seconds(24 * 3600)
+                && !state.isMember($0.node) && state.newestTombstone(of: $0.node) == $0
+        }
+        var symptoms: [Symptom] = []
+        for removal in removals.sorted(by: { $0.at < $1.at }) {
+            if let last = symptoms.last, let since = last.since, removal.at - since <= state.lease {
+                symptoms[symptoms.count - 1].nodes = (last.nodes + [removal.node]).distinct
+            } else {
+                symptoms.append(
+                    Symptom(
+                        .nodeOutside, of: removal.node, .removedByOthers, .notice, since: removal.at
+                    ))
             }
-            .map { Symptom(.nodeOutside, of: $0.node, .removedByOthers, .notice, since: $0.at) }
+        }
+        return symptoms
     }
 
     private func symptomsOfHolds(of nodeState: NodeState) -> [Symptom] {

@@ -34,8 +34,15 @@ struct ReportedSymptoms {
     }
 
     private func symptom(_ problem: NodeProblem, on nodes: [NodeID]) -> Symptom {
-        let isAboutStoppedVoters = nodes.allSatisfy { explainsStoppedVoter(problem, on: $0) }
-        let code = isAboutStoppedVoters ? .serverDown : Self.findingCode(of: problem)
+        if let member = unstartedMember(explainedBy: problem, on: nodes[0]) {
+            return Symptom(
+                .diskLost, .node(nodes[0], .reported(problem)), nodes: nodes + [member],
+                since: problem.since)
+        }
+        let keepsServersDown = nodes.allSatisfy {
+            explainsStoppedVoter(problem, on: $0) || preventsJoin(problem, of: $0)
+        }
+        let code = keepsServersDown ? .serverDown : Self.findingCode(of: problem)
         let severity: Symptom.Severity =
             switch code {
             case .serverDown, .serverSilent: examined.severity(ofOutageOf: nodes)
@@ -69,6 +76,23 @@ struct ReportedSymptoms {
         return true
     }
 
+    /// Whether a warning keeps the server of a joining node from starting.
+    private func preventsJoin(_ problem: NodeProblem, of node: NodeID) -> Bool {
+        problem.preventsStart && !problem.code.isTrouble
+            && state.changes.hasValue {
+                [.join, .replace].contains($0.kind) && $0.joiningNode.node == node
+            }
+    }
+
+    /// The member without an agent that a removed node names in a warning about that member's group.
+    /// Somebody has then added the node's machine again, and its old data keeps the new member from starting.
+    private func unstartedMember(explainedBy problem: NodeProblem, on node: NodeID) -> NodeID? {
+        guard problem.code == .other, state.membership(of: node) == .removed,
+            let members = problem.group.flatMap({ state.groups[$0]?.configuration?.members })
+        else { return nil }
+        return members.map(\.node).first { examined.hasNoAgent($0) && problem.mentions($0) }
+    }
+
     private static func findingCode(of problem: NodeProblem) -> FindingCode {
         if !problem.unreached.isEmpty { return .networkPartition }
         return switch problem.code {
@@ -95,12 +119,12 @@ struct ReportedSymptoms {
     /// A key that is equal for the problems that share a symptom.
     ///
     /// The key normally ignores digits in the text, because measured values differ between nodes.
-    /// It keeps the digits of free text, and of text that names its own node: they may be part of a
-    /// path or name that applies only to that node. An outage of a held node gets a different key
+    /// It keeps the digits of free text, and of text with a URL or the node's name: they may be part of a
+    /// path or address that applies only to that node. An outage of a held node gets a different key
     /// than an unplanned outage, so that the operator is not told to start the held server.
     private func mergeKey(of problem: NodeProblem, on node: NodeID) -> String {
         let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
-        let mustMatchExactly = isFreeText || problem.mentions(node)
+        let mustMatchExactly = isFreeText || problem.mentions(node) || problem.text.contains("://")
         let isPlanned =
             [.serverDown, .serverSilent, .unobserved].contains(problem.code)
             && state.isHeld(node, at: examined.now)

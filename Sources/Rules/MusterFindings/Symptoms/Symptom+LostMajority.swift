@@ -3,7 +3,12 @@ package import MusterState
 
 extension Symptom {
     /// The symptom of a group that has lost its majority; nil for any other group.
-    package init?(lossOf id: GroupID, _ health: GroupHealth, in state: ClusterState) {
+    ///
+    /// - Parameter lastConfirmed: when a majority has last confirmed a leader; nil if that is not known.
+    package init?(
+        lossOf id: GroupID, _ health: GroupHealth, in state: ClusterState,
+        lastConfirmed: Timestamp? = nil
+    ) {
         guard health.condition == .lost else { return nil }
         // A voter counts as running even if it does not participate: a leader without a majority
         // runs, but cannot confirm that it leads.
@@ -25,8 +30,11 @@ extension Symptom {
                 )
             }
         let stopped = health.voters.filter { !health.runningVoters.contains($0) }
-        self = Symptom(.majorityLost, .group(id, condition), .loss, nodes: suspects, groups: [id])
-            .asking(for: stopped.map(Handwork.checkServer) + [.recover(id)])
+        self = Symptom(
+            .majorityLost, .group(id, condition), .loss, nodes: suspects, groups: [id],
+            since: health.recoveredVoters.isEmpty ? lastConfirmed : nil
+        )
+        .asking(for: stopped.map(Handwork.checkServer) + [.recover(id)])
     }
 
     private static func reasonForAbsence(

@@ -6,6 +6,8 @@ internal import MusterVerdicts
 /// What can keep Muster's own work from finishing.
 package enum WorkCondition: Sendable {
     case removalBlocked(NodeID, Refusal)
+    /// The removal delay of a silent node still runs, but its groups could not spare it afterwards.
+    case removalNeedsSuccessor(NodeID)
     /// The node has asked to leave, but its removal is refused.
     case leaveBlocked(NodeID, Refusal)
     /// - Parameter attempts: set if the change has begun unusually often.
@@ -36,7 +38,9 @@ struct WorkSymptoms {
 
     private func symptomOfBlockedRemoval(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        guard let refusal = examined.verdicts.refusalBlockingRemoval(of: node) else { return nil }
+        guard let refusal = examined.verdicts.refusalBlockingRemoval(of: node) else {
+            return symptomIfRemovalNeedsSuccessor(of: node)
+        }
         let symptom =
             nodeState.removal == nil
             ? Symptom(.removalBlocked, .work(.leaveBlocked(node, refusal)), nodes: [node])
@@ -45,6 +49,20 @@ struct WorkSymptoms {
                 examined.severity(ofOutageOf: [node]), nodes: [node])
         return symptom.advising(examined.advice(on: .removal(node))).blocking(
             [.removal(node), .change(node)], by: refusal)
+    }
+
+    private func symptomIfRemovalNeedsSuccessor(of node: NodeID) -> Symptom? {
+        guard case .removalDelay? = examined.verdicts[.removal(node)].wait?.reason,
+            state.policy?.removesSilentNodes == true, !state.allocation.movesReplicasIndividually
+        else { return nil }
+        let remedies = state.requestOrRemedies(
+            for: Advice(.remove(node: node), to: "remove it"), evidence: examined.evidence,
+            at: examined.healthTime)
+        guard !remedies.isEmpty, remedies.allSatisfy({ $0.overrides.contains(.belowFloor) }) else {
+            return nil
+        }
+        return Symptom(.removalBlocked, .work(.removalNeedsSuccessor(node)), .notice, nodes: [node])
+            .blocking([.removal(node)], by: nil)
     }
 
     private func symptoms(of view: ChangeView) -> [Symptom] {

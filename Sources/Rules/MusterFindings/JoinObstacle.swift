@@ -1,0 +1,70 @@
+package import MusterModel
+internal import MusterState
+
+/// What would keep a new member out, although managers accept the request for it?
+///
+/// A dry run asks this before the change exists. Once the change runs, `Diagnosis` has a symptom
+/// for the same cause.
+package enum JoinObstacle: Sendable {
+    /// The node's agent reports that it could not start the server. That refuses a request only if it
+    /// would cost a working member (rule 6.14).
+    case serverCannotStart(NodeID, NodeProblem)
+    /// Learners that no running work will promote or remove have all learner slots of a group.
+    case noLearnerSlot(NodeID, Refusal)
+
+    /// Nil if the change adds no member, or if nothing is in its way.
+    package init?(of change: Change, in state: ClusterState) {
+        let node = change.joiningNode.node
+        if let problem = Self.problemPreventingStart(in: change, state) {
+            self = .serverCannotStart(node, problem)
+            return
+        }
+        let groups = change.kind == .replace ? state.groups(of: change.node) : []
+        let refusals = groups.compactMap { Self.refusalIfNoSlotFrees(for: change, in: $0, state) }
+        guard let refusal = refusals.first else { return nil }
+        self = .noLearnerSlot(node, refusal)
+    }
+
+    /// The same for a node that a request admits without a change, so that it gets replicas later.
+    package init?(ofAdmitted node: NodeID, in state: ClusterState) {
+        guard let problem = state.nodes[node]?.problems.first(where: \.preventsStart) else {
+            return nil
+        }
+        self = .serverCannotStart(node, problem)
+    }
+
+    private static func problemPreventingStart(in change: Change, _ state: ClusterState)
+        -> NodeProblem?
+    {
+        let node = change.joiningNode.node
+        guard change.kind == .join || change.kind == .replace, let known = state.nodes[node] else {
+            return nil
+        }
+        let checked =
+            node == change.node
+            ? known.problems.first(where: \.preventsStart)
+            : state.nodes.problemPreventingStart(of: node, insteadOf: change.node)
+        // Only the agent of a blank node checks the start. Other agents name their missing programs.
+        let missingHook = known.problems.first {
+            $0.code == .hookMissing && $0.text.contains("startMember")
+        }
+        let clearsDisk = change.wipes || change.kind == .replace && node == change.node
+        return checked ?? (clearsDisk ? missingHook : nil)
+    }
+
+    private static func refusalIfNoSlotFrees(
+        for change: Change, in id: GroupID, _ state: ClusterState
+    ) -> Refusal? {
+        guard let policy = state.policy, let group = state.groups[id], let leader = group.leader,
+            let capabilities = state.nodes[leader]?.listed(id)?.capabilities
+        else { return nil }
+        let slots = Int(min(policy.learnersMax, capabilities.learnersMax))
+        let learners = (group.configuration?.members ?? []).filter { $0.role == .learner }
+        let staying = learners.map(\.node).filter { learner in
+            let isChanging = state.seats[learner, id].map(state.isInProgress) ?? false
+            return !isChanging && learner != change.node && learner != change.joiningNode.node
+        }
+        guard slots > 0, staying.count >= slots else { return nil }
+        return Refusal.learnerSlot(in: id, staying, slots)
+    }
+}
