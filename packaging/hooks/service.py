@@ -173,8 +173,11 @@ def stop(is_listening: Callable[[], object]) -> None:
 
 
 def set_aside(*names: str) -> None:
-    """Moves the engine's files away, in place of those that were moved before. No others are touched."""
-    aside = STATE / "aside"
+    """Moves the engine's files away, in place of those that were moved before. No others are touched.
+
+    Files that may have the only copy of a write get a folder of their own, which only a person deletes.
+    """
+    aside = STATE / (f"kept-{os.environ['MUSTER_STORE']}" if "MUSTER_KEEP_DATA" in os.environ else "aside")
     STATE.mkdir(mode=0o700, exist_ok=True)
     aside.mkdir(exist_ok=True)
     for name in names:

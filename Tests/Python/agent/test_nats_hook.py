@@ -23,6 +23,7 @@ import leftovers
 import listing
 import memory
 import metalog
+import service
 import stalls
 import streams
 import syntax
@@ -312,6 +313,15 @@ class SyntaxTests(unittest.TestCase):
     def test_a_file_without_it_or_with_a_mistake_has_none(self):
         for text in ("", "authorization { password: a }", "cluster { routes: [", "cluster { include missing.conf }", "include common.conf"):
             self.assertIsNone(self.password(text), text)
+
+
+class OldDataTests(unittest.TestCase):
+    def test_data_that_has_to_be_kept_outlasts_later_joins(self):
+        for text, variables in (("only here", {"MUSTER_KEEP_DATA": "1", "MUSTER_STORE": "d1"}), ("second", {}), ("third", {})):
+            (DATA / "old").write_text(text)
+            with mock.patch.dict(os.environ, variables):
+                service.set_aside("old")
+        self.assertEqual({path.read_text() for path in DATA.rglob("old")}, {"only here", "third"})
 
 
 if __name__ == "__main__":

@@ -184,6 +184,10 @@ class Person:
             # Data is given up only in the end, when no disk returns any more.
             if "--risk-group" in notice and problems and self.is_over.is_set():
                 self.follow(notice)
+            elif kept := re.match(r"([^:]+): its old data is kept.* delete the folder (\S+/muster-aside/\d+)$", notice):
+                self.tell(f"reads, and does: {notice}")
+                for machine in filter(None, map(self.installation.machine, kept[1].split())):
+                    machine.shell(f"rm -rf {kept[2]}")
             else:
                 self.use_engine(notice)
 

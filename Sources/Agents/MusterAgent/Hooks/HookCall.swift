@@ -48,6 +48,7 @@ package struct HookCall: Sendable {
         if let id = work.memberID ?? Surroundings.id(inName: command.node) {
             variables += variable("MUSTER_ID", id)
         }
+        if work.keepsOldData, !command.wipes { variables.append("MUSTER_KEEP_DATA=1") }
         // One server serves all groups.
         if let group = command.group, form != .server { variables.append("MUSTER_GROUP=\(group)") }
         if let address = work.address { variables += variable("MUSTER_ADDRESS", address) }

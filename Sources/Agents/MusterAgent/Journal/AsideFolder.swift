@@ -16,6 +16,8 @@ package struct AsideFolder: Sendable {
         var store: StoreID
         var member: String?
         var names: [String]
+        /// Whether only a person may delete it.
+        var isKept = false
     }
 
     package static let name = "muster-aside"
@@ -40,7 +42,7 @@ package struct AsideFolder: Sendable {
     ///
     /// - Parameter paths: absolute, on the file system of the directory, with different last names.
     static func make(
-        in folder: String, moving paths: [String], of mark: NodeFolder.Mark
+        in folder: String, moving paths: [String], of mark: NodeFolder.Mark, isKept: Bool
     ) throws(LocalProblem) -> AsideFolder {
         let root = folder + "/" + name
         try LocalFile.makeFolder(root)
@@ -51,7 +53,8 @@ package struct AsideFolder: Sendable {
         let path = "\(root)/\(UInt64(last) + 1)"
         try LocalFile.makeFolder(path)
         let names = paths.map { String($0.split(separator: "/").last ?? "") }
-        let list = List(store: mark.identity.store, member: mark.member, names: names)
+        let list = List(
+            store: mark.identity.store, member: mark.member, names: names, isKept: isKept)
         let file = try LocalFile.replace(path + "/" + listName, with: SummedLine.encode(list))
         try LocalFile.keepNames(of: file.path)
         for (old, name) in zip(paths, names) {
@@ -86,5 +89,6 @@ extension AsideFolder.List: WireObject {
         try field("store", &store, "The store that the data belonged to.")
         try field("member", &member, "The engine's name for its member.")
         try field("names", &names, "The files and folders that the agent has moved here.")
+        try field("kept", &isKept, default: false, "Whether only a person may delete them.")
     }
 }

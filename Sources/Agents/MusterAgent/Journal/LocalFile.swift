@@ -77,13 +77,15 @@ package final class LocalFile: Sendable {
         return try LocalFile(path, descriptor).readAll(max: max)
     }
 
-    /// The first bytes of a file, at most `count`. Does not wait for a writer if it is a pipe.
-    package static func read(_ path: String, first count: Int) throws(LocalProblem) -> [UInt8] {
+    /// At most `count` bytes of a file. Does not wait for a writer if it is a pipe.
+    package static func read(_ path: String, first count: Int, from offset: Int = 0)
+        throws(LocalProblem) -> [UInt8]
+    {
         let descriptor = Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw .last(path) }
         defer { close(descriptor) }
         var bytes = [UInt8](repeating: 0, count: count)
-        let found = pread(descriptor, &bytes, count, 0)
+        let found = pread(descriptor, &bytes, count, off_t(offset))
         guard found >= 0 else { throw .last(path) }
         return Array(bytes[..<found])
     }

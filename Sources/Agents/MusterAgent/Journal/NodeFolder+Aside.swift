@@ -1,7 +1,8 @@
 internal import MusterModel
 
 /// Data of a removed member, which its node cannot use any more. It is kept until the node votes
-/// again or the space is needed, because a removal may have been a mistake.
+/// again or the space is needed, because a removal may have been a mistake. If Muster has not
+/// proved the removal, the data may have writes that no other disk has, and only a person deletes it.
 extension NodeFolder {
     /// Below this, the space is needed.
     static let freePercentMin: UInt64 = 10
@@ -12,7 +13,7 @@ extension NodeFolder {
     /// directory, or of the folder in it that is a mount point.
     ///
     /// - Returns: the new folders.
-    func setAside(_ data: ServerData) throws(LocalProblem) -> [AsideFolder] {
+    func setAside(_ data: ServerData, isKept: Bool) throws(LocalProblem) -> [AsideFolder] {
         var moves: [String: [String]] = [:]
         for name in data.proved + data.companions {
             let old = path + "/" + name
@@ -21,7 +22,7 @@ extension NodeFolder {
             moves[isHere ? path : first, default: []].append(old)
         }
         return try moves.sorted { $0.key < $1.key }.map { place, paths throws(LocalProblem) in
-            try AsideFolder.make(in: place, moving: paths, of: mark)
+            try AsideFolder.make(in: place, moving: paths, of: mark, isKept: isKept)
         }
     }
 
@@ -41,11 +42,17 @@ extension NodeFolder {
         let isVoter = seen.groups.contains { group in
             group.state == .follower || group.state == .leader && group.view?.members.count ?? 0 > 1
         }
-        var strangers: [String] = []
+        var (strangers, kept) = ([String](), [String]())
         do throws(LocalProblem) {
             for aside in try asideFolders() {
                 strangers += try aside.strangers().map { aside.path + "/" + $0 }
                 guard let list = aside.list else { continue }
+                if list.isKept {
+                    if list.names.contains(where: { LocalFile.exists("\(aside.path)/\($0)") }) {
+                        kept.append(aside.path)
+                    }
+                    continue
+                }
                 // The server whose data this is may have been observed just before its stop.
                 let isNew = list.store != observed.identity.store || list.member != observed.member
                 let votes = isVoter && isNew
@@ -59,6 +66,7 @@ extension NodeFolder {
             seen.remarks.append("the data that was moved aside cannot be deleted: \(error)")
         }
         if !strangers.isEmpty { seen.problems.append(Self.problem(strangers)) }
+        if let first = kept.first { seen.problems.append(Self.problem(ofKept: first)) }
     }
 
     private func asideFolders() throws(LocalProblem) -> [AsideFolder] {
@@ -77,6 +85,14 @@ extension NodeFolder {
 
     private static func lacksSpace(_ path: String) -> Bool {
         DiskSpace(of: path).map { $0.free < $0.total / 100 * freePercentMin } ?? false
+    }
+
+    private static func problem(ofKept folder: String) -> NodeProblem {
+        NodeProblem(
+            .other,
+            "its old data is kept, because Muster has not proved that the other members have all its writes; "
+                + "after a forced recovery they may not",
+            advice: "if no client misses a write, delete the folder \(folder)")
     }
 
     private static func problem(_ strangers: [String]) -> NodeProblem {

@@ -99,6 +99,9 @@ package struct Work: Hashable, Sendable {
     /// For an engine without configuration versions (see `ViewNumbering`): the members at the
     /// version that the command requires; nil if the members have changed since.
     package var requiredMembers: [Member]?
+    /// Whether the disk may have writes that its groups lack, as after a forced recovery of another member.
+    /// Data that is moved aside is then never deleted.
+    package var keepsOldData = false
 
     package init(cluster: ClusterID, id: CommandID, command: Command, address: String?) {
         self.cluster = cluster

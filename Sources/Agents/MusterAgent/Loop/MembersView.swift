@@ -5,6 +5,9 @@ package import MusterWire
 /// `members`. Records may arrive out of order; the record with the highest sequence number counts.
 package struct MembersView: Sendable {
     private(set) var records = SortedMap<NodeID, MemberRecord>()
+    /// The disks that may have left their groups without a proof by Muster. Records stop telling that when
+    /// the node begins to join again.
+    private var unprovedRemovals = SortedMap<NodeID, (store: StoreID, isCertain: Bool)>()
 
     package init() {}
 
@@ -13,14 +16,31 @@ package struct MembersView: Sendable {
     /// - Returns: false if a newer record of the node is already known.
     package mutating func update(with record: MemberRecord) -> Bool {
         if let known = records[record.node], known.sequence > record.sequence { return false }
+        noteRemoval(in: record)
         records[record.node] = record
         return true
+    }
+
+    private mutating func noteRemoval(in record: MemberRecord) {
+        let node = record.node
+        if record.isRemovedByOthers
+            || record.refusal == .tombstoned(node, Tombstone.Reason.external.rawValue)
+        {
+            unprovedRemovals[node] = (record.store, isCertain: true)
+        } else if record.membership == .joining {
+            // An agent that starts during a join cannot tell how the disk has left.
+            if records[node] == nil { unprovedRemovals[node] = (record.store, isCertain: false) }
+        } else if record.membership == .member || unprovedRemovals[node]?.isCertain == false {
+            unprovedRemovals[node] = nil
+        }
     }
 
     /// Drops the record of a forgotten node. A deletion has no sequence number and may come late, so
     /// the record stays if the node has joined again.
     mutating func dropIfRemoved(_ node: NodeID) {
-        if records[node]?.membership == .removed { records[node] = nil }
+        if records[node]?.membership == .removed {
+            (records[node], unprovedRemovals[node]) = (nil, nil)
+        }
     }
 
     /// The record of the node; nil if that record is about another store.
@@ -50,6 +70,7 @@ package struct MembersView: Sendable {
         var work = Work(cluster: cluster, id: id, command: command, address: address)
         work.members = addresses(of: command.group)
         work.memberID = known?.inventory?.ids.first { $0.store == command.store }?.id
+        work.keepsOldData = unprovedRemovals[command.node]?.store == command.store
         return work
     }
 

@@ -20,7 +20,7 @@ extension ServerControl {
                 guard case .succeeded = outcome else { return outcome }
             }
             told = try await BlockingThread.run { () throws(LocalProblem) in
-                try Self.empty(folder, wipes: work.command.wipes)
+                try Self.empty(folder, wipes: work.command.wipes, keeps: work.keepsOldData)
             }
         } catch {
             return .failed(.failed, "the data cannot be cleared: \(error)")
@@ -47,7 +47,7 @@ extension ServerControl {
     /// - Returns: what happened to the data; nil if nothing did.
     /// - Throws: an error if there may be data that is not proved to be the server's.
     private static func empty(
-        _ folder: NodeFolder, wipes: Bool
+        _ folder: NodeFolder, wipes: Bool, keeps: Bool
     ) throws(LocalProblem) -> String? {
         let data = try folder.serverData()
         if let doubt = data.doubts.first {
@@ -56,14 +56,17 @@ extension ServerControl {
             throw LocalProblem(advised(doubt), .identity)
         }
         // Also before a wipe, so that a crash leaves no half of the data in its place.
-        let places = try folder.setAside(data)
+        let places = try folder.setAside(data, isKept: keeps && !wipes)
         if places.isEmpty { return nil }
         if wipes {
             for place in places { try place.remove() }
             return "the data was deleted, as the request allows"
         }
-        return "the data was moved to \(places.map(\.path).joined(separator: " and ")); it is kept "
-            + "until the node votes again, or until less than \(NodeFolder.freePercentMin) % of "
-            + "the disk is free"
+        let end =
+            keeps
+            ? "a person deletes it"
+            : "the node votes again, or until less than \(NodeFolder.freePercentMin) % of the disk is free"
+        return
+            "the data was moved to \(places.map(\.path).joined(separator: " and ")); it is kept until \(end)"
     }
 }

@@ -43,11 +43,13 @@ extension Messages {
     /// What happens to the data that a removed node still has, if the request adds it again.
     package static func oldData(_ action: Request.Action, _ state: ClusterState) -> String? {
         guard case .add(let node, _, _, _) = action, let known = state.nodes[node], !known.blank,
-            state.tombstones[known.identity.store] != nil
+            let removal = state.tombstones[known.identity.store]
         else { return nil }
+        let end =
+            removal.reason == .external
+            ? "you delete it" : "the node votes again or the space is needed"
         return "\(node.text) has data from before its removal: an agent of etcd moves it aside and "
-            + "keeps it until the node votes again or the space is needed; other agents run the "
-            + "program prepareNode"
+            + "keeps it until \(end); other agents run the program prepareNode"
     }
 
     /// What to know before a request removes a node: the warnings of its agent, and what the
