@@ -91,7 +91,9 @@ extension EtcdExecutor {
             return wrongAddress(
                 "\(listed) for this learner, but the learner listens at \(options.peer), and the address "
                     + "of a learner is not corrected",
-                advice: "remove the node and add it again")
+                advice:
+                    "remove the node and add it again; do not use `etcdctl member update`, after which a learner can never vote"
+            )
         }
         let hasMoved = KnownAddress(in: folder.path).hasMoved(to: options.peer, listed: me.peers)
         var problem = wrongAddress(

@@ -69,8 +69,10 @@ extension EtcdExecutor {
             return NodeProblem(.addressWrong, "\(host) is not this machine", advice: advice)
         case .taken:
             return NodeProblem(
-                .wrongServer, "another server listens at the address of \(option), \(url)",
-                advice: "stop it, or correct \(option)")
+                .wrongServer, "another server or connection uses the address of \(option), \(url)",
+                advice:
+                    "if `ss -ltnp` shows a server there, stop it or correct \(option); otherwise wait a minute"
+            )
         }
     }
 

@@ -19,6 +19,7 @@ package final class EtcdExecutor: Executor {
     let hooks: (any ServerControl)?
     let client: EtcdClient
     let revisions: EtcdRevisionCheck
+    private let vote: EtcdVoteCheck
     let readdition = EtcdReadditionCheck()
     let state = Mutex(State())
 
@@ -54,6 +55,7 @@ package final class EtcdExecutor: Executor {
             limit: options.limit, security: options.security, credentials: options.credentials,
             others: (options.others + remembered).filter { $0 != options.endpoint })
         revisions = EtcdRevisionCheck(client, endpoint: options.endpoint)
+        vote = EtcdVoteCheck(client, options, folder)
         let past = EtcdPast(in: folder.path)
         let start = EtcdStart(in: folder.path)
         state.withLock { ($0.past, $0.saved, $0.start) = (past, past, start) }
@@ -119,13 +121,16 @@ package final class EtcdExecutor: Executor {
             list: isMember ? [entry] : [], groups: isMember ? [view.report] : [],
             member: String(view.own.member, radix: 16), problems: view.problems)
         seen.remarks = view.remarks
-        if view.me != nil {
+        if let me = view.me {
             let (own, node) = (view.own.member, folder.mark.identity.node)
             revisions.compareIfDue(
                 own, with: view.members.filter { $0.id != own }.map { ($0, urls(of: $0)) })
             let problem = revisions.problem(
-                of: own, node: node, in: options.group, cluster: folder.mark.cluster)
+                of: me, node: node, in: options.group, cluster: folder.mark.cluster)
             if let problem { seen.problems.append(problem) }
+            if !me.isLearner, let problem = vote.problem(ofListedVoter: own) {
+                seen.problems.append(problem)
+            }
         }
         if !isForeign(view.own) { await addMetrics(to: &seen, of: view) }
         return seen

@@ -32,6 +32,14 @@ struct EtcdLog: Hashable, Sendable {
         isInUse = LocalFile.isLocked(folder + "/" + last)
     }
 
+    /// The sizes in the 8 bytes before a record.
+    static func frame(at bytes: ArraySlice<UInt8>) -> (length: Int, padding: Int) {
+        (
+            bytes.prefix(7).reversed().reduce(0) { $0 << 8 | Int($1) },
+            Int(bytes[bytes.startIndex + 7] & 7)
+        )
+    }
+
     /// A name has the number of the segment and of its first entry, each with 16 hex digits.
     private static func isSegment(_ name: String) -> Bool {
         let numbers = name.dropLast(4).split(separator: "-")
@@ -54,8 +62,7 @@ extension EtcdLog {
         init(_ bytes: [UInt8]) {
             var rest = bytes[...]
             while rest.count >= 8 {
-                let length = rest.prefix(7).reversed().reduce(0) { $0 << 8 | Int($1) }
-                let padding = Int(rest[rest.startIndex + 7] & 7)
+                let (length, padding) = EtcdLog.frame(at: rest)
                 rest = rest.dropFirst(8)
                 if length == 0 {
                     hasEntries = false
@@ -78,38 +85,5 @@ extension EtcdLog {
             }
             hasEntries = bytes.count == EtcdLog.headLength
         }
-    }
-}
-
-/// The fields of a protocol buffers message that are numbers or bytes.
-private struct ProtocolFields {
-    var numbers: [UInt64: UInt64] = [:]
-    var texts: [UInt64: ArraySlice<UInt8>] = [:]
-
-    /// nil if the bytes are no such message.
-    init?(_ bytes: ArraySlice<UInt8>) {
-        var rest = bytes
-        while !rest.isEmpty {
-            guard let key = Self.number(&rest), let value = Self.number(&rest) else { return nil }
-            switch key & 7 {
-            case 0: numbers[key >> 3] = value
-            case 2:
-                guard value <= rest.count else { return nil }
-                texts[key >> 3] = rest.prefix(Int(value))
-                rest = rest.dropFirst(Int(value))
-            default: return nil
-            }
-        }
-    }
-
-    /// Takes a number with seven bits in each byte, the lowest first.
-    private static func number(_ rest: inout ArraySlice<UInt8>) -> UInt64? {
-        var value: UInt64 = 0
-        for shift in stride(from: 0, to: 64, by: 7) {
-            guard let byte = rest.popFirst() else { return nil }
-            value |= UInt64(byte & 0x7F) << UInt64(shift)
-            if byte < 0x80 { return value }
-        }
-        return nil
     }
 }

@@ -49,13 +49,18 @@ package struct EtcdOptions: Sendable {
     /// Whether an etcd of this version adds a member while a voter is away, if the others are a
     /// majority even if the new member never starts.
     static func addsWhileVotersAreAway(_ version: String) -> Bool {
+        isRelease(version, atLeast: (in35: 30, in36: 11))
+    }
+
+    /// Whether the version has a change that came with these patch releases of 3.5 and 3.6.
+    static func isRelease(_ version: String, atLeast patch: (in35: Int, in36: Int)) -> Bool {
         let numbers = version.split(separator: ".").prefix(3).compactMap { part in
             Int(part.prefix { $0.isNumber })
         }
         guard numbers.count == 3 else { return false }
         switch (numbers[0], numbers[1]) {
-        case (3, 5): return numbers[2] >= 30
-        case (3, 6): return numbers[2] >= 11
+        case (3, 5): return numbers[2] >= patch.in35
+        case (3, 6): return numbers[2] >= patch.in36
         default: return (numbers[0], numbers[1]) > (3, 6)
         }
     }

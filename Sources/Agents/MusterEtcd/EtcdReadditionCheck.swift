@@ -6,19 +6,12 @@ internal import Synchronization
 /// `etcdctl member add` creates a new member. A server on the old data still has the old id, and ends
 /// at each start with "the member has been permanently removed from the cluster".
 final class EtcdReadditionCheck: Sendable {
-    private static let interval = Duration.seconds(5)
-
-    private let state = Mutex(State())
-
-    private struct State {
-        var finding: (removed: UInt64, added: EtcdMember)?
-        var isRunning = false
-        var next = ContinuousClock.now
-    }
+    private let background = BackgroundCheck()
+    private let finding = Mutex<(removed: UInt64, added: EtcdMember)?>(nil)
 
     /// The problem that earlier checks have found for the data of this member; nil if there is none.
     func problem(withDataOf owner: UInt64, in folder: String, group: GroupID) -> NodeProblem? {
-        guard let finding = state.withLock({ $0.finding }), finding.removed == owner else {
+        guard let finding = finding.withLock({ $0 }), finding.removed == owner else {
             return nil
         }
         return NodeProblem(
@@ -37,17 +30,11 @@ final class EtcdReadditionCheck: Sendable {
     func checkIfDue(
         dataOf owner: UInt64, peer: String, members: @escaping @Sendable () async -> [EtcdMember]?
     ) {
-        let isDue = state.withLock { state in
-            if state.isRunning || .now < state.next { return false }
-            (state.isRunning, state.next) = (true, .now + Self.interval)
-            return true
-        }
-        guard isDue else { return }
-        Task {
+        background.beginIfDue { [self] in
             let list = await members() ?? []
             let isRemoved = !list.contains { $0.id == owner }
             let added = list.first { isRemoved && $0.name.isEmpty && $0.peers.contains(peer) }
-            state.withLock { ($0.finding, $0.isRunning) = (added.map { (owner, $0) }, false) }
+            finding.withLock { $0 = added.map { (owner, $0) } }
         }
     }
 }

@@ -13,18 +13,11 @@ internal import Synchronization
 /// Writes go on during a comparison, so it can miss a difference, but it never finds one that does not exist.
 /// A finding therefore stays until all other members were compared without a write in between.
 final class EtcdRevisionCheck: Sendable {
-    private static let interval = Duration.seconds(5)
-
     private let client: EtcdClient
     private let endpoint: String
-    private let state = Mutex(State())
-
-    private struct State {
-        /// The member that was found to lack writes, and the name of one that has them.
-        var finding: (member: UInt64, other: String)?
-        var isRunning = false
-        var next = ContinuousClock.now
-    }
+    private let background = BackgroundCheck()
+    /// The member that was found to lack writes, and the name of one that has them.
+    private let finding = Mutex<(member: UInt64, other: String)?>(nil)
 
     private enum Comparison {
         case lacksWrites(other: String)
@@ -38,19 +31,22 @@ final class EtcdRevisionCheck: Sendable {
     }
 
     /// The problem that earlier comparisons have found for this member; nil if there is none.
-    func problem(of member: UInt64, node: NodeID, in group: GroupID, cluster: ClusterID)
+    func problem(of member: EtcdMember, node: NodeID, in group: GroupID, cluster: ClusterID)
         -> NodeProblem?
     {
-        guard let finding = state.withLock({ $0.finding }), finding.member == member else {
+        guard let finding = finding.withLock({ $0 }), finding.member == member.id else {
             return nil
         }
+        let advice =
+            member.isLearner
+            ? "run `muster cancel \(node) --cluster \(cluster)`; after --force-new-cluster every new member would lack them, "
+                + "so restore the cluster from an `etcdctl snapshot save` of \(finding.other) before you add one"
+            : "`muster replace \(node) --with \(node) --cluster \(cluster)` gives it the data of the leader, "
+                + "so first transfer the leadership to a member without this problem"
         return NodeProblem(
             .corrupt, group: group,
             "its etcd lacks writes that \(finding.other) has: it has a lower revision after the same entries",
-            advice: "`muster replace \(node) --with \(node) --cluster \(cluster)` "
-                + "gives it the data of the leader, so first transfer the leadership "
-                + "to a member without this problem; if it is joining after --force-new-cluster, "
-                + "restore the cluster from an `etcdctl snapshot save` of \(finding.other) instead")
+            advice: advice)
     }
 
     /// Begins the next comparison if it is due. It runs beside the observations, because a frozen member
@@ -58,13 +54,7 @@ final class EtcdRevisionCheck: Sendable {
     ///
     /// - Parameter others: the other members, each with the URLs at which it may answer.
     func compareIfDue(_ own: UInt64, with others: [(member: EtcdMember, urls: [String])]) {
-        let isDue = state.withLock { state in
-            if state.isRunning || .now < state.next { return false }
-            (state.isRunning, state.next) = (true, .now + Self.interval)
-            return true
-        }
-        guard isDue else { return }
-        Task {
+        background.beginIfDue { [self] in
             await withTaskGroup { group in
                 for other in others {
                     group.addTask { await self.compare(with: other.member, at: other.urls) }
@@ -74,11 +64,10 @@ final class EtcdRevisionCheck: Sendable {
                     if case .equal = comparison { continue }
                     areAllEqual = false
                     guard case .lacksWrites(let other) = comparison else { continue }
-                    state.withLock { if $0.finding?.member != own { $0.finding = (own, other) } }
+                    finding.withLock { if $0?.member != own { $0 = (own, other) } }
                 }
-                if areAllEqual { state.withLock { $0.finding = nil } }
+                if areAllEqual { finding.withLock { $0 = nil } }
             }
-            state.withLock { $0.isRunning = false }
         }
     }
 

@@ -38,7 +38,8 @@ struct EtcdStatus: Hashable, Sendable {
 
     /// The same as problems. Each member has its own alarm, but the text is reported once.
     func problems(in group: GroupID) -> [NodeProblem] {
-        errors.prefix(32).map { error in
+        // A missing leader is no alarm: the report of the group shows it.
+        errors.prefix(32).filter { $0 != "etcdserver: no leader" }.map { error in
             // An alarm has the form `memberID:12 alarm:NOSPACE`.
             let alarm = error.split(separator: " ").first { $0.hasPrefix("alarm:") }?.dropFirst(6)
             guard let alarm else {
