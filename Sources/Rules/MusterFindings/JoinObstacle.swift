@@ -19,7 +19,12 @@ package enum JoinObstacle: Sendable {
             self = .serverCannotStart(node, problem)
             return
         }
-        let groups = change.kind == .replace ? state.groups(of: change.node) : []
+        let groups =
+            switch change.kind {
+            case .replace: state.groups(of: change.node)
+            case .join: state.seats.of(.change(node)).filter { !$0.isDone }.compactMap(\.group)
+            default: [GroupID]()
+            }
         let refusals = groups.compactMap { Self.refusalIfNoSlotFrees(for: change, in: $0, state) }
         guard let refusal = refusals.first else { return nil }
         self = .noLearnerSlot(node, refusal)
@@ -56,6 +61,7 @@ package enum JoinObstacle: Sendable {
         for change: Change, in id: GroupID, _ state: ClusterState
     ) -> Refusal? {
         guard let policy = state.policy, let group = state.groups[id], let leader = group.leader,
+            change.kind == .replace || !group.has(change.node),
             let capabilities = state.nodes[leader]?.listed(id)?.capabilities
         else { return nil }
         let slots = Int(min(policy.learnersMax, capabilities.learnersMax))

@@ -90,7 +90,9 @@ struct KnownCauses {
                 $0.findingOfExternalRemoval = index
             }
         }
-        if symptom.severity == .notice, role != .hold, role != .deletion { return }
+        if symptom.severity == .notice, role != .hold, role != .deletion, !symptom.isAbsentLearner {
+            return
+        }
         let cause = Cause(
             finding: index, code: symptom.code, isPlanned: symptom.severity == .planned,
             alarmedNodeCount: symptom.code.isAlarm ? symptom.nodes.count : 0)
@@ -169,9 +171,11 @@ struct KnownCauses {
     {
         let finding: Int?
         switch symptom.condition {
-        case .node(let node, .removedByOthers) where symptom.nodes.count == 1:
-            finding =
-                recorded.causesByNode[node]?.first(where: \.code.isAboutIdentityOrData)?.finding
+        case .node(_, .removedByOthers):
+            let causes = symptom.nodes.compactMap {
+                recorded.causesByNode[$0]?.first(where: \.code.isAboutIdentityOrData)
+            }
+            finding = causes.count == symptom.nodes.count ? causes.first?.finding : nil
         case .group(_, .tooFewVoters(_, _, _, let newVoter)):
             finding =
                 newVoter.flatMap { recorded.causesByNode[$0]?.first?.finding }
@@ -310,6 +314,11 @@ extension Symptom {
 
     /// The nodes on which the cause of this symptom can lie.
     fileprivate var involvedNodes: [NodeID] { nodesToExplain + unreachedNodes }
+
+    /// A learner that has neither an agent nor a server is harmless until a join needs its slot.
+    fileprivate var isAbsentLearner: Bool {
+        if case .node(_, .neverHeard) = condition { !advice.isEmpty } else { false }
+    }
 
     fileprivate var foreignCluster: String? { code == .foreignData ? refusal?.text : nil }
 

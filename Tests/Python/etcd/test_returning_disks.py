@@ -139,6 +139,80 @@ class ReturningDiskTests(unittest.TestCase):
             wait_for("the difference is found", lambda: any(each["code"] == "dataCorrupt" for each in self.findings()))
             self.assertEqual(self.etcd.voters(), {"e1": True, "e4": False})
 
+    def test_old_members_accept_a_write_after_a_forced_recovery_and_it_stays_on_their_disks(self):
+        with self.managed(Members(3)):
+            last, *old = self.etcd.servers
+            for server in old:
+                self.power_off(server)
+            last.process.terminate()
+            last.process.wait()
+            last.start(self.etcd.servers, "existing", "--force-new-cluster")
+            self.muster.wait("kv", *(f"node/{each.name}=removed" for each in old))
+            last.kill()
+            for server in old:
+                server.start(self.etcd.servers, "existing")
+            wait_for("the old members have a leader", old[0].is_healthy)
+            self.etcd.control("put", "only-on-the-old-members", "1")
+            for server in old:
+                self.muster.beside(self.etcd, server)
+            expected = {"serverDown": ["e1"], "separateGroup": ["e2", "e3"]}
+            wait_for("the split is one finding", lambda: {each["code"]: each["nodes"] for each in self.findings()} == expected)
+
+            for server in old:
+                server.kill()
+            last.start(self.etcd.servers, "existing")
+            wait_for("status names the way back", lambda: "muster add e2" in str(self.findings()))
+            self.muster.run("add", "e2", "--no-wait")
+            self.wait_for_new_voter(old[0])
+            folder = wait_for("status names the data", lambda: re.search(r"delete the folder ([^']+)", str(self.findings())))[1]
+            self.assertTrue(any(b"only-on-the-old-members" in path.read_bytes() for path in pathlib.Path(folder).rglob("*.wal")))
+            shutil.rmtree(folder)
+            wait_for("the notice ends", lambda: "delete the folder" not in str(self.findings()))
+
+    def test_an_updated_learner_counts_only_if_it_has_a_vote(self):
+        """With a low snapshot count, only the learner's snapshot shows its role. Otherwise its log does."""
+        for options in ([], ["--snapshot-count", "5"]):
+            with self.subTest(options), self.managed(Members(3)) as follower:
+                learner, leader = self.etcd.new_server(), self.etcd.leader()
+                # etcd refuses changes in the first five seconds of its connections.
+                time.sleep(6)
+                added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
+                learner.start(self.etcd.servers, "existing", *options)
+                wait_for("the learner has started", lambda: learner.name in self.etcd.voters())
+                listed = post(leader.client, "cluster/member/update", {"ID": added, "peerURLs": [learner.peer]})["members"]
+                if any(each.get("isLearner") for each in listed):
+                    self.skipTest("this release of etcd keeps a learner a learner")
+                for _ in range(20):
+                    post(leader.client, "kv/put", {"key": "a2V5"})
+                # etcd refuses this, but its log has the attempt.
+                self.assertRaises(OSError, post, leader.client, "cluster/member/promote", {"ID": added})
+                learner.kill()
+                learner.start(self.etcd.servers, "existing")
+                self.muster.beside(self.etcd, learner)
+                wait_for("the missing vote is found", lambda: "it has no vote" in str(self.findings()))
+                wait_for("only the others count", lambda: self.muster.ask("groups")["groups"][0].get("healthy") == ["e1", "e2", "e3"])
+                self.assertEqual(self.muster.run("hold", follower.name, "--until-back", check=False).returncode, 6)
+                self.muster.run("replace", "e4", "--with", "e4", "--timeout", "5m")
+                self.wait_for_new_voter(learner, added)
+
+    def test_a_promoted_learner_counts_although_its_snapshot_shows_a_learner(self):
+        with self.managed(Members(3)):
+            learner, leader = self.etcd.new_server(), self.etcd.leader()
+            # etcd refuses changes in the first five seconds of its connections.
+            time.sleep(6)
+            added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
+            learner.start(self.etcd.servers, "existing", "--snapshot-count", "50")
+            wait_for("the learner has started", lambda: learner.name in self.etcd.voters())
+            for _ in range(60):
+                post(leader.client, "kv/put", {"key": "a2V5"})
+            wait_for("it has a snapshot", lambda: list(learner.folder.glob("member/snap/*.snap")))
+            post(leader.client, "cluster/member/promote", {"ID": added})
+            self.muster.beside(self.etcd, learner)
+            self.muster.wait("kv", "node/e4=joined")
+            # Long enough for two checks of its vote.
+            time.sleep(12)
+            self.muster.wait("kv", "group/etcd=healthy")
+
     def test_a_machine_is_set_back_to_a_snapshot(self):
         etcd = Members(3)
         # A new leader would know nothing of the lost entries, and send them again.

@@ -23,7 +23,7 @@ struct GroupWords {
         switch condition {
         case .tooFewRunning(let running, let away):
             Wording(
-                "has lost its majority and accepts no writes: \(running.isEmpty ? "none" : "only \(running.count)") of "
+                "has lost its majority and accepts no writes: only \(running.count) of "
                     + "\(counted(running.count + away.count, "voter")) are running; missing: \(context.symptom.nodes.spaced)",
                 waysBack(of: away) + [recovery(from: running.first)], detail: troubles)
         case .noElection(let running, let voters):
@@ -41,9 +41,12 @@ struct GroupWords {
                         "check its data, then run",
                         CommandText(.adopt(node: recovered.first), of: context.named))
                 ])
-        case .healthUnknown(let silent, _):
+        case .healthUnknown(let silent, let idle):
             Wording(
-                "it is not known whether group \(group) works, because the agent of its leader is not heard",
+                "it is not known whether group \(group) works, because "
+                    + (idle.isEmpty
+                        ? "the agent of its leader is not heard"
+                        : "no server reports that it leads"),
                 [
                     .guess(
                         silent.isEmpty

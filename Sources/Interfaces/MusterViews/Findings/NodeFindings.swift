@@ -39,6 +39,7 @@ package struct NodeFindings {
         if !state.changes.isEmpty || !state.seats.all.isEmpty { return true }
         return state.allNodes.contains { node in
             guard let known = state.nodes[node] else { return true }
+            if state.tombstones[known.identity.store]?.reason == .external { return true }
             guard known.liveness == .up else { return state.isMember(node) }
             let isDoubted =
                 known.conflict != nil || state.needsRequestToRejoin(node) || !known.strays.isEmpty

@@ -71,6 +71,7 @@ struct NodeWords {
                 ["restart that agent if it is the right one, or stop it"])
         case .leadsSeparateGroup(let stray, let acceptance, let disk):
             wording(stray, acceptance, disk)
+        case .removedMembersRunAgain(let stray): removedMembers(in: stray.group)
         case .foreignData(let refusal, let isMember, let disk):
             foreignData(refusal, isMember: isMember, disk)
         case .otherDisk(let refusal):
@@ -107,7 +108,8 @@ struct NodeWords {
             Wording("\(node) is up, but is no member: \(refusal.sentence)", requests)
         case .removedByOthers:
             Wording(
-                "\(symptom.nodes.spaced) \(symptom.nodes.count == 1 ? "was" : "were") removed outside of Muster, and Muster accepts that"
+                "\(symptom.nodes.spaced) \(symptom.nodes.count == 1 ? "was" : "were") removed outside of Muster, and Muster accepts that",
+                requests
             )
         case .held(let hold): held(hold)
         case .permitted(let permit):
@@ -236,6 +238,25 @@ struct NodeWords {
             requests + ["if that group is a mistake, \(repair)"],
             detail: "that server was probably started as a new cluster, or was recovered by force"
                 + originalOf(stray.group))
+    }
+
+    private func removedMembers(in group: GroupID) -> Wording {
+        let (removed, voters) = (
+            symptom.nodes.spaced, (context.state.groups[group]?.voters ?? []).spaced
+        )
+        return Wording(
+            "\(removed) were removed, but run again with their old data, as a separate group with the name \(group) under the leader \(node)",
+            [
+                "take a backup from \(node), in case clients have written there",
+                "then stop the servers of \(removed), and keep them from starting",
+            ]
+                + requests.map {
+                    $0.prefixed(
+                        by: "only if you give up what \(voters) has accepted since their removal")
+                },
+            detail:
+                "this happens if old members start after a forced recovery. They and \(voters) may each have writes that the other side lacks"
+        )
     }
 
     /// The sentence that tells which of two groups with one name is the mistake; empty if that is not known.

@@ -28,6 +28,8 @@ package enum NodeCondition: Sendable {
     /// as down on another disk.
     case agentOnOtherDisk(StoreID)
     case leadsSeparateGroup(Stray, acceptance: ConditionForAcceptingStrayView, DiskClearance)
+    /// The symptom's nodes were removed, but their servers have elected a leader among themselves.
+    case removedMembersRunAgain(Stray)
     case foreignData(Refusal, isMember: Bool, DiskClearance)
     case otherDisk(Refusal)
     case emptyDiskAwaitsRequest
@@ -205,9 +207,17 @@ struct NodeSymptoms {
                 } else {
                     .earlierVotersWithoutLeader
                 }
+            let removed = stray.configuration.members.map(\.node).filter {
+                state.membership(of: $0) == .removed
+            }
+            let isOfRemovedMembers = removed.contains(node) && removed.count > 1
+            let condition: NodeCondition =
+                isOfRemovedMembers
+                ? .removedMembersRunAgain(stray)
+                : .leadsSeparateGroup(stray, acceptance: acceptance, clearance)
             return Symptom(
-                .separateGroup, of: node,
-                .leadsSeparateGroup(stray, acceptance: acceptance, clearance), since: stray.since
+                .separateGroup, .node(node, condition),
+                nodes: isOfRemovedMembers ? removed : [node], since: stray.since
             )
             .advising(
                 acceptance == .earlierVotersWithoutLeader ? [] : examined.advice(on: .stray(node))
@@ -308,7 +318,20 @@ struct NodeSymptoms {
                     ))
             }
         }
-        return symptoms
+        return symptoms.map { $0.advising(additionIfVotersAreMissing(of: $0.nodes)) }
+    }
+
+    private func additionIfVotersAreMissing(of removed: [NodeID]) -> [Advice] {
+        guard
+            state.groups.contains(where: { $0.value.voters.count < state.votersWanted(in: $0.key) })
+        else { return [] }
+        return removed.filter { state.nodes[$0]?.liveness == .up && state.changes[$0] == nil }
+            .map {
+                Advice(
+                    .add(node: $0, role: .voter, groups: .all, wipe: nil),
+                    to: "let \($0.text) join again")
+            }
+            .filter(examined.wouldBeAccepted)
     }
 
     private func symptomsOfHolds(of nodeState: NodeState) -> [Symptom] {
