@@ -28,6 +28,7 @@ extension EtcdExecutor {
             disk.data.doubts.isEmpty
         else { return nil }
         readdition.checkIfDue(dataOf: owner, peer: options.peer) {
+            // Without a confirmed list, nothing is advised either.
             guard let asked = try? await self.askNeighbours() else { return nil }
             // Muster itself makes room for a member that it has added.
             return asked.members.filter { $0.id == owner || asked.bindings[$0.id] == nil }

@@ -77,6 +77,7 @@ final class EtcdRevisionCheck: Sendable {
     func reasonAgainstPromotion(of learner: EtcdMember, at urls: [String]) async -> String? {
         let unknown =
             "the data of the learner \(learner.hex) could not be compared with the leader's"
+        // The command fails without effect then, and is repeated.
         guard let leader = try? await client.status(endpoint) else { return unknown }
         for url in urls {
             guard let status = await status(of: learner, at: url, afterApplying: leader.index)
@@ -99,6 +100,7 @@ final class EtcdRevisionCheck: Sendable {
         while let status = try? await client.status(url), status.member == member.id {
             if status.applied >= index { return try? await client.status(url) }
             if .now > end { break }
+            // After a cancellation, the loop ends with its time limit.
             try? await Task.sleep(for: .milliseconds(20))
         }
         return nil

@@ -68,6 +68,7 @@ final class EtcdVoteCheck: Sendable {
                 let place = disk.place,
                 disk.owner?.member == status.member
             else { return nil }
+            // The caller has another source.
             return try? EtcdRaftRole(
                 of: status.member, snapshots: "\(folder.path)/\(place.member)/snap",
                 log: "\(folder.path)/\(place.logFolder)",

@@ -18,6 +18,7 @@ internal import MusterVerdicts
 /// | any symptom of groups       | the deletion of all these groups                           |
 /// | a removal by other tools    | wrong data on its nodes                                    |
 /// | too few voters              | a fault of the next voter, or a removal by other tools     |
+/// | no spare voter              | too few voters in all its groups                           |
 /// | a fault that names no node  | faults of all its groups                                   |
 /// | a broken link               | an unplanned fault at either end, preferably a partition   |
 /// | any other fault             | faults of all its nodes                                    |
@@ -64,6 +65,7 @@ struct KnownCauses {
         var findingByDeletedGroup = SortedMap<GroupID, Int>()
         var findingByForeignCluster = SortedMap<String, Int>()
         var findingOfExternalRemoval: Int?
+        var findingByTooSmallGroup = SortedMap<GroupID, Int>()
         var outages: [Cause] = []
     }
 
@@ -85,11 +87,7 @@ struct KnownCauses {
     /// - Parameter nodes: those nodes of the symptom for which the finding is responsible.
     mutating func record(_ symptom: Symptom, on nodes: [NodeID], inFinding index: Int) {
         let role = symptom.code.causalRole
-        if case .node(_, .removedByOthers) = symptom.condition, let cluster = symptom.cluster {
-            clusters.update(cluster, default: ClusterCauses()) {
-                $0.findingOfExternalRemoval = index
-            }
-        }
+        recordMissingMembers(symptom, inFinding: index)
         if symptom.severity == .notice, role != .hold, role != .deletion, !symptom.isAbsentLearner {
             return
         }
@@ -127,6 +125,19 @@ struct KnownCauses {
                 }
             case .outageOfManagers: recorded.outages.append(cause)
             case .independent: break
+            }
+        }
+    }
+
+    /// These symptoms are only notices, but they explain other notices.
+    private mutating func recordMissingMembers(_ symptom: Symptom, inFinding index: Int) {
+        guard let cluster = symptom.cluster else { return }
+        clusters.update(cluster, default: ClusterCauses()) { recorded in
+            switch symptom.condition {
+            case .node(_, .removedByOthers): recorded.findingOfExternalRemoval = index
+            case .group(_, .tooFewVoters):
+                for group in symptom.groups { recorded.findingByTooSmallGroup[group] = index }
+            default: break
             }
         }
     }
@@ -180,6 +191,9 @@ struct KnownCauses {
             finding =
                 newVoter.flatMap { recorded.causesByNode[$0]?.first?.finding }
                 ?? recorded.findingOfExternalRemoval
+        case .group(_, .noSpareVoter):
+            let findings = symptom.groups.compactMap { recorded.findingByTooSmallGroup[$0] }
+            finding = findings.count == symptom.groups.count ? findings.first : nil
         default: finding = nil
         }
         return finding.map { .attributing(symptom, to: $0) }

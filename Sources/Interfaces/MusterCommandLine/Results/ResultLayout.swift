@@ -11,6 +11,8 @@ package struct ResultLayout: Hashable, Sendable {
         package let tones: [String: Tone]
         /// What people see instead of some words. Programs get the words.
         package let labels: [String: String]
+        /// The codes that people see after their sentences; nil if the column has none.
+        let codes: SentenceCodes?
         /// The minimum width, for streams.
         package let width: Int
         /// Columns with a higher number are removed first if the table is too wide.
@@ -18,7 +20,8 @@ package struct ResultLayout: Hashable, Sendable {
 
         package init(
             _ title: String, _ path: ResultPath, wide isWideOnly: Bool = false,
-            tones: [String: Tone] = [:], labels: [String: String] = [:], width: Int = 0,
+            tones: [String: Tone] = [:], labels: [String: String] = [:],
+            codes: SentenceCodes? = nil, width: Int = 0,
             minor: Int = 0
         ) {
             self.width = width
@@ -28,6 +31,12 @@ package struct ResultLayout: Hashable, Sendable {
             self.isWideOnly = isWideOnly
             self.tones = tones
             self.labels = labels
+            self.codes = codes
+        }
+
+        /// The column's value for people.
+        func value(in row: ResultValue) -> ResultValue? {
+            row[path].map { codes?.movedToEnd(in: $0) ?? $0 }
         }
     }
 

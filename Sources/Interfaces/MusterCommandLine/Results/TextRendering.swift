@@ -141,7 +141,7 @@ package struct TextRendering: Sendable {
     }
 
     private func cell(_ row: ResultValue, _ column: ResultLayout.Column) -> String {
-        let text = cell(row[column.path])
+        let text = cell(column.value(in: row))
         return column.labels[text] ?? text
     }
 

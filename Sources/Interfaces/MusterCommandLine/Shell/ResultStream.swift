@@ -56,7 +56,7 @@ package final class ResultStream: Sendable {
     }
 
     private func sendRows(_ items: [ResultValue]) throws {
-        let rows = items.map { item in columns.map { output.text().cell(item[$0.path]) } }
+        let rows = items.map { item in columns.map { output.text().cell($0.value(in: item)) } }
         let (widths, isFirst) = state.withLock { state in
             for cells in rows {
                 for (index, cell) in cells.enumerated() {

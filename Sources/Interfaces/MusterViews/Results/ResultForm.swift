@@ -93,7 +93,7 @@ extension ResultForm.Member {
     package init<Value: ResultConvertible>(
         _ name: String, _ summary: String, _ display: ResultDisplay = .shown,
         title: String? = nil, path: ResultPath = "", tones: [String: Tone] = [:],
-        labels: [String: String] = [:], width: Int = 0, minor: Int = 0,
+        labels: [String: String] = [:], codes: SentenceCodes? = nil, width: Int = 0, minor: Int = 0,
         value: @escaping @Sendable (Source) -> Value
     ) {
         let inner = Value.resultDescription
@@ -103,7 +103,7 @@ extension ResultForm.Member {
             display: display,
             column: .init(
                 title ?? words, ResultPath([name]) + path, wide: display == .wide, tones: tones,
-                labels: labels, width: width, minor: minor),
+                labels: labels, codes: codes, width: width, minor: minor),
             line: .init(title ?? words, ResultPath([name]), inner: path),
             inner: inner, value: { value($0).resultValue })
     }

@@ -1,4 +1,4 @@
-internal import MusterCommandLine
+package import MusterCommandLine
 package import MusterModel
 internal import MusterRuntime
 package import MusterState
@@ -58,14 +58,11 @@ package enum Messages {
         DurationText.text(milliseconds: duration.milliseconds)
     }
 
-    /// Turns `code: sentence`, which programs read, into `sentence [code]`, also after a
-    /// label such as `waits:`. Other texts stay as they are.
+    package static let refusalCodes = SentenceCodes(Refusal.Code.allCases.map(\.rawValue))
+
+    /// A text for programs as people see it: see `SentenceCodes`.
     package static func withCodeBeside(_ text: String) -> String {
-        var parts = text.split(separator: ": ", maxSplits: 2).map(String.init)
-        guard let place = parts.dropLast().firstIndex(where: { Refusal.Code(rawValue: $0) != nil })
-        else { return text }
-        let code = parts.remove(at: place)
-        return "\(parts.joined(separator: ": ")) [\(code)]"
+        refusalCodes.movedToEnd(of: text)
     }
 
     /// A time in UTC.

@@ -47,14 +47,10 @@ package struct StateChange: ResultObject {
         ) {
             $0.property.property
         },
-        .init("from", "the old value; empty: none", .hidden) { $0.from },
-        .init("to", "the new value; empty: none", .hidden) { $0.to },
-        .init("fromLabel", "the old value for people", title: "from", width: 10) {
-            Messages.withCodeBeside($0.from)
+        .init("from", "the old value; empty: none", codes: Messages.refusalCodes, width: 10) {
+            $0.from
         },
-        .init("toLabel", "the new value for people", title: "to") {
-            Messages.withCodeBeside($0.to)
-        },
+        .init("to", "the new value; empty: none", codes: Messages.refusalCodes) { $0.to },
     ])
 }
 

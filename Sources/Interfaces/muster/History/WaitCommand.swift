@@ -86,7 +86,8 @@ enum WaitCommand {
             if result.isMet || ContinuousClock.now >= end { return result }
             live.show(
                 result.rows.map { row in
-                    let found = row.foundLabel.joined(separator: ", ")
+                    let found = row.outcome.found.map(Messages.withCodeBeside).joined(
+                        separator: ", ")
                     return .init(
                         "waiting for \(row.condition): \(found)",
                         row.outcome.isMet ? .good : .plain)
@@ -111,18 +112,15 @@ private struct WaitResult: ResultObject {
         let condition: String
         let outcome: WaitCondition.Outcome
 
-        var foundLabel: [String] { outcome.found.map(Messages.withCodeBeside) }
-
         static let form = ResultForm<Row>([
             .init("wish", "the condition", title: "condition") { $0.condition },
             .init(
                 "holds", "whether it is met", title: "met", tones: ["yes": .good, "no": .warning]
             ) { $0.outcome.isMet },
-            .init("found", "the current values", .hidden) { $0.outcome.found },
             .init(
-                "foundLabel", "the same for people", title: "current",
-                labels: ["standalone": "no policy"]
-            ) { $0.foundLabel },
+                "found", "the current values", title: "current",
+                labels: ["standalone": "no policy"], codes: Messages.refusalCodes
+            ) { $0.outcome.found },
         ])
     }
 }

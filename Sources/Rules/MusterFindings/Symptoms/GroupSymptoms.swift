@@ -140,9 +140,9 @@ struct GroupSymptoms {
         }
         let unhealthy = group.voters.filter { !health.healthy.contains($0) }
         if unhealthy.isEmpty {
-            // A group that lacks a voter has its own symptom.
-            let lacksVoter = group.voters.count < state.votersWanted(in: id)
-            return health.toleratedFailures == 0 && !lacksVoter
+            // A group that has lost a voter has its own symptom.
+            let hasShrunk = group.voters.count < Int(group.desired)
+            return health.toleratedFailures == 0 && !hasShrunk
                 ? symptom(.fragileGroup, id, .noSpareVoter(health), .notice) : nil
         }
         // Automation never removes a voter that has no agent, because only a person knows whether
