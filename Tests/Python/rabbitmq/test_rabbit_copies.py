@@ -45,6 +45,14 @@ HALF_DECLARE = """begin
     State = #{name => "__half_1000000000", leader_node => node(), nodes => [node()], replica_nodes => []},
     {created, _} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(Queue, State), false),
     1 end"""
+# Leaves what a fault leaves of the declaration of a quorum queue: a record, members on the first brokers of its list, and no election.
+HALF_DECLARE_QUORUM = """begin
+    Brokers = lists:sublist([node() | lists:sort(nodes())], {size}),
+    Arguments = [{{<<"x-queue-type">>, longstr, <<"quorum">>}}, {{<<"x-quorum-initial-group-size">>, long, {size}}}],
+    New = amqqueue:new({{resource, <<"/">>, queue, <<"{name}">>}}, {{'%2F_{name}', node()}}, true, false, none, Arguments, <<"/">>, #{{}},
+        rabbit_quorum_queue),
+    {{created, Queue}} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(New, #{{nodes => Brokers}}), false),
+    length([erpc:call(Each, rabbit_quorum_queue, recover, [<<"/">>, [Queue]]) || Each <- lists:sublist(Brokers, {started})]) end"""
 COORDINATOR = "{rabbit_stream_coordinator, node()}"
 
 
@@ -163,6 +171,18 @@ class CopyTests(unittest.TestCase):
         self.victim.start()
         self.victim.until_started()
 
+    def test_a_stopped_broker_names_the_half_declared_stream_that_prevents_its_start(self):
+        if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
+            self.skipTest("this release starts beside such a stream")
+        self.victim.control("stop_app")
+        self.first.evaluate(HALF_DECLARE)
+        advice = until("status has the advice", lambda: re.search(rf"eval '([^`]*)'` on the machine of {self.first.name}", self.status()))
+        self.assertNotIn("start_app", self.status())
+        self.first.control("eval", advice[1])
+        until("status has the next step", lambda: "start_app" in self.status())
+        self.victim.control("start_app")
+        until("the queue has its members", self.is_whole)
+
     def test_no_broker_joins_while_a_half_declared_stream_would_prevent_its_start(self):
         if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
             self.skipTest("this release starts beside such a stream")
@@ -175,6 +195,60 @@ class CopyTests(unittest.TestCase):
         self.muster.starts(new)
         until("the start fails", lambda: "cannot be started" in said.read_text())
         self.assertNotIn(new.name, self.first.peers())
+
+    def advice(self, function):
+        """Waits until status names a call of the agent's function. Returns what runs that command."""
+        found = until(f"status advises {function}", lambda: re.search(rf"`rabbitmqctl -n (\S+) eval '(\w+:{function}.*?)'`", self.status()))
+        self.assertNotEqual(self.muster.run("status", check=False).returncode, 0)
+        return lambda: next(each for each in self.cluster.brokers if each.name == found[1]).control("eval", found[2])
+
+    def test_half_declared_quorum_queues_work_after_the_advice(self):
+        queues = {"none": 0, "one": 1, "all": 3}
+        for name, started in queues.items():
+            self.first.evaluate(HALF_DECLARE_QUORUM.format(name=name, size=3, started=started))
+        follow = self.advice("finish_declarations")
+        follow()
+        self.assertTrue(all(self.first.publish(name, "new") for name in queues))
+        # Outdated advice does no harm.
+        follow()
+        self.assertEqual({name: self.first.messages(name) for name in queues}, {name: ["new"] for name in queues})
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+
+    def test_a_half_deleted_quorum_queue_ends_by_the_advice(self):
+        self.first.declare(["old"])
+        until("Muster knows the queue", lambda: len(self.muster.groups().get("old", {}).get("healthy", [])) == 3)
+        # A broker starts the missing members again, empty, when it restarts.
+        for step in ("ra:force_delete_server(quorum_queues, {'%2F_old', node()})", f'size(rabbit_quorum_queue:recover(<<"/">>, [{record("old")}]))'):
+            for broker in self.cluster.brokers:
+                broker.evaluate(step)
+        until("status has the advice", lambda: f"old, delete it again at the broker {self.first.name}" in self.status())
+        self.assertNotIn("finish_declarations", self.status())
+        self.first.control("delete_queue", "old")
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+
+    def test_a_half_declared_quorum_queue_that_only_one_broker_knows_ends_by_the_advice(self):
+        if not is_old(self.first):
+            self.skipTest("only the tables of Mnesia can differ")
+        self.victim.evaluate(HALF_DECLARE_QUORUM.format(name="half", size=3, started=1))
+        for broker in self.cluster.brokers[:2]:
+            broker.evaluate('[ets:delete(Table, {resource, <<"/">>, queue, <<"half">>}) || Table <- [rabbit_queue, rabbit_durable_queue]]')
+        until("status has the advice", lambda: f"delete half at the broker {self.victim.name}" in self.status())
+        self.victim.control("delete_queue", "half")
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+
+    def test_half_declared_quorum_queues_let_a_broker_return_on_a_new_disk(self):
+        for name, size in {"half": 3, "pair": 2}.items():
+            self.victim.evaluate(HALF_DECLARE_QUORUM.format(name=name, size=size, started=2))
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.advice("finish_declarations")()
+        self.assert_waits("the quorum queue pair")
+        self.gives_up("pair")
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        until("the queues accept messages", lambda: all(self.first.publish(name, "new") for name in ("half", "pair")))
 
     def test_a_broker_that_gets_a_queue_during_its_stop_is_started_again(self):
         stopping = self.victim.folder / "stop"
@@ -216,6 +290,31 @@ class CopyTests(unittest.TestCase):
         self.muster.starts(self.victim)
         self.victim.until_started()
         until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
+        self.assertEqual({*self.messages("events")}, {"old"})
+
+    def test_a_coordinator_with_less_than_half_of_its_members_admits_no_broker_before_the_advice(self):
+        self.declares_stream()
+        members = f"length(element(2, ra:members({{local, {COORDINATOR}}})))"
+        add = f"ra:add_member({COORDINATOR}, {{rabbit_stream_coordinator, Each}})"
+        self.first.evaluate(f"length([{{{add}, timer:sleep(500)}} || Each <- [removed@localhost, gone@localhost]])")
+        self.victim.kill()
+        self.muster.ends(self.victim)
+        self.victim.lose_disk()
+        self.assertEqual(self.first.evaluate(members), 5)
+        said = self.muster.beside(self.victim)
+        if is_old(self.first):
+            until("the start is refused", lambda: "could found a second one" in said.read_text() or (self.victim.folder / "start").exists())
+            self.assert_waits()
+        follow = self.advice("shrink_coordinator")
+        follow()
+        for broker in self.cluster.brokers[:2]:
+            broker.evaluate(f"[ra:stop_server(coordination, {COORDINATOR}), ra:restart_server(coordination, {COORDINATOR})]")
+            self.assertEqual(broker.evaluate(members), 2)
+        self.muster.starts(self.victim)
+        self.victim.until_started()
+        until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertIn("have changed", follow())
         self.assertEqual({*self.messages("events")}, {"old"})
 
     def test_a_stream_that_a_new_coordinator_does_not_know_returns_by_the_advice(self):

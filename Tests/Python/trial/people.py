@@ -189,10 +189,19 @@ class Person:
 
     def use_engine(self, sentence: str) -> bool:
         with contextlib.suppress(*NO_ANSWER):
-            if self.engine.follow(sentence):
+            if self.delete_remains(sentence) | self.engine.follow(sentence):
                 self.tell(f"reads, and does: {sentence}")
                 return True
         return False
+
+    def delete_remains(self, sentence: str) -> bool:
+        """Deletes the queues that the advice names. The judge still looks for the writes of those that no client has deleted."""
+        again = re.findall(r"if a client was deleting the queue (\w+), delete it again at the broker ([\w@]+)", sentence)
+        named = [(name, node) for name, node in again if name in self.installation.deleted]
+        named += re.findall(r"it has no messages; delete (\w+) at the broker ([\w@]+)", sentence)
+        for name, node in named:
+            self.engine.delete(self.installation.machine(node), name)
+        return bool(named)
 
     def follow(self, sentence: str) -> None:
         """Runs the first request of an advice as it is written, or else the restart that it names."""

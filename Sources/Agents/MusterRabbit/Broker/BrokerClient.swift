@@ -58,6 +58,23 @@ final class BrokerClient: Sendable {
         try await call("has_start_blocker", .list([])) == .atom("true")
     }
 
+    /// The empty queues among these, and among all of this broker that have never had a leader.
+    func emptyQueues(among queues: [QueueName]) async throws(ErlangProblem) -> [EmptyQueue] {
+        let names = queues.map { ErlangTerm.tuple([.text($0.host), .text($0.queue)]) }
+        let answer = try await call("empty_queues", .list(names))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in
+            try answer.elements().map(EmptyQueue.init)
+        }
+    }
+
+    /// The command with which a person calls a function of `BrokerModule` in this broker.
+    func command(calling expression: String) async throws(ErlangProblem) -> String {
+        let answer = try await call("module", .list([]))
+        let module = try Self.read { () throws(ErlangTerm.Mismatch) in try answer.string() }
+        let names = node.drop { $0 != "@" }.contains(where: ".:".contains) ? " --longnames" : ""
+        return "rabbitmqctl\(names) -n \(node) eval '\(module):\(expression).'"
+    }
+
     /// A number that differs after each start of the broker.
     func start() async throws(ErlangProblem) -> UInt64 {
         let answer = try await call("started", .list([]))
@@ -187,6 +204,11 @@ final class BrokerClient: Sendable {
         return true
     }
 
+    /// Fails if an empty broker could found a second stream coordinator after its join.
+    func checkAdmission(of node: NodeID) async throws(ErlangProblem) {
+        try expectSuccess(try await call("admits", .text(node.text)))
+    }
+
     /// Lets this broker join the cluster of another one, unless it is in a cluster.
     func join(_ node: NodeID) async throws(ErlangProblem) {
         try expectSuccess(try await call("join", .text(node.text), limit: .seconds(120)))
@@ -206,6 +228,12 @@ final class BrokerClient: Sendable {
             throw .failed("RabbitMQ does not delete its replicas of streams")
         case .atom("has_members"): throw .failed("quorum queues still have a member on it")
         case .atom("needed"): throw .failed("it has queues that no other broker has")
+        case .atom("coordinator_down"):
+            throw .failed(
+                "the stream coordinator has no majority, and an empty broker could found a second one"
+            )
+        case .atom("coordinator_outnumbered"):
+            throw .failed("other brokers have to become members of the stream coordinator first")
         default: throw .failed("RabbitMQ has answered: \(answer.sentence)")
         }
     }

@@ -12,6 +12,8 @@ static const unsigned char broker_module[] = {
 #embed "../Erlang/broker/last_copies.erl" suffix(,)
 #embed "../Erlang/broker/streams.erl" suffix(,)
 #embed "../Erlang/broker/own_groups.erl" suffix(,)
+#embed "../Erlang/broker/coordinator.erl" suffix(,)
+#embed "../Erlang/broker/empty_queues.erl" suffix(,)
 #embed "../Erlang/broker/check.erl" suffix(,)
 #embed "../Erlang/broker/sizes.erl" suffix(,)
 #embed "../Erlang/broker/common.erl" suffix(,)

@@ -84,10 +84,26 @@ extension BrokerSight {
     static let problemOfStartBlocker = NodeProblem(
         .alarm,
         "the declaration of a stream was interrupted, and this release of RabbitMQ cannot start a broker while such a stream exists",
-        advice:
-            "it has no messages; to delete it, run `rabbitmqctl eval '[rabbit_amqqueue:internal_delete("
-            + "amqqueue:get_name(Q), <<>>) || Q <- rabbit_amqqueue:list(), amqqueue:get_pid(Q) =:= none, "
-            + "amqqueue:get_type(Q) =:= rabbit_stream_queue].'` on its machine")
+        advice: "it has no messages; to delete it, run `\(deletionOfStartBlocker)` on its machine")
+
+    private static let deletionOfStartBlocker =
+        "rabbitmqctl eval '[rabbit_amqqueue:internal_delete(amqqueue:get_name(Q), <<>>) || "
+        + "Q <- rabbit_amqqueue:list(), amqqueue:get_pid(Q) =:= none, "
+        + "amqqueue:get_type(Q) =:= rabbit_stream_queue].'"
+
+    /// Why a stopped broker cannot start; nil unless another one reports a half-declared stream.
+    static func problemOfBlockedStart(of own: NodeID, among roster: SortedMap<NodeID, MemberRecord>)
+        -> NodeProblem?
+    {
+        roster.values.first { $0.node != own && reportsStartBlocker($0) }.map { other in
+            NodeProblem(
+                .serverDown,
+                "the broker \(own) does not run, and cannot start while a half-declared stream exists",
+                advice:
+                    "that stream has no messages; to delete it, run `\(deletionOfStartBlocker)` on the machine of \(other.node)"
+            )
+        }
+    }
 
     /// The coordinator begins with the first epoch. The end of the writer makes it hold an election.
     private static let problemOfForgottenStream = NodeProblem(
@@ -104,7 +120,7 @@ extension BrokerSight {
         record.isActive && record.problems.contains(where: problemOfStartBlocker.isSame)
     }
 
-    private static let problemOfCoordinator = NodeProblem(
+    static let problemOfCoordinator = NodeProblem(
         .other,
         "the broker has lost its data of the stream coordinator, and counts there as a stopped member",
         advice: "run `rabbitmqctl eval 'ra:remove_member([{rabbit_stream_coordinator, N} || N <- "

@@ -13,6 +13,8 @@ struct QueueMemory: Sendable {
         var answers: [NodeID: Duration] = [:]
         /// Since when the member does not run, although its broker does; nil if it runs.
         var stoppedSince: Duration?
+        /// Since when the member has applied no entry; nil if it has applied one.
+        var emptySince: Duration?
     }
 
     /// The last report about each member that does not lead, and when it was made.
@@ -27,6 +29,9 @@ struct QueueMemory: Sendable {
     /// its leader and RabbitMQ's own check notice that meanwhile.
     private static let deletion = Duration.seconds(5)
 
+    /// A declaration without a fault takes less time than this.
+    private static let declaration = Duration.seconds(10)
+
     /// The queues with a member on this broker.
     var groups: [GroupID] { entries.keys.sorted() }
 
@@ -34,6 +39,11 @@ struct QueueMemory: Sendable {
 
     /// Whether the member did not run when it was last reported.
     func wasStopped(_ group: GroupID) -> Bool { told[group]?.state == .stopped }
+
+    /// The queues whose member on this broker should have applied its first entry by now.
+    func overdue(now: Duration) -> [QueueName] {
+        entries.values.filter { now - ($0.emptySince ?? now) >= Self.declaration }.map(\.name)
+    }
 
     /// Notes the queues of an observation. Nothing is kept of an earlier queue of the same name.
     mutating func note(_ queues: [BrokerSight.Queue], now: Duration) {
@@ -52,6 +62,7 @@ struct QueueMemory: Sendable {
                 entry.answers = [:]
             }
             entry.stoppedSince = queue.state == .stopped ? entry.stoppedSince ?? now : nil
+            entry.emptySince = queue.applied == LogIndex(0) ? entry.emptySince ?? now : nil
             next[group] = entry
         }
         entries = next

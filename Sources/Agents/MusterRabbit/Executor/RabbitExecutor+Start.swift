@@ -91,6 +91,7 @@ extension RabbitExecutor {
         let problem = copies.problemOfEarlierDisk(accepting: risks, in: folder.mark.cluster)
         refusedStart.withLock { $0 = problem.map { (store, $0) } }
         if let problem { throw .failed(problem.sentence) }
+        if willJoin { try await client(of: other.node).checkAdmission(of: own) }
         try await client(of: other.node).giveUp(copies)
         if isNew { try await replaceDisk(at: other.node, isRunning: sight != nil) }
     }

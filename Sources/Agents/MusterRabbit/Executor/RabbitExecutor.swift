@@ -57,6 +57,8 @@ package final class RabbitExecutor: Executor {
         try await noteData()
         let roster = try await roster()
         var problems = problems(of: sight, among: roster)
+        problems = await explainingEmptyQueues(problems, sight, roster)
+        problems += await problemsOfLostCoordinator(sight, roster)
         problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
@@ -154,6 +156,9 @@ package final class RabbitExecutor: Executor {
             let problems = [await problemOfStrangers(), problemOfEarlierDisk, problem]
             return NodeObservation(blank: true, problems: problems.compactMap(\.self))
         }
+        // Without the log, the general advice is still right.
+        let others = (try? await roster()) ?? SortedMap()
+        let cause = BrokerSight.problemOfBlockedStart(of: options.node, among: others) ?? problem
         var groups = memory.withLock { $0.groups }
         if groups.isEmpty {
             let record = try await roster()[options.node]
@@ -166,7 +171,7 @@ package final class RabbitExecutor: Executor {
             blank: false, engine: engine(nil),
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
-            }, groups: reports, problems: [problemOfEarlierDisk, problem].compactMap(\.self))
+            }, groups: reports, problems: [problemOfEarlierDisk, cause].compactMap(\.self))
     }
 
     /// The observation if the broker cannot be asked.

@@ -187,7 +187,10 @@ class RabbitMQ(Engine):
             if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed_start(machine):
                 self.act(machine, "spawn(fun() -> group_leader(whereis(user), self()), rabbit:start() end)")
                 return True
-        for expression in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`", advice):
-            self.act(next(each for word in re.findall(r"rabbit@(m\d)", advice) for each in self.machines if each.name == word), expression)
+        for name, expression in re.findall(r"`rabbitmqctl -n rabbit@(m\d) eval '([^`]+)\.'`", advice):
+            self.act(next(each for each in self.machines if each.name == name), expression)
+            return True
+        for expression, place in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`([^;]*)", advice):
+            self.act(next(each for word in re.findall(r"rabbit@(m\d)", place + advice) for each in self.machines if each.name == word), expression)
             return True
         return False

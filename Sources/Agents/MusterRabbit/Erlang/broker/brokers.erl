@@ -106,11 +106,18 @@ join(Text) ->
       Boot = monitor(process, rabbit_boot),
       receive {'DOWN', Boot, _, _, _} -> ok end,
       rabbit:stop(),
-      Result = (catch join_stopped(Other)),
+      Result = (catch global:trans({muster_join, self()}, fun() -> join_admitted(Other) end, [Other], 10)),
       rabbit:start(),
       case Result of {kept, Why} -> Why; _ -> result(Result) end;
     {[_], _} -> has_queues;
     _ -> ok
+  end.
+
+%% Brokers join one at a time, so that each one is counted when the next one asks.
+join_admitted(Other) ->
+  case erpc:call(Other, module(), admits, [atom_to_binary(node(), utf8)], 20000) of
+    ok -> join_stopped(Other);
+    Why -> {kept, Why}
   end.
 
 %% The cluster may know an earlier disk of this broker. If that stayed, RabbitMQ could forget it

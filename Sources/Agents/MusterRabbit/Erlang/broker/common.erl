@@ -29,6 +29,8 @@ answers_of(Nodes, Module, Function, Arguments, IsValid) ->
 %% Other brokers have this module if an agent of the same version has called them.
 module() -> element(2, erlang:fun_info(fun module/0, module)).
 
+module(_) -> module().
+
 %% RabbitMQ 4.3 refuses a function, and the earliest releases know nothing else.
 harmless_query() -> case is_new() of true -> {erlang, is_list, []}; false -> fun(_) -> ok end end.
 

@@ -39,9 +39,10 @@ give_up(stream, Q, Node) ->
   end;
 give_up(durable, Q, _) -> recover_classic(Q);
 give_up(quorum, Q, Node) ->
-  case [{last_of({server(Q), Other}), Other} || Other <- running(recorded(Q), Node)] of
+  Others = running(recorded(Q), Node) -- empty_members(log_ends(Q)),
+  case [{last_of({server(Q), Other}), Other} || Other <- Others] of
     [] -> recover_quorum(Q);
-    Others -> shrink(Q, element(2, lists:max(Others)))
+    Logs -> shrink(Q, element(2, lists:max(Logs)))
   end.
 
 %% Starts a queue on this broker as RabbitMQ does after a crash. It finds no messages.

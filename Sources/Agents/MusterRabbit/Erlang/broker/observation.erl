@@ -3,7 +3,9 @@
 
 -export([observe/1, started/1, names/1, record/1, claim/1, change/1, release/1, held/1,
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
-  make_up/1, has_start_blocker/1, stranded/1]).
+  make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, module/1]).
+%% The advice of `muster status` names these.
+-export([finish_declarations/0, shrink_coordinator/1]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.
@@ -130,8 +132,9 @@ queue(Q, {Name, State, Role}, View) ->
       Seen = ra:key_metrics({Name, node()}, 1000),
       {maps:get(term, Seen, 0), maps:get(last_applied, Seen, 0)};
     false ->
-      case ets:lookup(ra_metrics, amqqueue:get_name(Q)) of
-        [Seen] -> {element(2, Seen), element(4, Seen)};
+      %% A member that the declaration has not started has its figures under the name of its server.
+      case ets:lookup(ra_metrics, amqqueue:get_name(Q)) ++ ets:lookup(ra_metrics, Name) of
+        [Seen | _] -> {element(2, Seen), element(4, Seen)};
         [] -> {0, 0}
       end
   end,

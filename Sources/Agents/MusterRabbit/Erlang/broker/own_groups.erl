@@ -1,8 +1,9 @@
 %%% The groups that RabbitMQ needs for itself: its metadata store and its stream coordinator.
 %%% `OwnGroupSight` reads them.
 
-%% A broker that is alone has nothing to agree on.
-own_groups([_]) -> [];
+%% A broker that is alone has nothing to agree on, unless its coordinator still counts others.
+own_groups([Own]) ->
+  [Group || has_coordinator_data(), {_, [_, _ | _], _, _, _} = Group <- [coordinator([Own])]];
 own_groups(Brokers) ->
   Found = each(fun(Look) -> Look(Brokers) end, [fun metadata/1, fun coordinator/1]),
   [Group || {_, _, _, _, _} = Group <- Found].
@@ -64,49 +65,3 @@ answer(Id) ->
     {Applied, [Node || {_, Node} <- Members]}
   catch _:_ -> stopped
   end.
-
-%% The coordinator keeps a broker whose data was reset as a member that never runs again. Without
-%% that member, RabbitMQ adds the broker anew.
-join_coordinator(_) ->
-  within(5000, timeout, fun() ->
-    global:trans({muster_coordinator, self()}, fun restore_majority/0, running(nodes_known(), none))
-  end),
-  case coordinator(nodes_known()) of
-    {_, Members, _, _, IsReset} ->
-      Others = [{rabbit_stream_coordinator, Node} || Node <- running(Members, node())],
-      within(5000, timeout, fun() ->
-        IsReset andalso ra:remove_member(Others, {rabbit_stream_coordinator, node()}),
-        resize_coordinator(Others)
-      end),
-      ok;
-    none -> ok
-  end.
-
-%% If exactly half of the members are left, they can remove nobody. Early releases then found a second
-%% coordinator on the empty brokers, and one of the two loses its streams. So this broker takes its old
-%% place with an empty log. That is safe for one member of an even number: any two majorities share
-%% two members, and the other one has forgotten nothing.
-restore_majority() ->
-  {_, Members, _, Answers, true} = coordinator(nodes_known()),
-  Intact = [Node || {Node, {Applied, Known}} <- Answers, Applied > 0, lists:member(Node, Members),
-    lists:sort(Known) =:= lists:sort(Members)],
-  Answering = [Node || {Node, _} <- Answers, lists:member(Node, Members)],
-  Intact =:= Answering andalso 2 * length(Intact) =:= length(Members)
-    andalso start_empty_member(hd(Intact), Members).
-
-%% The settings differ between releases, so they are those of another member.
-start_empty_member(Other, Members) ->
-  OtherId = erpc:call(Other, ra_directory, uid_of, [coordination, rabbit_stream_coordinator]),
-  Folder = erpc:call(Other, ra_env, server_data_dir, [coordination, OtherId]),
-  {ok, #{log_init_args := Log} = Settings} = erpc:call(Other, ra_log, read_config, [Folder]),
-  Id = ra:new_uid(<<"rabbit_stream_coordinator">>),
-  ra:start_server(coordination, Settings#{id => {rabbit_stream_coordinator, node()}, uid => Id,
-    log_init_args => Log#{uid => Id},
-    initial_members => [{rabbit_stream_coordinator, Node} || Node <- Members]}).
-
-%% Once a minute, the coordinator's leader adds a new broker and drops one that has left RabbitMQ's
-%% cluster. This lets it look now. The query waits until an earlier change is committed.
-resize_coordinator(Servers) ->
-  {ok, _, Leader} = ra:members(Servers),
-  ra:consistent_query(Leader, harmless_query(), 1500),
-  ra:cast_aux_command(Leader, maybe_resize_coordinator_cluster).
