@@ -214,6 +214,23 @@ struct BrokerTests {
         }
     }
 
+    @Test(
+        .enabled(if: FakeBroker.program != nil, "needs erl"),
+        arguments: ["has_start_blocker", "release", "held", "sizes"])
+    func `a broker that starts is not asked for its queues`(function: String) async throws {
+        let tables =
+            #"get_all() -> file:write_file("asked", ""), []. get_all_durable() -> get_all()."#
+        try await FakeBroker.with(isStarted: false, more: ["rabbit_db_queue": tables]) { broker in
+            let runtime = ErlangRuntime(node: FakeBroker.node, port: broker.port, security: nil)
+            await #expect(throws: ErlangProblem.self) {
+                try await runtime.call(
+                    function, of: BrokerModule.text, .text("r2@a"), on: FakeBroker.node,
+                    cookie: "secret", limit: .seconds(60))
+            }
+            #expect(!FileManager.default.fileExists(atPath: broker.folder + "/asked"))
+        }
+    }
+
     // MARK: Joining
 
     private func sight(of nodes: String...) throws -> BrokerSight {

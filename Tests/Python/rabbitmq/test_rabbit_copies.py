@@ -374,6 +374,21 @@ class CopyTests(unittest.TestCase):
         until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
         self.assertEqual({name: self.messages(name) for name in queues}, {name: [] for name in queues})
 
+    def test_a_broker_that_is_removed_after_the_loss_of_its_disk_leaves_the_cluster(self):
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2", "--automation", "observe")
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        until("Muster knows the new disk", lambda: "without the data" in self.status())
+        self.assert_waits()
+        self.muster.request("remove", self.victim.name, cluster="mq")
+        self.assertEqual(self.muster.node(self.victim)["membership"], "known")
+        # An agent that has missed the removal leaves the last step to a person.
+        until("the agent acts or advises", lambda: self.victim.name not in self.first.peers() or ":dismiss(" in self.status())
+        if advice := re.search(r"eval '(\w+:dismiss.*?)'`", self.status()):
+            self.first.control("eval", advice[1])
+        until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
+
     def test_a_table_that_is_empty_for_a_moment_deletes_no_group(self):
         self.declares({"legacy": {}})
         until("Muster knows the classic queue", lambda: self.is_protected("legacy"))

@@ -19,7 +19,7 @@ package struct RabbitDisk: Sendable {
         "cluster_nodes.config", "nodes_running_at_shutdown", "node-type.txt", "rabbit_serial",
         "schema_version", "schema_upgrade_lock", "policies_are_invalid", "force_load",
         "muster-disk",
-        "rabbitmq_metadata", "DECISION_TAB.LOG", "LATEST.LOG", "PREVIOUS.LOG",
+        "rabbitmq_metadata", "DECISION_TAB.LOG", "LATEST.LOG", "PREVIOUS.LOG", "schema.DMP",
     ]
 
     /// What the file system and the agent can do without.
@@ -101,7 +101,8 @@ package struct RabbitDisk: Sendable {
     /// Mnesia and the plugin for MQTT name their files after tables and virtual hosts.
     private static func isRabbits(_ name: String) -> Bool {
         dataNames.contains(name) || otherNames.contains(name) || name.hasSuffix(".DCD")
-            || name.hasSuffix(".DCL") || name.hasPrefix("rabbit_") && name.hasSuffix(".TMP")
+            || name.hasSuffix(".DCL")
+            || name.hasPrefix("rabbit_") && [".TMP", ".DMP"].contains(where: name.hasSuffix)
             || name.hasPrefix("mqtt_retained_")
     }
 }

@@ -28,18 +28,41 @@ extension RabbitExecutor {
     func dismissRemoved(
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) async -> [NodeProblem] {
+        let removed = removals.withLock { $0.note(roster) }
         let running = [options.node] + sight.connected
         let first = running.filter { roster[$0]?.isActive ?? false }.min()
         guard first == options.node else { return [] }
         await makeUpStreams(sight, roster)
         // Streams may keep a broker that somebody else has removed from RabbitMQ's cluster.
         let gone = (sight.nodes + sight.streams.flatMap(\.nodes)).first {
-            !running.contains($0) && roster[$0]?.membership == .removed
-                && roster[$0]?.isRemovedByOthers == false
+            !running.contains($0) && removed.contains($0)
         }
-        guard let gone else { return sight.problemsOfLosses }
+        guard let gone else {
+            return await problemsOfAbandoned(sight, roster) + sight.problemsOfLosses
+        }
         let risks = roster[gone]?.givenUp ?? AcceptedRisks()
         return await dismiss(gone, sight, accepting: risks) + sight.problemsOfLosses
+    }
+
+    /// Names a broker that nothing starts or removes: it has lost its disk, and its node is no member.
+    private func problemsOfAbandoned(
+        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
+    ) async -> [NodeProblem] {
+        let abandoned = brokersOnNewDisks(sight, roster).first {
+            roster[$0]?.membership == .known && sight.nodes.contains($0)
+                && !sight.connected.contains($0)
+        }
+        // The next observation asks again.
+        guard let node = abandoned,
+            let command = try? await client.command(calling: "dismiss(\"\(node)\")")
+        else { return [] }
+        let request = CommandText("add", node.text, of: folder.mark.cluster)
+        return [
+            NodeProblem(
+                .other,
+                "RabbitMQ's cluster still counts \(node), which has lost its disk and is no member",
+                advice: "if it is to return, run `\(request)`; otherwise run `\(command)`")
+        ]
     }
 
     /// A broker without quorum queues may be drained, so it gets no streams either.

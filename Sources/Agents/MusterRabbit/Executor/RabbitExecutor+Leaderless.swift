@@ -89,7 +89,7 @@ extension RabbitExecutor {
     }
 
     /// The brokers whose members were on another disk than their present one.
-    private func brokersOnNewDisks(
+    func brokersOnNewDisks(
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
     ) -> [NodeID] {
         disks(sight, roster).filter { roster[$0.key]?.store != $0.value }.map(\.key)

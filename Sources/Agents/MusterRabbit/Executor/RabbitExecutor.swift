@@ -23,6 +23,7 @@ package final class RabbitExecutor: Executor {
     /// Why the last start on this store was refused; nil if the earlier disk had no last copy.
     let refusedStart = Mutex<(store: StoreID, problem: NodeProblem)?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
+    let removals = Mutex(RemovalWatch())
     /// The identity for a new disk that was noticed, until the agent uses it.
     let renewed = Mutex<NodeIdentity?>(nil)
 
@@ -189,7 +190,8 @@ package final class RabbitExecutor: Executor {
                     .serverDown, "the broker \(name) does not run: \(why)",
                     advice:
                         "wait while it starts, or pauses during a partition; if it stays so, run "
-                        + "`rabbitmqctl -n \(name) start_app` on its machine"))
+                        + "`rabbitmqctl -n \(name) start_app` on its machine; if that hangs too, its process needs a restart"
+                ))
         case .absent(let why), .starting(let why):
             // A broker that is being reset is noticed when it answers again.
             if case .absent = failure { try await checkData() }

@@ -147,7 +147,8 @@ class RabbitMQ(Engine):
                 if not machine.runs(self.program) or machine.cut_off_since:
                     continue
                 found = self.evaluate(machine)
-                if any(found["queues"].values()):
+                # Clients also declare queues at a broker that has not joined yet. It knows nothing of the cluster.
+                if any(found["queues"].values()) and len(found["brokers"]) > 1:
                     return self.groups_in(found)
         raise Unavailable("no queue has a leader")
 

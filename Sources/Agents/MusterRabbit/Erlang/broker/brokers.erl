@@ -56,6 +56,7 @@ durable_classics(Node) -> [Q || Q <- durable_queues(), is_classic_on(Q, Node)].
 
 %% With Mnesia, the other list lacks the classic queues of a stopped broker.
 durable_queues() ->
+  require_booted(),
   case code:ensure_loaded(rabbit_db_queue) of
     {module, _} -> rabbit_db_queue:get_all_durable();
     _ -> mnesia:dirty_match_object(rabbit_durable_queue, amqqueue:pattern_match_all())
@@ -77,6 +78,13 @@ forget({Text, IsLost}) ->
       Result;
     {true, [], _} -> needed;
     {true, _, _} -> has_members
+  end.
+
+%% A person calls this for a broker that does not return.
+dismiss(Text) ->
+  case running([list_to_atom(Text)], none) of
+    [] -> forget({unicode:characters_to_binary(Text), false});
+    _ -> {error, "the broker runs"}
   end.
 
 %% Early releases delete each stream whose record names a writer on the broker that they forget.

@@ -7,6 +7,7 @@ change(Orders) ->
   end, Orders).
 
 change_one({Number, VHost, Queue, Incarnation, Kind, Target, Condition}) ->
+  require_booted(),
   Node = try binary_to_existing_atom(Target, utf8) catch _:_ -> unknown end,
   %% Another queue may have got the name, also one of another kind.
   Found = rabbit_amqqueue:lookup({resource, VHost, queue, Queue}),

@@ -5,7 +5,7 @@
   forget/1, join/1, join_coordinator/1, check/1, sizes/1, witnesses/1, last_copies/1, give_up/1,
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, module/1]).
 %% The advice of `muster status` names these.
--export([finish_declarations/0, shrink_coordinator/1]).
+-export([finish_declarations/0, shrink_coordinator/1, dismiss/1]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.
@@ -61,7 +61,7 @@ is_in_maintenance(Node) ->
 started(_) ->
   erlang:phash2({os:getpid(), erlang:system_info(creation), whereis(rabbit_sup)}, 1 bsl 32).
 
-names(_) -> true = rabbit:is_booted(), [name(Q) || Q <- queues(), is_quorum(Q)].
+names(_) -> [name(Q) || Q <- queues(), is_quorum(Q)].
 
 %% The brokers that answer, and the quorum queues that any of them knows.
 witnesses(_) ->
@@ -82,7 +82,12 @@ owners(Node, Queues) ->
 
 is_taken(Q, Owners) -> maps:get(server(Q), Owners, name(Q)) =/= name(Q).
 
+%% A broker of 3.10 can hang for good if it is asked for its queues while it starts: the question and
+%% the start both load the feature flags, and wait for each other.
+require_booted() -> rabbit:is_booted() orelse error(not_started_completely).
+
 queues() ->
+  require_booted(),
   case code:ensure_loaded(rabbit_db_queue) of
     {module, _} -> rabbit_db_queue:get_all();
     _ -> rabbit_amqqueue:list()
