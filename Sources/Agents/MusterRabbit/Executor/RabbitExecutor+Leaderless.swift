@@ -39,17 +39,17 @@ extension RabbitExecutor {
         return switch queue.cause {
         case .halfDeclared:
             NodeProblem(
-                .other, group: group, "\(interrupted), so it elects no leader",
+                .alarm, group: group, "\(interrupted), so it elects no leader",
                 advice:
                     "to complete it and others like it, run `\(finish)` on its machine; this deletes nothing"
             )
         case .unshared:
             NodeProblem(
-                .other, group: group, "\(interrupted), and too few of its brokers know it",
+                .alarm, group: group, "\(interrupted), and too few of its brokers know it",
                 advice: "it has no messages; delete \(group) at the broker \(options.node)")
         case .halfDeleted:
             NodeProblem(
-                .other, group: group,
+                .alarm, group: group,
                 "the quorum queue \(group) still has its record, but most of its members have no data",
                 advice:
                     "if a client was deleting the queue \(group), delete it again at the broker \(options.node)"
