@@ -14,7 +14,7 @@ import test_etcd
 from amqp_reader import read_stream
 from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
-from test_rabbitmq import POLICY, Muster, is_old, record, until
+from test_rabbitmq import MODULE, POLICY, Muster, is_old, record, until
 
 # The arguments of queues that have their only copy on the broker at which they are declared.
 SINGLES = {
@@ -379,7 +379,7 @@ class CopyTests(unittest.TestCase):
         self.powers_off()
         self.victim.lose_disk()
         self.muster.beside(self.victim)
-        until("Muster knows the new disk", lambda: "without the data" in self.status())
+        until("Muster knows the new disk", lambda: self.muster.events("nodeRefused"))
         self.assert_waits()
         self.muster.request("remove", self.victim.name, cluster="mq")
         self.assertEqual(self.muster.node(self.victim)["membership"], "known")
@@ -388,6 +388,32 @@ class CopyTests(unittest.TestCase):
         if advice := re.search(r"eval '(\w+:dismiss.*?)'`", self.status()):
             self.first.control("eval", advice[1])
         until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
+
+    def test_a_broker_does_not_join_again_before_one_that_has_missed_its_removal_runs(self):
+        if not self.first.ask("overview")["rabbitmq_version"].startswith("3.10."):
+            self.skipTest("this release has no tables for each broker")
+        absent = self.cluster.new_broker()
+        absent.start(self.cluster.brokers)
+        absent.until_started()
+        self.powers_off()
+        self.victim.lose_disk()
+        absent.kill()
+        said = self.muster.beside(self.victim)
+
+        def refusals():
+            self.assertFalse((self.victim.folder / "start").exists())
+            return said.read_text().count("could never start again")
+
+        until("the start is refused", refusals)
+        # What the agent does after a removal.
+        self.assertEqual(self.first.evaluate(f'begin {MODULE}, Module:dismiss("{self.victim.name}") end'), "ok")
+        earlier = refusals()
+        until("the start is still refused", lambda: refusals() > earlier + 1)
+        absent.start()
+        absent.until_started()
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        self.assertEqual(len(absent.peers()), 4)
 
     def test_a_table_that_is_empty_for_a_moment_deletes_no_group(self):
         self.declares({"legacy": {}})

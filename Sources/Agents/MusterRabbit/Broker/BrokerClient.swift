@@ -209,6 +209,15 @@ final class BrokerClient: Sendable {
         try expectSuccess(try await call("admits", .text(node.text)))
     }
 
+    /// The stopped brokers that could never start again if an empty broker joined under its earlier name.
+    ///
+    /// - Parameter unexpected: the brokers that are not expected to return with their data.
+    func lockedOut(by node: NodeID, unexpected: [NodeID]) async throws(ErlangProblem) -> [NodeID] {
+        let answer = try await call(
+            "locked_out", .tuple([.text(node.text), .list(unexpected.map { .text($0.text) })]))
+        return try Self.read { () throws(ErlangTerm.Mismatch) in try answer.nodes() }
+    }
+
     /// Lets this broker join the cluster of another one, unless it is in a cluster.
     func join(_ node: NodeID) async throws(ErlangProblem) {
         try expectSuccess(try await call("join", .text(node.text), limit: .seconds(120)))

@@ -93,7 +93,28 @@ extension RabbitExecutor {
         if let problem { throw .failed(problem.sentence) }
         if willJoin { try await client(of: other.node).checkAdmission(of: own) }
         try await client(of: other.node).giveUp(copies)
-        if isNew { try await replaceDisk(at: other.node, isRunning: sight != nil) }
+        if willJoin { try await checkStoppedBrokers(at: other) }
+        guard isNew else { return }
+        try await replaceDisk(at: other.node, isRunning: sight != nil)
+        // A broker may have stopped meanwhile.
+        if willJoin { try await checkStoppedBrokers(at: other) }
+    }
+
+    /// Fails if the join would keep a stopped broker from ever starting again.
+    private func checkStoppedBrokers(at other: (node: NodeID, sight: BrokerSight))
+        async throws(ErlangProblem)
+    {
+        let roster = try await members()
+        let departing = roster.values.filter {
+            [.leaving, .removing, .removed].contains($0.membership)
+        }
+        let unexpected = departing.map(\.node) + brokersOnNewDisks(other.sight, roster)
+        let stopped = try await client(of: other.node).lockedOut(
+            by: options.node, unexpected: unexpected)
+        guard let first = stopped.first else { return }
+        throw .failed(
+            "in this release of RabbitMQ, the stopped broker \(first) could never start again after the join; start or remove \(first) first"
+        )
     }
 
     /// Fails if the broker would not go on running after its join. RabbitMQ would count it for its

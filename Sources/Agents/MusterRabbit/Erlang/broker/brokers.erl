@@ -73,12 +73,41 @@ forget({Text, IsLost}) ->
     {false, _, []} -> ok;
     {false, _, _} -> needed;
     {true, [], []} ->
+      has_broker_tables() andalso note_absent(Node),
       Result = keeping_streams(Node, fun() -> forget_known(Node) end),
       Result =:= ok andalso not IsLost andalso leave_coordinator(Node),
       Result;
     {true, [], _} -> needed;
     {true, _, _} -> has_members
   end.
+
+%% Early releases have tables for each broker, which they create anew when it joins again. A broker
+%% that has missed their deletion cannot merge its schema then, and never starts again.
+has_broker_tables() ->
+  not is_new() andalso lists:any(fun(Table) -> lists:prefix("tracked_", atom_to_list(Table)) end,
+    mnesia:system_info(local_tables)).
+
+%% The stopped brokers that could not start after the join of this one. Those that are not expected
+%% back count only if they have classic queues.
+locked_out({Text, Unexpected}) ->
+  require_booted(),
+  Node = binary_to_atom(Text, utf8),
+  Missed = proplists:get_value(absence_key(Node), globals(), []),
+  [Each || has_broker_tables(), Each <- absent(Node), Name <- [atom_to_binary(Each, utf8)],
+    lists:member(Node, nodes_known()) orelse lists:member(Name, Missed),
+    not lists:member(Name, Unexpected) orelse durable_classics(Each) =/= []].
+
+note_absent(Node) ->
+  case [atom_to_binary(Each, utf8) || Each <- absent(Node)] of
+    [] -> rabbit_runtime_parameters:clear_global(absence_key(Node), <<"muster">>);
+    Names -> ok = rabbit_runtime_parameters:set_global(absence_key(Node), Names, <<"muster">>)
+  end.
+
+absence_key(Node) -> list_to_atom("internal-muster-absent " ++ atom_to_list(Node)).
+
+%% Mnesia notices a silent broker only after a minute, so each one has to answer.
+absent(But) ->
+  nodes_known() -- [But | answering(mnesia:system_info(running_db_nodes))].
 
 %% A person calls this for a broker that does not return.
 dismiss(Text) ->
