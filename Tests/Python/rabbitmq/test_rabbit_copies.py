@@ -317,6 +317,20 @@ class CopyTests(unittest.TestCase):
         self.assertIn("have changed", follow())
         self.assertEqual({*self.messages("events")}, {"old"})
 
+    def test_an_empty_server_that_the_coordinator_does_not_list_joins_by_the_advice(self):
+        self.declares_stream()
+        self.victim.evaluate(f"""begin
+            Others = [{{rabbit_stream_coordinator, Each}} || Each <- nodes()],
+            ra:force_delete_server(coordination, {COORDINATOR}),
+            timer:sleep(5000),
+            {{ok, _, _}} = ra:remove_member(Others, {COORDINATOR}),
+            Machine = {{module, rabbit_stream_coordinator, #{{}}}},
+            ra:start_server(coordination, rabbit_stream_coordinator, {COORDINATOR}, Machine, [{COORDINATOR} | Others]) end""")
+        advice = until("status has the advice", lambda: re.search(r"no member of it.*?rabbitmqctl eval '(.*?)'`", self.status()))
+        self.victim.control("eval", advice[1])
+        self.assertEqual(self.first.evaluate(f"length(element(2, ra:members({COORDINATOR})))"), 3)
+        self.assertEqual({*self.messages("events")}, {"old"})
+
     def test_a_stream_that_a_new_coordinator_does_not_know_returns_by_the_advice(self):
         self.declares_stream()
         writer = f"amqqueue:get_pid({record('events')})"

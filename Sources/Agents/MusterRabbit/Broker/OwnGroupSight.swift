@@ -10,6 +10,8 @@ struct OwnGroupSight: Hashable, Sendable {
     var applied: [NodeID: UInt64] = [:]
     /// The members that have not answered in time. All others do not run or are not connected.
     var silent: [NodeID] = []
+    /// The brokers that run an empty server of the group, but are no members.
+    var unlisted: [NodeID] = []
     /// Whether this broker is listed as a member, but has lost its data for the group.
     var isReset: Bool
 
@@ -22,7 +24,12 @@ struct OwnGroupSight: Hashable, Sendable {
         for entry in try fields[3].elements() {
             let pair = try entry.fields(2)
             let node = try pair[0].node()
-            guard members.contains(node) else { continue }
+            guard members.contains(node) else {
+                if case .tuple(let answer) = pair[1], answer.first == .integer(0) {
+                    unlisted.append(node)
+                }
+                continue
+            }
             if pair[1] == .atom("silent") {
                 silent.append(node)
                 continue

@@ -44,6 +44,10 @@ extension BrokerSight {
             )
         }
         if ownGroups.contains(where: \.isReset) { found.append(Self.problemOfCoordinator) }
+        if ownGroups.contains(where: { $0.kind == .streamCoordinator && $0.unlisted.contains(own) })
+        {
+            found.append(Self.problemOfUnlistedCoordinator)
+        }
         // A broker with queues would lose them if it joined one without.
         if nodes == [own], let other = roster.others(than: own).first,
             other.hasQueue || queues.isEmpty
@@ -126,6 +130,13 @@ extension BrokerSight {
         advice: "run `rabbitmqctl eval 'ra:remove_member([{rabbit_stream_coordinator, N} || N <- "
             + "nodes()], {rabbit_stream_coordinator, node()}).'` on its machine; RabbitMQ then adds "
             + "it again within a minute")
+
+    private static let problemOfUnlistedCoordinator = NodeProblem(
+        .other,
+        "the broker runs an empty server of the stream coordinator, which is no member of it",
+        advice:
+            "if it stays so, run `rabbitmqctl eval 'C = rabbit_stream_coordinator, is_pid(whereis(C)) "
+            + "andalso ra:add_member([{C, N} || N <- nodes()], {C, node()}).'` on its machine")
 
     private func problemsOfQueues(after memory: QueueMemory, restart: String) -> [NodeProblem] {
         // A queue that is being declared or deleted has no running member for a moment.

@@ -34,8 +34,20 @@ join_coordinator(_) ->
         IsReset andalso ra:remove_member(Others, {rabbit_stream_coordinator, node()}),
         resize_coordinator(Others)
       end),
+      within(5000, timeout, fun() -> add_unlisted_member(Others) end),
       ok;
     none -> ok
+  end.
+
+%% A failed attempt to found a coordinator, or to add this broker, leaves an empty server here. The
+%% leader adds only servers that it has just started, so it would never add this one.
+add_unlisted_member(Others) ->
+  Id = {rabbit_stream_coordinator, node()},
+  {ok, Members, Leader} = ra:members(Others),
+  lists:member(Id, Members) orelse begin
+    timer:sleep(1000),
+    {0, _} = answer(Id),
+    ra:add_member(Leader, Id)
   end.
 
 %% If exactly half of the members are left, they can remove nobody. So this broker takes its old
