@@ -14,7 +14,7 @@ import test_etcd
 from amqp_reader import read_stream
 from patience import PATIENCE
 from rabbit_cluster import RabbitCluster
-from test_rabbitmq import POLICY, Muster, is_old, record, until
+from test_rabbitmq import MODULE, POLICY, Muster, is_old, record, until
 
 # The arguments of queues that have their only copy on the broker at which they are declared.
 SINGLES = {
@@ -45,6 +45,14 @@ HALF_DECLARE = """begin
     State = #{name => "__half_1000000000", leader_node => node(), nodes => [node()], replica_nodes => []},
     {created, _} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(Queue, State), false),
     1 end"""
+# Leaves what a fault leaves of the declaration of a quorum queue: a record, members on the first brokers of its list, and no election.
+HALF_DECLARE_QUORUM = """begin
+    Brokers = lists:sublist([node() | lists:sort(nodes())], {size}),
+    Arguments = [{{<<"x-queue-type">>, longstr, <<"quorum">>}}, {{<<"x-quorum-initial-group-size">>, long, {size}}}],
+    New = amqqueue:new({{resource, <<"/">>, queue, <<"{name}">>}}, {{'%2F_{name}', node()}}, true, false, none, Arguments, <<"/">>, #{{}},
+        rabbit_quorum_queue),
+    {{created, Queue}} = rabbit_amqqueue:internal_declare(amqqueue:set_type_state(New, #{{nodes => Brokers}}), false),
+    length([erpc:call(Each, rabbit_quorum_queue, recover, [<<"/">>, [Queue]]) || Each <- lists:sublist(Brokers, {started})]) end"""
 COORDINATOR = "{rabbit_stream_coordinator, node()}"
 
 
@@ -163,6 +171,18 @@ class CopyTests(unittest.TestCase):
         self.victim.start()
         self.victim.until_started()
 
+    def test_a_stopped_broker_names_the_half_declared_stream_that_prevents_its_start(self):
+        if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
+            self.skipTest("this release starts beside such a stream")
+        self.victim.control("stop_app")
+        self.first.evaluate(HALF_DECLARE)
+        advice = until("status has the advice", lambda: re.search(rf"eval '([^`]*)'` on the machine of {self.first.name}", self.status()))
+        self.assertNotIn("start_app", self.status())
+        self.first.control("eval", advice[1])
+        until("status has the next step", lambda: "start_app" in self.status())
+        self.victim.control("start_app")
+        until("the queue has its members", self.is_whole)
+
     def test_no_broker_joins_while_a_half_declared_stream_would_prevent_its_start(self):
         if self.first.evaluate("length([1 || (catch amqqueue:qnode(none)) =:= undefined])"):
             self.skipTest("this release starts beside such a stream")
@@ -175,6 +195,60 @@ class CopyTests(unittest.TestCase):
         self.muster.starts(new)
         until("the start fails", lambda: "cannot be started" in said.read_text())
         self.assertNotIn(new.name, self.first.peers())
+
+    def advice(self, function):
+        """Waits until status names a call of the agent's function. Returns what runs that command."""
+        found = until(f"status advises {function}", lambda: re.search(rf"`rabbitmqctl -n (\S+) eval '(\w+:{function}.*?)'`", self.status()))
+        self.assertNotEqual(self.muster.run("status", check=False).returncode, 0)
+        return lambda: next(each for each in self.cluster.brokers if each.name == found[1]).control("eval", found[2])
+
+    def test_half_declared_quorum_queues_work_after_the_advice(self):
+        queues = {"none": 0, "one": 1, "all": 3}
+        for name, started in queues.items():
+            self.first.evaluate(HALF_DECLARE_QUORUM.format(name=name, size=3, started=started))
+        follow = self.advice("finish_declarations")
+        follow()
+        self.assertTrue(all(self.first.publish(name, "new") for name in queues))
+        # Outdated advice does no harm.
+        follow()
+        self.assertEqual({name: self.first.messages(name) for name in queues}, {name: ["new"] for name in queues})
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+
+    def test_a_half_deleted_quorum_queue_ends_by_the_advice(self):
+        self.first.declare(["old"])
+        until("Muster knows the queue", lambda: len(self.muster.groups().get("old", {}).get("healthy", [])) == 3)
+        # A broker starts the missing members again, empty, when it restarts.
+        for step in ("ra:force_delete_server(quorum_queues, {'%2F_old', node()})", f'size(rabbit_quorum_queue:recover(<<"/">>, [{record("old")}]))'):
+            for broker in self.cluster.brokers:
+                broker.evaluate(step)
+        until("status has the advice", lambda: f"old, delete it again at the broker {self.first.name}" in self.status())
+        self.assertNotIn("finish_declarations", self.status())
+        self.first.control("delete_queue", "old")
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+
+    def test_a_half_declared_quorum_queue_that_only_one_broker_knows_ends_by_the_advice(self):
+        if not is_old(self.first):
+            self.skipTest("only the tables of Mnesia can differ")
+        self.victim.evaluate(HALF_DECLARE_QUORUM.format(name="half", size=3, started=1))
+        for broker in self.cluster.brokers[:2]:
+            broker.evaluate('[ets:delete(Table, {resource, <<"/">>, queue, <<"half">>}) || Table <- [rabbit_queue, rabbit_durable_queue]]')
+        until("status has the advice", lambda: f"delete half at the broker {self.victim.name}" in self.status())
+        self.victim.control("delete_queue", "half")
+        self.muster.run("hold", self.victim.name, "--until-back", "--wait")
+
+    def test_half_declared_quorum_queues_let_a_broker_return_on_a_new_disk(self):
+        for name, size in {"half": 3, "pair": 2}.items():
+            self.victim.evaluate(HALF_DECLARE_QUORUM.format(name=name, size=size, started=2))
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        self.advice("finish_declarations")()
+        self.assert_waits("the quorum queue pair")
+        self.gives_up("pair")
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        until("the queues accept messages", lambda: all(self.first.publish(name, "new") for name in ("half", "pair")))
 
     def test_a_broker_that_gets_a_queue_during_its_stop_is_started_again(self):
         stopping = self.victim.folder / "stop"
@@ -216,6 +290,45 @@ class CopyTests(unittest.TestCase):
         self.muster.starts(self.victim)
         self.victim.until_started()
         until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
+        self.assertEqual({*self.messages("events")}, {"old"})
+
+    def test_a_coordinator_with_less_than_half_of_its_members_admits_no_broker_before_the_advice(self):
+        self.declares_stream()
+        members = f"length(element(2, ra:members({{local, {COORDINATOR}}})))"
+        add = f"ra:add_member({COORDINATOR}, {{rabbit_stream_coordinator, Each}})"
+        self.first.evaluate(f"length([{{{add}, timer:sleep(500)}} || Each <- [removed@localhost, gone@localhost]])")
+        self.victim.kill()
+        self.muster.ends(self.victim)
+        self.victim.lose_disk()
+        self.assertEqual(self.first.evaluate(members), 5)
+        said = self.muster.beside(self.victim)
+        if is_old(self.first):
+            until("the start is refused", lambda: "could found a second one" in said.read_text() or (self.victim.folder / "start").exists())
+            self.assert_waits()
+        follow = self.advice("shrink_coordinator")
+        follow()
+        for broker in self.cluster.brokers[:2]:
+            broker.evaluate(f"[ra:stop_server(coordination, {COORDINATOR}), ra:restart_server(coordination, {COORDINATOR})]")
+            self.assertEqual(broker.evaluate(members), 2)
+        self.muster.starts(self.victim)
+        self.victim.until_started()
+        until("the stream has its third copy", lambda: self.victim.evaluate(FILLED_COPIES) == 1)
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertIn("have changed", follow())
+        self.assertEqual({*self.messages("events")}, {"old"})
+
+    def test_an_empty_server_that_the_coordinator_does_not_list_joins_by_the_advice(self):
+        self.declares_stream()
+        self.victim.evaluate(f"""begin
+            Others = [{{rabbit_stream_coordinator, Each}} || Each <- nodes()],
+            ra:force_delete_server(coordination, {COORDINATOR}),
+            timer:sleep(5000),
+            {{ok, _, _}} = ra:remove_member(Others, {COORDINATOR}),
+            Machine = {{module, rabbit_stream_coordinator, #{{}}}},
+            ra:start_server(coordination, rabbit_stream_coordinator, {COORDINATOR}, Machine, [{COORDINATOR} | Others]) end""")
+        advice = until("status has the advice", lambda: re.search(r"no member of it.*?rabbitmqctl eval '(.*?)'`", self.status()))
+        self.victim.control("eval", advice[1])
+        self.assertEqual(self.first.evaluate(f"length(element(2, ra:members({COORDINATOR})))"), 3)
         self.assertEqual({*self.messages("events")}, {"old"})
 
     def test_a_stream_that_a_new_coordinator_does_not_know_returns_by_the_advice(self):
@@ -274,6 +387,47 @@ class CopyTests(unittest.TestCase):
         self.muster.request("remove", self.victim.name, "--risk-protected", "--reason", "the machine is broken", cluster="mq")
         until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
         self.assertEqual({name: self.messages(name) for name in queues}, {name: [] for name in queues})
+
+    def test_a_broker_that_is_removed_after_the_loss_of_its_disk_leaves_the_cluster(self):
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2", "--automation", "observe")
+        self.powers_off()
+        self.victim.lose_disk()
+        self.muster.beside(self.victim)
+        until("Muster knows the new disk", lambda: self.muster.events("nodeRefused"))
+        self.assert_waits()
+        self.muster.request("remove", self.victim.name, cluster="mq")
+        self.assertEqual(self.muster.node(self.victim)["membership"], "known")
+        # An agent that has missed the removal leaves the last step to a person.
+        until("the agent acts or advises", lambda: self.victim.name not in self.first.peers() or ":dismiss(" in self.status())
+        if advice := re.search(r"eval '(\w+:dismiss.*?)'`", self.status()):
+            self.first.control("eval", advice[1])
+        until("RabbitMQ's cluster is without the broker", lambda: self.victim.name not in self.first.peers())
+
+    def test_a_broker_does_not_join_again_before_one_that_has_missed_its_removal_runs(self):
+        if not self.first.ask("overview")["rabbitmq_version"].startswith("3.10."):
+            self.skipTest("this release has no tables for each broker")
+        absent = self.cluster.new_broker()
+        absent.start(self.cluster.brokers)
+        absent.until_started()
+        self.powers_off()
+        self.victim.lose_disk()
+        absent.kill()
+        said = self.muster.beside(self.victim)
+
+        def refusals():
+            self.assertFalse((self.victim.folder / "start").exists())
+            return said.read_text().count("could never start again")
+
+        until("the start is refused", refusals)
+        # What the agent does after a removal.
+        self.assertEqual(self.first.evaluate(f'begin {MODULE}, Module:dismiss("{self.victim.name}") end'), "ok")
+        earlier = refusals()
+        until("the start is still refused", lambda: refusals() > earlier + 1)
+        absent.start()
+        absent.until_started()
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+        self.assertEqual(len(absent.peers()), 4)
 
     def test_a_table_that_is_empty_for_a_moment_deletes_no_group(self):
         self.declares({"legacy": {}})

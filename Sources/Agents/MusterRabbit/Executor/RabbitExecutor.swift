@@ -23,6 +23,7 @@ package final class RabbitExecutor: Executor {
     /// Why the last start on this store was refused; nil if the earlier disk had no last copy.
     let refusedStart = Mutex<(store: StoreID, problem: NodeProblem)?>(nil)
     let dismissal = Mutex<FailedDismissal?>(nil)
+    let removals = Mutex(RemovalWatch())
     /// The identity for a new disk that was noticed, until the agent uses it.
     let renewed = Mutex<NodeIdentity?>(nil)
 
@@ -57,6 +58,8 @@ package final class RabbitExecutor: Executor {
         try await noteData()
         let roster = try await roster()
         var problems = problems(of: sight, among: roster)
+        problems = await explainingEmptyQueues(problems, sight, roster)
+        problems += await problemsOfLostCoordinator(sight, roster)
         problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
@@ -154,6 +157,9 @@ package final class RabbitExecutor: Executor {
             let problems = [await problemOfStrangers(), problemOfEarlierDisk, problem]
             return NodeObservation(blank: true, problems: problems.compactMap(\.self))
         }
+        // Without the log, the general advice is still right.
+        let others = (try? await roster()) ?? SortedMap()
+        let cause = BrokerSight.problemOfBlockedStart(of: options.node, among: others) ?? problem
         var groups = memory.withLock { $0.groups }
         if groups.isEmpty {
             let record = try await roster()[options.node]
@@ -166,7 +172,7 @@ package final class RabbitExecutor: Executor {
             blank: false, engine: engine(nil),
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
-            }, groups: reports, problems: [problemOfEarlierDisk, problem].compactMap(\.self))
+            }, groups: reports, problems: [problemOfEarlierDisk, cause].compactMap(\.self))
     }
 
     /// The observation if the broker cannot be asked.
@@ -184,7 +190,8 @@ package final class RabbitExecutor: Executor {
                     .serverDown, "the broker \(name) does not run: \(why)",
                     advice:
                         "wait while it starts, or pauses during a partition; if it stays so, run "
-                        + "`rabbitmqctl -n \(name) start_app` on its machine"))
+                        + "`rabbitmqctl -n \(name) start_app` on its machine; if that hangs too, its process needs a restart"
+                ))
         case .absent(let why), .starting(let why):
             // A broker that is being reset is noticed when it answers again.
             if case .absent = failure { try await checkData() }

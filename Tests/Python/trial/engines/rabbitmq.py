@@ -147,7 +147,8 @@ class RabbitMQ(Engine):
                 if not machine.runs(self.program) or machine.cut_off_since:
                     continue
                 found = self.evaluate(machine)
-                if any(found["queues"].values()):
+                # Clients also declare queues at a broker that has not joined yet. It knows nothing of the cluster.
+                if any(found["queues"].values()) and len(found["brokers"]) > 1:
                     return self.groups_in(found)
         raise Unavailable("no queue has a leader")
 
@@ -187,7 +188,10 @@ class RabbitMQ(Engine):
             if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed_start(machine):
                 self.act(machine, "spawn(fun() -> group_leader(whereis(user), self()), rabbit:start() end)")
                 return True
-        for expression in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`", advice):
-            self.act(next(each for word in re.findall(r"rabbit@(m\d)", advice) for each in self.machines if each.name == word), expression)
+        for name, expression in re.findall(r"`rabbitmqctl -n rabbit@(m\d) eval '([^`]+)\.'`", advice):
+            self.act(next(each for each in self.machines if each.name == name), expression)
+            return True
+        for expression, place in re.findall(r"`rabbitmqctl eval '([^`]+)\.'`([^;]*)", advice):
+            self.act(next(each for word in re.findall(r"rabbit@(m\d)", place + advice) for each in self.machines if each.name == word), expression)
             return True
         return False
