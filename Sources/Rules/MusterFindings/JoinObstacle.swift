@@ -19,12 +19,7 @@ package enum JoinObstacle: Sendable {
             self = .serverCannotStart(node, problem)
             return
         }
-        let groups =
-            switch change.kind {
-            case .replace: state.groups(of: change.node)
-            case .join: state.seats.of(.change(node)).filter { !$0.isDone }.compactMap(\.group)
-            default: [GroupID]()
-            }
+        let groups = Self.groups(joinedBy: change, state)
         let refusals = groups.compactMap { Self.refusalIfNoSlotFrees(for: change, in: $0, state) }
         guard let refusal = refusals.first else { return nil }
         self = .noLearnerSlot(node, refusal)
@@ -36,6 +31,15 @@ package enum JoinObstacle: Sendable {
             return nil
         }
         self = .serverCannotStart(node, problem)
+    }
+
+    private static func groups(joinedBy change: Change, _ state: ClusterState) -> [GroupID] {
+        if change.kind == .replace { return state.groups(of: change.node) }
+        guard change.kind == .join, !state.allocation.movesReplicasIndividually else { return [] }
+        return switch change.groups {
+        case .all: state.groups.keys
+        case .list(let groups): groups
+        }
     }
 
     private static func problemPreventingStart(in change: Change, _ state: ClusterState)

@@ -213,6 +213,22 @@ class ReturningDiskTests(unittest.TestCase):
             time.sleep(12)
             self.muster.wait("kv", "group/etcd=healthy")
 
+    def test_a_learner_that_never_starts_is_the_cause_of_the_join_that_it_blocks(self):
+        with self.managed(Members(3)):
+            absent, newcomer = self.etcd.new_server(), self.etcd.new_server()
+            # etcd refuses changes in the first five seconds of its connections.
+            time.sleep(6)
+            self.etcd.control("member", "add", absent.name, "--learner", "--peer-urls", absent.peer)
+            self.muster.beside(self.etcd, newcomer)
+            self.muster.wait("kv", "node/e5=up")
+            wait_for("the learner is known", self.findings)
+            self.assertEqual(self.muster.run("add", "e5", "--dry-run", check=False).returncode, 6)
+            self.muster.run("configure", "--join-policy", "open")
+            wait_for("the blocked join is a problem", lambda: any(each["severity"] == "problem" for each in self.findings()))
+            (finding,) = self.findings()
+            self.muster.run(*shlex.split(re.search(r"`muster (remove [^`]+)`", str(finding))[1]))
+            self.wait_for_new_voter(newcomer)
+
     def test_a_machine_is_set_back_to_a_snapshot(self):
         etcd = Members(3)
         # A new leader would know nothing of the lost entries, and send them again.
