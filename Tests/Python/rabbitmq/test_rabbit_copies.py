@@ -396,7 +396,7 @@ class CopyTests(unittest.TestCase):
         until("Muster knows the new disk", lambda: self.muster.events("nodeRefused"))
         self.assert_waits()
         self.muster.request("remove", self.victim.name, cluster="mq")
-        self.assertEqual(self.muster.node(self.victim)["membership"], "known")
+        until("the removal has ended", lambda: self.muster.node(self.victim)["membership"] == "known")
         # An agent that has missed the removal leaves the last step to a person.
         until("the agent acts or advises", lambda: self.victim.name not in self.first.peers() or ":dismiss(" in self.status())
         if advice := re.search(r"eval '(\w+:dismiss.*?)'`", self.status()):
