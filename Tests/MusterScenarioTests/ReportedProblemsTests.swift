@@ -70,7 +70,10 @@ import Testing
             "\(found.map(\.sentence))")
     }
 
-    @Test func `a server that is not started is a problem if a stream waits for it`() throws {
+    @Test(arguments: [false, true])
+    func `a server that is not started is a problem if a protected group waits for it`(
+        belongsToEngine: Bool
+    ) throws {
         var scene = try PlacedScene(nodes: 3, groups: 1)
         try scene.run("up n4", "wait 10s", "trouble n4")
         let names = ["n1", "n2", "n4"].map { NodeID(unchecked: $0) }
@@ -78,11 +81,12 @@ import Testing
         inventory.protected = [
             ProtectedGroups("events", copies: [names[0], names[1]], behind: [names[2]])
         ]
+        inventory.protected[0].belongsToEngine = belongsToEngine
         state.nodes.update(names[0]) { $0.inventory = inventory }
         let found = ClusterProblems(
             of: state, scene.world.evidence, now: scene.world.now, isAlone: false
-        ).problems
-        let problem = try #require(found.first { $0.weight == .trouble })
+        ).findings
+        let problem = try #require(found.first { $0.severity == .problem })
         #expect(problem.sentence.contains("events") && problem.sentence.contains("`muster move g1"))
     }
 

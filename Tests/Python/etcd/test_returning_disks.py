@@ -178,7 +178,7 @@ class ReturningDiskTests(unittest.TestCase):
                 time.sleep(6)
                 added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
                 learner.start(self.etcd.servers, "existing", *options)
-                wait_for("the learner has started", lambda: learner.name in self.etcd.voters())
+                wait_for("the learner has started", lambda: "e4" in self.etcd.voters())
                 listed = post(leader.client, "cluster/member/update", {"ID": added, "peerURLs": [learner.peer]})["members"]
                 if any(each.get("isLearner") for each in listed):
                     self.skipTest("this release of etcd keeps a learner a learner")
@@ -202,7 +202,7 @@ class ReturningDiskTests(unittest.TestCase):
             time.sleep(6)
             added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
             learner.start(self.etcd.servers, "existing", "--snapshot-count", "50")
-            wait_for("the learner has started", lambda: learner.name in self.etcd.voters())
+            wait_for("the learner has started", lambda: "e4" in self.etcd.voters())
             for _ in range(60):
                 post(leader.client, "kv/put", {"key": "a2V5"})
             wait_for("it has a snapshot", lambda: list(learner.folder.glob("member/snap/*.snap")))

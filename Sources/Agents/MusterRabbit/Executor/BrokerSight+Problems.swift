@@ -114,7 +114,7 @@ extension BrokerSight {
         .alarm,
         "the stream coordinator has forgotten a stream, so clients cannot use that stream",
         advice:
-            "if a client was deleting it, delete it again; otherwise, while all brokers run, run "
+            "if a client was deleting it, delete it again; otherwise, only if all brokers run and its leader has kept its disk, run "
             + "`rabbitmqctl eval 'C = rabbit_stream_coordinator, [{exit(P, kill), spawn(C, new_stream, "
             + "[Q, node(P)])} || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_stream_queue, "
             + "P <- [amqqueue:get_pid(Q)], is_pid(P), C:members(maps:get(name, "

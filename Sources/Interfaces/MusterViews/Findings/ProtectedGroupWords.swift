@@ -33,10 +33,13 @@ struct ProtectedGroupWords {
                 ["upgrade these, or let `observe` print \"proved\":true"])
         case .lastCopyOnEarlierDisk(let refusal, let hasRunOnNewDisk):
             lastCopy(refusal, hasRunOnNewDisk: hasRunOnNewDisk)
-        case .awaitUnstartedServer(let node, let groups):
+        case .awaitUnstartedServer(let node, let groups, let isUnstable):
             Wording(
                 "\(node) has a new disk, and Muster starts its server only with its first replica; until then, "
-                    + "these protected groups lack a copy: \(groups.named)", context.requests)
+                    + "these protected groups lack a copy: \(groups.named)", context.requests,
+                detail: isUnstable
+                    ? "\(node) has lost contact too often, so it can get a replica only after it has stayed up for a while"
+                    : nil)
         case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
         }
     }

@@ -153,7 +153,7 @@ struct HostView: ResultObject {
         .init(
             "use",
             "ready: it can get replicas; full: it keeps those that it has; drained, leaving: they "
-                + "move to other nodes"
+                + "move to other nodes", labels: ["full": "gets no more"]
         ) { $0.status },
         .init("replicas", "number of groups that want a replica on it") { $0.host.replicas },
         .init("leads", "number of groups that it leads") { $0.host.leaderCount },

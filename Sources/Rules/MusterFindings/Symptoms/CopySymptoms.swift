@@ -15,7 +15,8 @@ package enum CopyCondition: Sendable {
     case behind([ProtectedGroups])
     case unproved([ProtectedGroups])
     case lastCopyOnEarlierDisk(Refusal, hasRunOnNewDisk: Bool)
-    case awaitUnstartedServer(NodeID, [ProtectedGroups])
+    /// - Parameter isUnstable: whether the node gets no replica because it has lost contact too often.
+    case awaitUnstartedServer(NodeID, [ProtectedGroups], isUnstable: Bool)
     /// These groups will lose a copy, because the node is being removed.
     case leaveWithNode(NodeID, [ProtectedGroups])
 }
@@ -23,14 +24,17 @@ package enum CopyCondition: Sendable {
 /// Finds the protected groups that lack copies.
 struct CopySymptoms {
     private let examined: ExaminedCluster
-    /// The protected groups that hold user data, as reported by the nodes that are up.
+    /// The protected groups, as reported by the nodes that are up.
+    private let allGroups: [ProtectedGroups]
+    /// Those of them that hold user data.
     private let userGroups: [ProtectedGroups]
 
     init(examined: ExaminedCluster) {
         self.examined = examined
-        userGroups = examined.state.nodes.values
+        allGroups = examined.state.nodes.values
             .filter { $0.liveness == .up && examined.state.tombstones[$0.identity.store] == nil }
-            .flatMap { $0.inventory?.protected ?? [] }.filter { !$0.belongsToEngine }
+            .flatMap { $0.inventory?.protected ?? [] }
+        userGroups = allGroups.filter { !$0.belongsToEngine }
     }
 
     private var state: ClusterState { examined.state }
@@ -115,15 +119,17 @@ struct CopySymptoms {
             !state.isHeld(node, at: examined.now), state.changes[node] == nil,
             state.groups(of: node).isEmpty,
             !state.seats.all.contains(where: { $0.node == node }),
-            case let waiting = userGroups.filter({ $0.behind.contains(node) }), !waiting.isEmpty
+            case let waiting = allGroups.filter({ $0.behind.contains(node) }), !waiting.isEmpty
         else { return nil }
         var requests = [Advice(.remove(node: node), to: "go on without \(node.text)")]
         if let group = state.groups.keys.first, let source = state.groups[group]?.voters.first {
             requests.insert(
                 Advice(.move(group: group, from: source, to: node), to: "give it a replica"), at: 0)
         }
+        let isUnstable = nodeState.flaps.isFlapping(at: examined.now)
         return Symptom(
-            .diskLost, .copies(.awaitUnstartedServer(node, waiting)), nodes: [node],
+            .diskLost, .copies(.awaitUnstartedServer(node, waiting, isUnstable: isUnstable)),
+            nodes: [node],
             since: nodeState.started
         )
         .advising(requests.filter(examined.wouldBeAccepted))
