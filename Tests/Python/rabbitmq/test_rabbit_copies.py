@@ -331,6 +331,34 @@ class CopyTests(unittest.TestCase):
         self.assertEqual(self.first.evaluate(f"length(element(2, ra:members({COORDINATOR})))"), 3)
         self.assertEqual({*self.messages("events")}, {"old"})
 
+    def founds_new_coordinator(self):
+        for broker in self.cluster.brokers:
+            broker.evaluate(f"ra:force_delete_server(coordination, {COORDINATOR})")
+        self.declares({"later": {"x-queue-type": "stream"}})
+
+    def test_a_forgotten_stream_continues_from_its_only_replica_with_messages(self):
+        self.declares_stream()
+        self.founds_new_coordinator()
+        follow = self.advice("restore_streams")
+        settings = f"amqqueue:get_type_state({record('events')})"
+        writer = self.first.evaluate(f"node(amqqueue:get_pid({record('events')}))")
+        keeper = next(each for each in self.cluster.brokers if each.name != writer)
+        for broker in {*self.cluster.brokers} - {keeper}:
+            broker.evaluate(f"osiris_server_sup:delete_child(node(), {settings})")
+        follow()
+        until("both streams have all copies", lambda: all(each.evaluate(FILLED_COPIES) == 2 for each in self.cluster.brokers))
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.assertEqual({*self.messages("events")}, {"old"})
+
+    def test_brokers_that_start_at_once_do_not_outnumber_the_coordinator(self):
+        if not is_old(self.first):
+            self.skipTest("later releases found no second coordinator")
+        self.declares_stream()
+        askers = [*self.cluster.brokers, self.first]
+        answers = [broker.evaluate(f'begin {MODULE}, Module:admits(<<"new{number}@localhost">>) end') for number, broker in enumerate(askers)]
+        self.assertEqual(answers, ["ok", "ok", "ok", "coordinator_outnumbered"])
+        self.assertEqual(self.victim.evaluate(f'begin {MODULE}, Module:admits(<<"new0@localhost">>) end'), "ok")
+
     def test_a_stream_that_a_new_coordinator_does_not_know_returns_by_the_advice(self):
         self.declares_stream()
         writer = f"amqqueue:get_pid({record('events')})"
@@ -338,12 +366,8 @@ class CopyTests(unittest.TestCase):
             earlier = self.first.evaluate(f"begin Writer = {writer}, exit(Writer, kill), erlang:phash2({{node(Writer), Writer}}) end")
             until("it has a new writer", lambda earlier=earlier: self.first.evaluate(f"erlang:phash2({{node({writer}), {writer}}})") != earlier)
             until("it accepts a message", lambda text=text: self.publishes("events", text))
-        for broker in self.cluster.brokers:
-            broker.evaluate(f"ra:force_delete_server(coordination, {COORDINATOR})")
-        self.declares({"later": {"x-queue-type": "stream"}})
-        advice = until("status has the advice", lambda: re.search(r"forgotten a stream.*?rabbitmqctl eval '(.*?)'`", self.status()))
-        self.assertNotEqual(self.muster.run("status", check=False).returncode, 0)
-        self.first.control("eval", advice[1])
+        self.founds_new_coordinator()
+        self.advice("restore_streams")()
         self.assertEqual({*self.messages("events")}, {"old", "second epoch", "third epoch"})
         until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
 

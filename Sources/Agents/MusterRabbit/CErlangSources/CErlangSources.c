@@ -11,6 +11,7 @@ static const unsigned char broker_module[] = {
 #embed "../Erlang/broker/brokers.erl" suffix(,)
 #embed "../Erlang/broker/last_copies.erl" suffix(,)
 #embed "../Erlang/broker/streams.erl" suffix(,)
+#embed "../Erlang/broker/forgotten_streams.erl" suffix(,)
 #embed "../Erlang/broker/own_groups.erl" suffix(,)
 #embed "../Erlang/broker/coordinator.erl" suffix(,)
 #embed "../Erlang/broker/empty_queues.erl" suffix(,)

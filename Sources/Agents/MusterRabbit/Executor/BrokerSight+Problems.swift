@@ -28,7 +28,6 @@ extension BrokerSight {
         {
             found.append(Self.problemOfStartBlocker)
         }
-        if defects.contains(.forgottenStream) { found.append(Self.problemOfForgottenStream) }
         if defects.contains(.raftEnded) {
             found.append(
                 NodeProblem(
@@ -108,17 +107,6 @@ extension BrokerSight {
             )
         }
     }
-
-    /// The coordinator begins with the first epoch. The end of the writer makes it hold an election.
-    private static let problemOfForgottenStream = NodeProblem(
-        .alarm,
-        "the stream coordinator has forgotten a stream, so clients cannot use that stream",
-        advice:
-            "if a client was deleting it, delete it again; otherwise, only if all brokers run and its leader has kept its disk, run "
-            + "`rabbitmqctl eval 'C = rabbit_stream_coordinator, [{exit(P, kill), spawn(C, new_stream, "
-            + "[Q, node(P)])} || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) =:= rabbit_stream_queue, "
-            + "P <- [amqqueue:get_pid(Q)], is_pid(P), C:members(maps:get(name, "
-            + "amqqueue:get_type_state(Q))) =:= {error, not_found}].'` on its machine")
 
     private static func reportsStartBlocker(_ record: MemberRecord) -> Bool {
         record.isActive && record.problems.contains(where: problemOfStartBlocker.isSame)

@@ -123,6 +123,13 @@ extension RabbitExecutor {
         return disks
     }
 
+    /// The brokers whose members were on another disk than their present one.
+    func brokersOnNewDisks(
+        _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>
+    ) -> [NodeID] {
+        disks(sight, roster).filter { roster[$0.key]?.store != $0.value }.map(\.key)
+    }
+
     /// What has to be written so that all agents know this disk.
     func edits(
         _ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>

@@ -57,9 +57,7 @@ package final class RabbitExecutor: Executor {
         try checkDisk(sight)
         try await noteData()
         let roster = try await roster()
-        var problems = problems(of: sight, among: roster)
-        problems = await explainingEmptyQueues(problems, sight, roster)
-        problems += await problemsOfLostCoordinator(sight, roster)
+        var problems = await problems(of: sight, among: roster)
         problems += await problemsOfFolder()
         problems += await dismissRemoved(sight, roster)
         let disks = await recordDisk(sight, roster)
@@ -100,14 +98,21 @@ package final class RabbitExecutor: Executor {
     }
 
     private func problems(of sight: BrokerSight, among roster: SortedMap<NodeID, MemberRecord>)
-        -> [NodeProblem]
+        async -> [NodeProblem]
     {
         var problems = memory.withLock {
             sight.problems(of: options.node, among: roster, after: $0)
         }
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
-        return problems + [problemOfEarlierDisk].compactMap(\.self)
+        problems += [problemOfEarlierDisk].compactMap(\.self)
+        let context = BrokerContext(
+            own: options.node, client: client, sight: sight, roster: roster,
+            onNewDisks: brokersOnNewDisks(sight, roster))
+        let overdue = memory.withLock { $0.overdue(now: Self.now) }
+        problems = await EmptyQueueDiagnosis(context: context, overdue: overdue).explaining(
+            problems)
+        return await problems + CoordinatorDiagnosis(context: context).problems()
     }
 
     private func engine(_ cluster: String?) -> EngineIdentity? {

@@ -150,7 +150,7 @@ join(Text) ->
     _ -> ok
   end.
 
-%% Brokers join one at a time, so that each one is counted when the next one asks.
+%% The coordinator may have lost members since the start of this broker.
 join_admitted(Other) ->
   case erpc:call(Other, module(), admits, [atom_to_binary(node(), utf8)], 20000) of
     ok -> join_stopped(Other);

@@ -4,22 +4,36 @@
 %%% That succeeds if most of the running brokers have no member, and one of the two coordinators then
 %%% loses its streams. So a broker joins the cluster only if it can become a member at once.
 
-%% Whether an empty broker may join RabbitMQ's cluster now.
+%% Whether an empty broker may join RabbitMQ's cluster now. Brokers are judged one at a time.
 admits(Text) ->
-  case is_new() orelse coordinator(nodes_known()) of
+  Judge = fun() -> admit(binary_to_atom(Text, utf8)) end,
+  case is_new() of
+    true -> ok;
+    false -> global:trans({muster_admission, self()}, Judge, running(nodes_known(), none), 5)
+  end.
+
+admit(Node) ->
+  case coordinator(nodes_known()) of
     {_, Members, Needed, Answers, _} ->
-      Node = binary_to_atom(Text, utf8),
       Working = [Each || {Each, {Applied, Known}} <- Answers, lists:member(Each, Members),
         Applied > 0 orelse Known =:= Members],
-      Without = [Node | running(nodes_known(), Node) -- Working],
+      Without = lists:usort([Node | admitted() -- Working] ++ (running(nodes_known(), Node) -- Working)),
       Restores = 2 * length(Working) =:= length(Members) andalso lists:member(Node, Members),
       if
         length(Working) < Needed, not Restores -> coordinator_down;
         length(Without) > length(Working) -> coordinator_outnumbered;
-        true -> ok
+        true -> note_admitted(Node)
       end;
-    _ -> ok
+    none -> ok
   end.
+
+%% With peer discovery, a broker joins during its start, and nobody is asked again. So it counts
+%% from its admission on, for as long as its agent waits for the start.
+note_admitted(Node) ->
+  global:re_register_name({muster_admitted, Node}, spawn(timer, sleep, [timer:minutes(2)])),
+  ok.
+
+admitted() -> [Node || {muster_admitted, Node} <- global:registered_names()].
 
 %% The coordinator keeps a broker whose data was reset as a member that never runs again. Without
 %% that member, RabbitMQ adds the broker anew.

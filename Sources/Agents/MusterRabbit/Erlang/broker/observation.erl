@@ -6,7 +6,7 @@
   make_up/1, has_start_blocker/1, stranded/1, empty_queues/1, admits/1, locked_out/1,
   module/1]).
 %% The advice of `muster status` names these.
--export([finish_declarations/0, shrink_coordinator/1, dismiss/1]).
+-export([finish_declarations/0, shrink_coordinator/1, restore_streams/0, dismiss/1]).
 
 %% The agent waits for Limit milliseconds. If this went on, the observations of a busy broker would
 %% pile up, and none would end in time.

@@ -23,20 +23,6 @@ is_half_declared(Q) ->
     _ -> false
   end.
 
-%% A coordinator that was founded anew does not know the earlier streams. Only its leader tells.
-%% During a deletion, the record of a stream outlasts the coordinator's entry for a moment.
-has_forgotten_stream(All) ->
-  Look = fun() ->
-    Unknown = [Q || is_leader(rabbit_stream_coordinator), Q <- streams(All), is_unknown(Q)],
-    Unknown =/= [] andalso timer:sleep(500),
-    lists:any(fun(Q) -> rabbit_amqqueue:lookup(amqqueue:get_name(Q)) =:= {ok, Q} end, Unknown)
-  end,
-  within(1500, false, Look) =:= true.
-
-is_unknown(Q) ->
-  #{name := Id} = amqqueue:get_type_state(Q),
-  rabbit_stream_coordinator:members(Id) =:= {error, not_found}.
-
 stream_sights(All) ->
   {Here, Elsewhere} = lists:partition(fun(Q) -> is_on(Q, node()) end, streams(All)),
   [stream(Q, Ends) || {Q, Ends} <- with_ends(Here)] ++
@@ -116,12 +102,15 @@ leave_streams(Node, Held) ->
 %% The function for operators refuses a stopped broker in 3.10. Without a majority, the
 %% coordinator lets its caller wait for minutes.
 leave_stream(Q, Node) ->
-  Loss = {Node, lists:sort(recorded(Q) -- [Node]), erlang:system_time(second)},
-  Wanted = case loss(Q) of {_, _, Earlier} -> Earlier; undefined -> length(recorded(Q)) end,
-  change_options(Q, fun(Old) -> Old#{muster_loss => Loss, muster_replicas => Wanted} end),
+  note_loss(Q, Node, recorded(Q) -- [Node]),
   #{name := Id} = amqqueue:get_type_state(Q),
   {ok, ok, _} = erpc:call(node(), rabbit_stream_coordinator, delete_replica, [Id, Node], 5000),
   has_left(Q, Node, 100).
+
+note_loss(Q, Node, Left) ->
+  Loss = {Node, lists:sort(Left), erlang:system_time(second)},
+  Wanted = case loss(Q) of {_, _, Earlier} -> Earlier; undefined -> length(recorded(Q)) end,
+  change_options(Q, fun(Old) -> Old#{muster_loss => Loss, muster_replicas => Wanted} end).
 
 %% The record of a stream changes when the other replicas have elected a writer.
 has_left(Q, Node, Left) ->
