@@ -102,6 +102,38 @@ extension EtcdClient {
         }
     }
 
+    /// Writes an existing key again without changing its value.
+    ///
+    /// - Returns: the revision of that write.
+    func touch(_ url: String, key: String) async throws(Problem) -> UInt64 {
+        try await call(
+            url, "kv/put",
+            write: { writer in
+                writer.member("key", Self.base64(key))
+                writer.member("ignore_value", true)
+            },
+            read: { object throws(JSONReadError) in
+                var header = try object.required("header").object()
+                return try header.required("revision").integer()
+            })
+    }
+
+    /// The revision of a key's last write on the member that is asked; 0 if it lacks the key.
+    func revision(_ url: String, of key: String) async throws(Problem) -> UInt64 {
+        try await call(
+            url, "kv/range",
+            write: { writer in
+                writer.member("key", Self.base64(key))
+                writer.member("serializable", true)
+            },
+            read: { object throws(JSONReadError) in
+                try object.member("kvs")?.array().read { value throws(JSONReadError) -> UInt64 in
+                    var pair = try value.object()
+                    return try pair.required("mod_revision").integer()
+                }.first ?? 0
+            })
+    }
+
     /// The keys in a range and their values, as stored by a majority or by the member that is asked.
     package func range(
         _ url: String, from start: String, upTo end: String, asMajorityHas isCurrent: Bool = true

@@ -61,7 +61,9 @@ extension EtcdExecutor {
             return await carryThrough("remove", member) { $0 == nil }
         case (.promoteMember, .member(let member)):
             if !member.isLearner { return .succeeded(detail: "it is a voter already") }
-            if let reason = await revisions.reasonAgainstPromotion(of: member, at: urls(of: member))
+            let binding = options.prefix + EtcdBindings.bound + member.hex
+            if let reason = await revisions.reasonAgainstPromotion(
+                of: member, at: urls(of: member), key: binding)
             {
                 return .failed(.failed, reason)
             }

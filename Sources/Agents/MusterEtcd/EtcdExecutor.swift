@@ -201,6 +201,7 @@ package final class EtcdExecutor: Executor {
         // Another cluster receives no further requests, and nothing is written there.
         if isForeign(own) { return EtcdView(of: options.group, own: own) }
         let (members, source) = try await list(url)
+        vote.note(members)
         var problems: [NodeProblem] = []
         var found = EtcdBindings()
         do throws(EtcdClient.Problem) {
@@ -327,8 +328,12 @@ package final class EtcdExecutor: Executor {
         state.withLock { $0.contacts.look(metrics, now: moment) }
         let others = view.members.filter { $0.id != view.own.member }
         let answers = await statuses(of: others)
-        let ages = await ages(of: others, answers, view.own, isStrict: isStrict, at: moment)
+        var ages = await ages(of: others, answers, view.own, isStrict: isStrict, at: moment)
         view.problems += unanswered(others, ages)
+        // A member without a contact counts in no majority.
+        for member in await vote.unproved(among: others.filter { !$0.isLearner }.map(\.id)) {
+            ages[member] = nil
+        }
         let version = ConfigurationVersion(
             term: Term(view.own.term), index: LogIndex(view.own.applied))
         if isConfirmed && !isPending {

@@ -1,7 +1,7 @@
 internal import MusterAgent
 
-/// Does Raft count this member as a voter? etcd's API tells only what its member list says, so this
-/// reads the member's newest snapshot, and the changes of members in its log after that.
+/// Does Raft count a member as a voter? etcd's API tells only what its member list says, so this
+/// reads a server's newest snapshot, and the changes of members in its log after that.
 struct EtcdRaftRole {
     /// Nil if the files do not tell.
     private(set) var isVoter: Bool?

@@ -74,7 +74,14 @@ final class EtcdRevisionCheck: Sendable {
     /// Why this leader must not give the learner a vote; nil if the learner has all its writes.
     ///
     /// The learner's own agent compares only every few seconds, and a promotion can come before that.
-    func reasonAgainstPromotion(of learner: EtcdMember, at urls: [String]) async -> String? {
+    ///
+    /// - Parameter key: a key that exists. It is written again with its value, and has to get the same revision on
+    ///   both members. Unlike the revision of a whole member, that of a key is not changed by the writes of clients.
+    func reasonAgainstPromotion(of learner: EtcdMember, at urls: [String], key: String) async
+        -> String?
+    {
+        // A cluster without space accepts no writes, and the revisions of the members then suffice.
+        let written = try? await client.touch(endpoint, key: key)
         let unknown =
             "the data of the learner \(learner.hex) could not be compared with the leader's"
         // The command fails without effect then, and is repeated.
@@ -84,7 +91,10 @@ final class EtcdRevisionCheck: Sendable {
             else {
                 continue
             }
-            if status.revision >= leader.revision { return nil }
+            // A learner may refuse the login. Only the revisions of the members are compared then.
+            let copied = try? await client.revision(url, of: key)
+            let isKeyBehind = if let written, let copied { copied < written } else { false }
+            if status.revision >= leader.revision, !isKeyBehind { return nil }
             return
                 "the learner \(learner.hex) lacks writes: it has a lower revision than the leader after the same entries"
         }

@@ -3,39 +3,53 @@ internal import MusterModel
 internal import MusterRuntime
 internal import Synchronization
 
-/// Does this member really have the vote that etcd's list shows?
+/// Does a member really have the vote that etcd's list shows?
 ///
 /// Before etcd 3.5.31 and 3.6.12, `etcdctl member update` turns a learner into a voter in the list,
 /// but not in Raft. It can never be promoted then. With two real voters beside it, the list promises
 /// that one member may stop, and that stop would take the majority.
 ///
-/// Neither a vote nor this state can end, so the files of a member are read until they have answered once.
+/// Two agents look at each member, each in the files of its own server. The leader's agent does so before it reports
+/// a new voter, so that the member never counts. The member's own agent reports the problem for a person.
+///
+/// Neither a vote nor this state can end, so the files are read until they have answered once.
 final class EtcdVoteCheck: Sendable {
     private let client: EtcdClient
     private let options: EtcdOptions
     private let folder: NodeFolder
     private let background = BackgroundCheck()
-    private let answer = Mutex<Answer?>(nil)
-
-    private struct Answer {
-        let member: UInt64
-        let hasVote: Bool
-    }
+    private let answers = Mutex<[UInt64: Bool]>([:])
+    /// The peer URLs that members had when they were last seen as learners.
+    private let learners = Mutex<[UInt64: [String]]>([:])
 
     init(_ client: EtcdClient, _ options: EtcdOptions, _ folder: NodeFolder) {
         (self.client, self.options, self.folder) = (client, options, folder)
     }
 
+    func note(_ members: [EtcdMember]) {
+        learners.withLock { learners in
+            // A voter that still has its address as a learner was promoted.
+            learners = learners.filter { id, peers in
+                members.contains { $0.id == id && $0.peers != peers }
+            }
+            for member in members where member.isLearner { learners[member.id] = member.peers }
+        }
+    }
+
+    /// Those of these listed voters that have no vote, or whose vote cannot be checked at this moment.
+    func unproved(among voters: [UInt64]) async -> [UInt64] {
+        var found: [UInt64] = []
+        for voter in voters where await hasVote(voter) != true { found.append(voter) }
+        return found
+    }
+
     /// The problem if the member is known to have no vote. Begins a check if nothing is known yet.
     func problem(ofListedVoter member: UInt64) -> NodeProblem? {
-        guard let known = answer.withLock({ $0 }), known.member == member else {
-            background.beginIfDue { [self] in
-                guard let hasVote = await hasVote(member) else { return }
-                answer.withLock { $0 = Answer(member: member, hasVote: hasVote) }
-            }
+        guard let isVoter = answers.withLock({ $0[member] }) else {
+            background.beginIfDue { [self] in _ = await hasVote(member) }
             return nil
         }
-        if known.hasVote { return nil }
+        if isVoter { return nil }
         let (node, cluster) = (folder.mark.identity.node, folder.mark.cluster)
         return NodeProblem(
             .corrupt, group: options.group,
@@ -47,22 +61,32 @@ final class EtcdVoteCheck: Sendable {
 
     /// Nil if that cannot be told now.
     private func hasVote(_ member: UInt64) async -> Bool? {
-        // Only a server that takes itself for a voter answers with the list. A promotion is therefore among
-        // the entries that its next status calls committed.
-        guard let list = try? await client.members(options.endpoint), list.source == member,
-            list.members.contains(where: { $0.id == member && !$0.isLearner }),
-            let status = try? await client.status(options.endpoint)
+        if let known = answers.withLock({ $0[member] }) { return known }
+        guard let answer = await examine(member) else { return nil }
+        answers.withLock { $0[member] = answer }
+        return answer
+    }
+
+    private func examine(_ member: UInt64) async -> Bool? {
+        // A promotion that a server's list shows is among the entries that its next status calls committed.
+        guard let list = try? await client.members(options.endpoint),
+            let listed = list.members.first(where: { $0.id == member && !$0.isLearner }),
+            let status = try? await client.status(options.endpoint), list.source == status.member
         else { return nil }
-        if let role = await roleOnDisk(status), let isVoter = role.isVoter {
+        if let role = await role(of: member, onDiskOf: status), let isVoter = role.isVoter {
             return isVoter || role.lastIndex >= status.index ? isVoter : nil
         }
-        // The second best source: the server sets this metric only when it applies its own addition from the log.
+        // Without the files, two signs are left. An update changes the address and the role at once.
+        let wasUpdated = learners.withLock { $0[member] }.map { $0 != listed.peers } ?? false
+        if wasUpdated, Self.updateSpoilsLearner(status) { return false }
+        guard member == status.member else { return true }
+        // The server sets this metric only when it applies its own addition from the log.
         let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
         return metrics.map { !$0.split(separator: "\n").contains("etcd_server_is_learner 1") }
     }
 
     /// Nil if the agent cannot read the server's files.
-    private func roleOnDisk(_ status: EtcdStatus) async -> EtcdRaftRole? {
+    private func role(of member: UInt64, onDiskOf status: EtcdStatus) async -> EtcdRaftRole? {
         await BlockingThread.run { [folder] in
             guard let disk = try? EtcdDisk(in: folder.path, of: folder.mark),
                 let place = disk.place,
@@ -70,10 +94,13 @@ final class EtcdVoteCheck: Sendable {
             else { return nil }
             // The caller has another source.
             return try? EtcdRaftRole(
-                of: status.member, snapshots: "\(folder.path)/\(place.member)/snap",
+                of: member, snapshots: "\(folder.path)/\(place.member)/snap",
                 log: "\(folder.path)/\(place.logFolder)",
-                updateSpoilsLearner: !EtcdOptions.isRelease(
-                    status.version, atLeast: (in35: 31, in36: 12)))
+                updateSpoilsLearner: Self.updateSpoilsLearner(status))
         }
+    }
+
+    private static func updateSpoilsLearner(_ status: EtcdStatus) -> Bool {
+        !EtcdOptions.isRelease(status.version, atLeast: (in35: 31, in36: 12))
     }
 }

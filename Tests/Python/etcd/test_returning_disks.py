@@ -195,6 +195,26 @@ class ReturningDiskTests(unittest.TestCase):
                 self.muster.run("replace", "e4", "--with", "e4", "--timeout", "5m")
                 self.wait_for_new_voter(learner, added)
 
+    def test_an_updated_learner_never_counts_although_its_own_agent_says_nothing(self):
+        with self.managed(Members(3)):
+            self.muster.run("configure", "--automation", "observe", "--lease", "60s")
+            learner, leader = self.etcd.new_server(), self.etcd.leader()
+            # etcd refuses changes in the first five seconds of its connections.
+            time.sleep(6)
+            added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
+            learner.start(self.etcd.servers, "existing")
+            self.muster.beside(self.etcd, learner)
+            self.muster.wait("kv", "node/e4=up")
+            time.sleep(3)
+            self.muster.kill_agent("e4")
+            listed = post(leader.client, "cluster/member/update", {"ID": added, "peerURLs": [learner.peer]})["members"]
+            if any(each.get("isLearner") for each in listed):
+                self.skipTest("this release of etcd keeps a learner a learner")
+            wait_for("it is listed as a voter", lambda: "e4" in self.muster.ask("groups")["groups"][0]["voters"])
+            for _ in range(10):
+                self.assertNotIn("e4", self.muster.ask("groups")["groups"][0].get("healthy", []))
+                time.sleep(0.3)
+
     def test_a_promoted_learner_counts_although_its_snapshot_shows_a_learner(self):
         with self.managed(Members(3)):
             learner, leader = self.etcd.new_server(), self.etcd.leader()
