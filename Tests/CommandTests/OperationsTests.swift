@@ -23,6 +23,8 @@ struct OperationsTests {
             try await eventually("status shows the address") {
                 try await status(scene).contains("the other process has the address 10.77.0.2:7000")
             }
+            let text = try await scene.muster("status").out
+            #expect(text.contains(/10\.77\.0\.2:7000.*\n( +detail .*\n)? +since/), "\(text)")
         }
     }
 

@@ -14,9 +14,9 @@ extension ClusterProblems {
     ) async throws {
         self.init(of: state, evidence, now: now, isAlone: isAlone)
         for index in problems.indices {
-            if let place = try await RivalPlace.sentence(for: problems[index].symptom, state, log) {
-                problems[index].add(fact: place)
-            }
+            let rival = try await RivalProcess.find(for: problems[index].symptom, state, log)
+            if let place = rival?.sentence { problems[index].add(fact: place) }
+            if let since = rival?.conflictSince { problems[index].set(since: since) }
             guard let failing = problems[index].failing,
                 let reason = try await FailedCommands.lastReason(of: failing, state, log)
             else { continue }

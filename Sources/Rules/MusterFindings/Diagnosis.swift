@@ -45,7 +45,11 @@ package struct Diagnosis: Sendable {
             found.append(silence)
         }
         found += InferredCauses(examined: examined).all
-        for index in found.indices { found[index].cluster = state.id }
+        let onset = Onset(examined: examined)
+        for (index, symptom) in found.enumerated() {
+            found[index].cluster = state.id
+            found[index].since = symptom.since ?? onset.time(of: symptom)
+        }
         symptoms = found
         isHealthUnknown = found.contains { symptom in
             switch symptom.condition {

@@ -19,7 +19,7 @@ package struct Symptom: Sendable {
     /// The affected groups. The condition describes the first one.
     package internal(set) var groups: [GroupID]
     /// When the symptom began; nil if that is not recorded.
-    package internal(set) var since: Timestamp?
+    package var since: Timestamp?
     /// The requests that help, the best first. A manager would accept each of them now.
     package internal(set) var advice: [Advice] = []
     package internal(set) var handwork: [Handwork] = []

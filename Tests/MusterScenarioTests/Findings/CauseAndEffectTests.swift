@@ -31,6 +31,13 @@ import Testing
         #expect(try scene(after: .report(warning, on: "n5")).problems.isEmpty)
     }
 
+    @Test func `a freeze that is ending calls nobody silent`() throws {
+        var scene = try scene(after: "silence n3 n4 n5")
+        try scene.play(["return n3; return n4; return n5; wait 3s"])
+        #expect(scene.world.state.freeze != nil)
+        #expect(!scene.text.contains("are silent"), "\(scene.text)")
+    }
+
     @Test func `a hold does not explain a full disk`() throws {
         let scene = try scene(
             after: "request hold n5; wait 5s", .report(fullDisk, on: "n5"), "silence n5")

@@ -7,6 +7,11 @@ import MusterViews
 import Testing
 
 @Suite(.timeLimit(.minutes(30))) struct IncidentTests {
+    /// The state has no time for these incidents. That of a duplicate node comes from the log.
+    private static let undated: [FindingCode] = [
+        .duplicateNode
+    ]
+
     @Test(arguments: FindingCode.allCases)
     func `one fault has one finding, and its action ends it`(code: FindingCode) async throws {
         switch Incident.leading(to: code) {
@@ -18,7 +23,13 @@ import Testing
             try scene.play(["\(beginning)"])
             #expect(relevant.map(\.sentence) == [])
 
+            let beforeFault = scene.world.now
             try scene.play(fault)
+            if !Self.undated.contains(code) {
+                // A silence begins with the last sign of life.
+                let possible = (beforeFault - .seconds(5))...scene.world.now
+                #expect(relevant.allSatisfy { $0.cause.since.map(possible.contains) ?? false })
+            }
             #expect(
                 relevant.map(\.codeAndNodes) == [([code.rawValue] + nodes).joined(separator: " ")],
                 "\(scene.text)")

@@ -16,6 +16,10 @@ struct ClusterWords {
             Wording(
                 "removals are frozen: \(refusal.sentence)",
                 [.guess("check that the agents reach Muster's log")])
+        case .thawing:
+            Wording(
+                "removals are frozen for at most \(Messages.length(context.state.lease)) more, because half of the members were silent until just now",
+                [.guess("wait")])
         case .blind(let refusal):
             Wording(
                 "removals are blocked: \(refusal.sentence)",

@@ -23,7 +23,8 @@ struct GroupWords {
         switch condition {
         case .tooFewRunning(let running, let away):
             Wording(
-                "has lost its majority and accepts no writes: only \(running.count) of "
+                "has lost its majority and accepts no writes: "
+                    + (running.isEmpty ? "none of its " : "only \(running.count) of ")
                     + "\(counted(running.count + away.count, "voter")) are running; missing: \(context.symptom.nodes.spaced)",
                 waysBack(of: away) + [recovery(from: running.first)], detail: troubles)
         case .noElection(let running, let voters):

@@ -40,7 +40,8 @@ struct NodeWords {
                 "member \(node) has never sent a heartbeat", [.guess("start its agent")] + requests,
                 detail: requests.isEmpty
                     ? nil
-                    : "it is a learner that its leader does not reach, and it can keep other nodes from joining"
+                    : "it is a learner that its leader does not reach, and it can keep other nodes from joining. "
+                        + "The engine's own list of members has the address at which the leader looks for it"
             )
         case .forgottenAfterRemoval:
             Wording(
@@ -213,7 +214,8 @@ struct NodeWords {
         }
         guard !requests.isEmpty, problem.addressChange == nil else { return nil }
         return
-            "the machine and Muster's agent on it still run, so Muster neither removes the node nor moves its replicas"
+            "the machine and Muster's agent on it still run, so Muster neither removes the node nor moves its replicas. "
+            + "If the server ends at each start, its disk may be damaged or set back to a snapshot"
     }
 
     private func wording(

@@ -19,7 +19,7 @@ package struct Problem: Sendable {
         case step(NodeID, since: Timestamp)
     }
 
-    package let symptom: Symptom
+    package private(set) var symptom: Symptom
     private(set) var wording: Wording
 
     init(_ symptom: Symptom, _ wording: Wording) {
@@ -65,6 +65,9 @@ package struct Problem: Sendable {
 
     /// Adds something about the cause that only the log shows.
     package mutating func add(fact: String) { wording.cause += "; " + fact }
+
+    /// Sets the beginning, if only the log shows it.
+    package mutating func set(since: Timestamp) { symptom.since = since }
 
     /// Adds what an agent has said about the last failure.
     package mutating func add(lastReason reason: String) {

@@ -8,7 +8,7 @@ extension ChangeView: ResultObject {
     /// Why it does not continue, and when it is tried again.
     var trouble: (refusal: Refusal?, retry: Timestamp?) {
         switch record.phase {
-        case .active: (nil, nil)
+        case .active: (nil, GroupStep.all(of: self).compactMap(\.nextAttempt).min())
         case .old(let old): (old.refusal, nil)
         case .stalled(let refusal, let retry): (refusal, retry)
         }
@@ -67,6 +67,11 @@ package struct GroupStep: ResultObject {
             + change.steps.map {
                 GroupStep(group: $0.key, step: $0.value, wait: change.waitDescriptions[$0.key])
             }
+    }
+
+    /// When its failed command may be repeated; nil if none has failed, or the next one is on its way.
+    fileprivate var nextAttempt: Timestamp? {
+        step.phase == .ready && step.attempt > 1 && step.blocked == nil ? step.notBefore : nil
     }
 
     private var obstacle: Refusal? {

@@ -206,7 +206,8 @@ enum RequestCommands {
         discussion: """
             Only for etcd, and only while `status` reports that the list does not lead to the \
             member. The agent of the node writes the address at which its server listens. This \
-            undoes an `etcdctl member update`, so do not use it while you move the member.
+            undoes an `etcdctl member update`, so do not use it while you move the member. \
+            It is refused for a learner, which could never vote afterwards: remove that node and add it again.
             """,
         examples: [.init("readdress e2 --reason 'wrong update'", "let the others reach e2 again")]
     ) { call in try nodes(call).map { .readdress(node: $0) } }

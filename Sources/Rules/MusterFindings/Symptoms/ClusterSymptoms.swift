@@ -8,6 +8,8 @@ internal import MusterVerdicts
 package enum ClusterCondition: Sendable {
     /// Removals are suspended, because too many nodes are silent.
     case frozen(Refusal)
+    /// Removals are still suspended, although too many nodes are no longer silent.
+    case thawing
     /// Removals are suspended, because the manager itself may be cut off.
     case blind(Refusal)
     case noNodeIsUp
@@ -37,7 +39,9 @@ struct ClusterSymptoms {
         if let freeze = state.freeze, let refusal = state.refusalIfTooManyAreSilent {
             found.append(
                 Symptom(
-                    .removalsSuspended, .cluster(.frozen(refusal)), nodes: refusal.nodes,
+                    .removalsSuspended,
+                    .cluster(freeze.calmSince == nil ? .frozen(refusal) : .thawing),
+                    nodes: refusal.nodes,
                     since: freeze.since
                 ).blocking([], by: refusal))
         }
