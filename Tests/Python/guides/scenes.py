@@ -7,8 +7,10 @@ import tempfile
 import zipfile
 from collections.abc import Callable
 
-from etcd_machines import ETCDCTL, Authority, certify, found
+import founders
+from etcd_machines import ETCDCTL, Authority, certify, found, plant
 from neighbours import Neighbours
+from patience import wait_for
 from reader import Reader, Terminal
 from step import ROOT
 from systemd_machines import ENVIRONMENT, SHARED, UNITS, Machine, Site
@@ -102,6 +104,53 @@ def running_rabbitmq(scene: Scene) -> None:
         machine.run("systemctl start rabbitmq-server")
 
 
+def machines_for_hooks(scene: Scene, engine: str, install: Callable[[Machine, Authority], None]) -> list[Machine]:
+    """Four machines with the engine, and one on which the reader has saved the guide's files. Returns the three founders."""
+    manager = scene.add("manager", 9)
+    manager.write("/srv/common.conf", guide(engine).block("conf"))
+    manager.write(f"/srv/{engine}.conf", guide(engine).block("ini"))
+    authority = Authority(scene.site.folder, "ca")
+    machines = [scene.add(f"{engine[0]}{number}", number) for number in range(1, 5)]
+    for machine in machines:
+        install(machine, authority)
+    for machine in machines[:3]:
+        plant(scene.neighbours, machine, f"/var/lib/{engine}", engine)
+    return machines[:3]
+
+
+def running_nats(scene: Scene) -> None:
+    founders.found_nats(machines_for_hooks(scene, "nats", founders.install_nats), guide("nats").block("conf"))
+
+
+def running_zookeeper(scene: Scene) -> None:
+    founders.found_zookeeper(machines_for_hooks(scene, "zookeeper", founders.install_zookeeper), guide("zookeeper").block("conf"))
+
+
+def running_controllers(scene: Scene) -> None:
+    """Three of Kafka's controllers, and a fourth machine whose disk is not formatted."""
+    scene.site.libraries.append(founders.KAFKA_LIBRARIES)
+    scene.add("manager", 9)
+    machines = [scene.add(f"k{number}", number) for number in range(1, 5)]
+    founders.install_kafka(machines, are_brokers=False)
+    for machine in machines:
+        plant(scene.neighbours, machine, "/var/lib/kafka/metadata", "kafka")
+    founders.found_kafka(machines[:3])
+
+
+def running_brokers(count: int) -> Callable[[Scene], None]:
+    """Two machines for managers, and Kafka on the machines broker1, broker2 and so on."""
+    def prepare(scene: Scene) -> None:
+        scene.site.libraries.append(founders.KAFKA_LIBRARIES)
+        scene.add("m1", 8)
+        scene.add("m2", 9)
+        machines = [scene.add(f"broker{number}", number) for number in range(1, count + 1)]
+        founders.install_kafka(machines, are_brokers=True)
+        founders.found_kafka(machines)
+        founders.wait_for_port(machines, 9092)
+
+    return prepare
+
+
 def after(name: str, last_step: int) -> Callable[[Scene], None]:
     """The scene that the first steps of another guide leave."""
     def prepare(scene: Scene) -> None:
@@ -116,6 +165,20 @@ def etcd_without_majority(scene: Scene) -> None:
     for name in ("e2", "e3"):
         scene.machines[name].switch_off()
     scene.machines["manager"].run("muster wait --for node/e2=down --for node/e3=down --timeout 5m")
+
+
+def nats_without_a_disk(scene: Scene) -> None:
+    """n3 has started without the disk that has the only replica of a stream."""
+    after("nats", 4)(scene)
+    manager, machine = scene.machines["manager"], scene.machines["n3"]
+    shutil.copy(ROOT / "Tests/Python/guides/nats_stream.py", machine.path("/srv"))
+    machine.run("python3 /srv/nats_stream.py; systemctl disable nats-server")
+    wait_for("Muster knows the stream", lambda: "APP/audit" in manager.run("muster log -o jsonl").stdout, every=2)
+    machine.switch_off()
+    scene.neighbours.lose(machine.path("/var/lib/nats"))
+    shutil.chown(machine.path("/var/lib/nats"), "nats")
+    machine.boot()
+    wait_for("Muster misses the copy", lambda: "lastCopyMissing" in manager.run("muster status", check=False).stdout, every=2)
 
 
 # The guides whose transcripts are tested.
@@ -135,4 +198,15 @@ SCENES = {
     "reacting": after("publishing", 3),
     "recovery": after("publishing", 3),
     "upgrading": after("existing-etcd", 3),
+    "copies": nats_without_a_disk,
+    "kafka": running_brokers(3),
+    "kafka-controllers": running_controllers,
+    "managers": running_brokers(1),
+    "monitoring": after("publishing", 3),
+    "nats": running_nats,
+    "placement": one_machine,
+    "sqlite": two_machines,
+    "zookeeper": running_zookeeper,
 }
+# The guides whose scenes need KAFKA_HOME.
+WITH_KAFKA = ("kafka", "kafka-controllers", "managers")

@@ -91,6 +91,11 @@ class Page:
             elif block == "console":
                 self.examples[-1].shown.append(line)
 
+    def block(self, language: str) -> str:
+        """The text of the first block of this type, such as a file that the reader is to save."""
+        start = self.lines.index(f"```{language}") + 1
+        return "\n".join(self.lines[start:self.lines.index("```", start)]) + "\n"
+
     def steps(self, *numbers: int) -> list[Example]:
         """The examples under these numbered headings."""
         return [each for each in self.examples if each.section.startswith(tuple(f"{number}. " for number in numbers))]

@@ -6,7 +6,7 @@ from typing import Optional
 import reach
 import released
 import versions
-from scenes import SCENES
+from scenes import SCENES, WITH_KAFKA
 from step import PYTHON, ROOT, Level, Step, ran_tests
 
 STORY = "DevStoryTests"
@@ -67,7 +67,8 @@ def search(name: str, command: str, limit: int, **more) -> Step:
 
 def guide(name: str, level: Level) -> Step:
     """Runs the commands of a guide, and compares their output."""
-    return Step(f"guide-{name}", f"{PYTHON}guides/test_transcripts.py {{muster}} {name}", level=level)
+    return Step(f"guide-{name}", f"{PYTHON}guides/test_transcripts.py {{muster}} {name}", level=level,
+                needs=("KAFKA_HOME",) if name in WITH_KAFKA else ())
 
 
 def printed_figures(output: str) -> Optional[str]:
