@@ -54,8 +54,9 @@ struct EtcdVersionTests {
                     files.file("n1"), cluster: AgentWorld.cluster, node: AgentWorld.node)
                 let options = EtcdOptions.patient(endpoint: etcd.url, peer: ClosedPort.urls[0])
                 let executor = EtcdNode(options: options, folder: folder, hooks: nil)
-                // The leader knows an answer of a peer from two observations.
-                _ = try await executor.observe()
+                // The leader knows an answer of a peer from two observations. The very first one also
+                // checks the votes and the certificates, which would make the answers look old.
+                for _ in 0..<2 { _ = try await executor.observe() }
                 let seen = try await executor.observe()
                 let view = try #require(seen.groups.first?.view)
                 #expect(view.members.count { $0.contactAge == nil } == 1)

@@ -139,6 +139,22 @@ class CopyTests(unittest.TestCase):
         time.sleep(10)
         self.assertEqual({name: self.messages(name) for name in queues}, {name: ["old"] for name in queues})
 
+    def test_a_volume_that_returns_after_the_cluster_has_dropped_it_joins_again_by_the_advice(self):
+        self.powers_off()
+        volume = self.victim.data.rename(self.victim.folder / "volume")
+        self.victim.data.mkdir()
+        self.muster.beside(self.victim)
+        until("the hook starts the empty broker", (self.victim.folder / "start").exists)
+        self.muster.ends(self.victim)
+        (self.victim.folder / "start").unlink()
+        self.victim.data.rename(self.victim.folder / "mount-point")
+        volume.rename(self.victim.data)
+        self.muster.beside(self.victim)
+        folder = until("status has the advice", lambda: re.search(r"inconsistent_cluster, stop it and move the folder (\S+)", self.status()))[1]
+        pathlib.Path(folder).rename(self.victim.folder / "old")
+        self.muster.starts(self.victim)
+        until("the broker has its replica again", self.is_whole)
+
     def test_queues_that_the_manager_does_not_know_are_kept_until_a_person_gives_them_up(self):
         self.muster.agents[self.victim.name].send_signal(signal.SIGSTOP)
         queues = SINGLES if is_old(self.first) else SINGLES | PAIR
@@ -266,6 +282,42 @@ class CopyTests(unittest.TestCase):
         self.muster.starts(self.victim)
         self.victim.until_started()
         self.assertEqual(self.messages("pair"), ["old"])
+
+    def test_a_removed_broker_that_pauses_is_not_stopped_while_the_others_need_it(self):
+        second = self.cluster.brokers[1]
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.muster.request("drain", self.victim.name, cluster="mq")
+        # This is what pause_minority does.
+        for broker in (self.victim, second):
+            broker.evaluate("rabbit:stop()")
+        self.muster.run("remove", self.victim.name, "--no-wait")
+        stopping = self.victim.folder / "stop"
+        said = self.muster.folder / f"mq-{self.victim.name}.txt"
+        until("the agent has decided", lambda: "the metadata store would lose its majority" in said.read_text() or stopping.exists())
+        self.assertFalse(stopping.exists())
+        second.evaluate("rabbit:start()")
+        until("the hook stops the broker", stopping.exists)
+
+    def test_a_quorum_queue_that_a_new_broker_gets_before_its_join_is_no_group_of_the_cluster(self):
+        newcomer = self.cluster.new_broker()
+        self.muster.beside(newcomer)
+        self.muster.wait("mq", f"node/{newcomer.name}=up")
+        newcomer.start()
+        newcomer.until_started()
+        newcomer.declare(["early"])
+        until("status names the queue", lambda: "queues of its own, such as early" in self.status())
+        self.assertEqual([*self.muster.groups()], ["orders"])
+        newcomer.ask("queues/%2F/early", method="DELETE")
+        # After a reboot, the agent finds data on the disk before the broker answers.
+        self.muster.ends(newcomer)
+        newcomer.evaluate("rabbit:stop()")
+        self.muster.beside(newcomer)
+        until("it is announced again", lambda: self.muster.ask("node", newcomer.name)["start"] != "1")
+        newcomer.evaluate("rabbit:start()")
+        until("the cluster is well", lambda: self.muster.run("status", check=False).returncode == 0)
+        self.muster.request("add", newcomer.name, cluster="mq")
+        self.muster.run("configure", "--replicas", "4")
+        until("it has a replica", lambda: newcomer.name in self.muster.voters()["orders"])
 
     def test_a_broker_whose_process_runs_without_rabbitmq_returns_by_the_advice(self):
         self.victim.control("stop_app")

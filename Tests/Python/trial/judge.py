@@ -87,7 +87,7 @@ class Judge:
             if since < now - GRACE:
                 del self.stopped[name]
                 # A server with a wrong disk runs but does not vote, so its group may have had no majority before the stop.
-                working = {each: group for each, group in self.groups.items() if self.last_led[each] > since - GRACE}
+                working = {each: group for each, group in self.groups.items() if self.last_led[each] > since - GRACE or group.is_left_after_stop}
                 self.check_majorities(working, name, away & {*self.away_since, *self.permitted}, cuts & self.known_cuts(now), "was stopped by Muster")
 
     def look_at_processes(self) -> None:

@@ -56,9 +56,19 @@ package struct ProblemReporter: Sendable {
                 entries.append(Entry(problem: problem, firstSeenAt: since, lastSeenAt: now))
             }
         }
-        entries.removeAll {
-            $0.lastSeenAt < now
-                && ($0.problem.preventsStart || now - $0.lastSeenAt >= Self.debounceDelay)
+        let recent = entries.filter {
+            $0.lastSeenAt == now && now - $0.firstSeenAt < Self.debounceDelay
+        }.map(\.problem)
+        entries.removeAll { entry in
+            if entry.lastSeenAt == now { return false }
+            if entry.problem.preventsStart { return true }
+            // If only the text of a trouble has changed, the node must not look healthy until the new one counts.
+            let awaitsSuccessor =
+                entry.problem.code.isTrouble && now - entry.lastSeenAt < Self.debounceDelay * 3
+                && recent.contains {
+                    $0.code == entry.problem.code && $0.group == entry.problem.group
+                }
+            return now - entry.lastSeenAt >= Self.debounceDelay && !awaitsSuccessor
         }
     }
 

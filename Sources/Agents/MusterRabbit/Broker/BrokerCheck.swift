@@ -6,8 +6,7 @@ struct BrokerCheck: Sendable {
     private var brokers: [NodeID]
     /// Those that run and work together with this one, including itself.
     private var running: [NodeID]
-    /// Whether the agents report the metadata store, so that Muster's proof protects it.
-    private var reportsMetadata = false
+    private var ownGroups: [OwnGroupSight] = []
     /// The groups that would have no majority, each with all its members.
     private var objections: [ProtectedGroups] = []
     private var classics: [ClassicQueue] = []
@@ -17,10 +16,7 @@ struct BrokerCheck: Sendable {
         let fields = try term.fields(5)
         brokers = try fields[0].nodes()
         running = try fields[1].nodes()
-        for group in try fields[2].elements() where try OwnGroupSight(group).kind == .metadataStore
-        {
-            reportsMetadata = true
-        }
+        for group in try fields[2].elements() { ownGroups.append(try OwnGroupSight(group)) }
         for entry in try fields[3].elements() {
             let parts = try entry.fields(3)
             var name: QueueName?
@@ -49,23 +45,32 @@ struct BrokerCheck: Sendable {
     }
 
     /// The answer for a broker that is stopped for good, or reset.
-    ///
-    /// The others have to take it out of RabbitMQ's cluster afterwards. They need a majority for that,
-    /// also with Mnesia and in a cluster of two, where a restart needs none or only causes a pause.
     func beforeEnd(of own: NodeID) -> EngineCheck {
-        if isCutOff, reportsMetadata { return cutOff }
-        let store = GroupKind.metadataStore.words
+        // Such a broker accepts no clients, and another one knows more.
+        if isCutOff, ownGroups.contains(where: { $0.kind == .metadataStore }) { return cutOff }
+        let ofCluster = harmsToCluster(byEndOf: own)
         // `EndangeredQueues` has the durable ones.
-        let objections =
-            objections
-            + classics.filter { $0.kind == .nonDurableQueue }
-            .map(\.protected).filter { !$0.canSpareMember }
-        guard brokers != [own], running.count(where: { $0 != own }) <= brokers.count / 2 else {
-            return .answered(harms(to: objections, without: own, isRestart: false))
+        let singles = classics.filter { $0.kind == .nonDurableQueue }.map(\.protected).filter {
+            !$0.canSpareMember
         }
-        return .answered(
-            [Harm(.majority, kind: store, names: [store])]
-                + harms(to: objections.filter { $0.kind != store }, without: own, isRestart: false))
+        let groups = (objections + singles).filter { !ofCluster.map(\.kind).contains($0.kind) }
+        return .answered(ofCluster + harms(to: groups, without: own, isRestart: false))
+    }
+
+    /// RabbitMQ's own groups that have no majority without a broker, which need not be the one that was asked.
+    ///
+    /// The others have to take it out of these groups after its stop. They need a majority for that,
+    /// also with Mnesia and in a cluster of two, where a restart needs none or only causes a pause.
+    func harmsToCluster(byEndOf broker: NodeID) -> [Harm] {
+        guard brokers.contains(broker), brokers.count > 1 else { return [] }
+        var kinds = ownGroups.filter { group in
+            group.kind == .streamCoordinator && group.members.contains(broker)
+                && group.applied.keys.count { $0 != broker } < group.needed
+        }.map(\.kind)
+        if running.count(where: { $0 != broker }) <= brokers.count / 2 {
+            kinds.insert(.metadataStore, at: 0)
+        }
+        return kinds.map { Harm(.majority, kind: $0.words, names: [$0.words]) }
     }
 
     private func harms(to groups: [ProtectedGroups], without own: NodeID, isRestart: Bool) -> [Harm]

@@ -41,9 +41,11 @@ package struct RabbitDisk: Sendable {
     /// Whether the agent's files are in the broker's folder, where RabbitMQ may delete them.
     var isShared: Bool { Self.isUsed(folder, by: node) }
 
+    var brokerFolder: String { folder + "/" + place(in: folder) }
+
     /// The files of others in the broker's folder. RabbitMQ deletes them when it joins a cluster.
     package func strangers() throws(LocalProblem) -> [String] {
-        let own = folder + "/" + place(in: folder)
+        let own = brokerFolder
         return try Self.names(in: own).filter { !Self.isRabbits($0) && !Self.spare.contains($0) }
             .map { own.hasSuffix("/") ? own + $0 : own + "/" + $0 }
     }

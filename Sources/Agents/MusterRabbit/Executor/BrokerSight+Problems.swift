@@ -66,9 +66,11 @@ extension BrokerSight {
         ]
     }
 
+    /// The queues of all kinds, for a broker that is alone.
+    var ownQueues: [QueueName] { classics.map(\.name) + queues.map(\.name) + streams.map(\.name) }
+
     /// A new broker accepts clients before it joins. The join would delete the queues that they declare there.
     package func problemOfLoneBroker(_ own: NodeID, apartFrom other: NodeID) -> NodeProblem {
-        let ownQueues: [QueueName] = classics.map(\.name) + queues.map(\.name) + streams.map(\.name)
         let names = ownQueues.prefix(5).map(\.group.text).joined(separator: " ")
         let obstacle = ownQueues.isEmpty ? "" : ", and has queues of its own, such as \(names)"
         let preparation =

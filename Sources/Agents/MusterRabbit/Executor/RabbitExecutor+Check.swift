@@ -19,9 +19,25 @@ extension RabbitExecutor {
 
     /// The outcome of a command that must not stop or reset the broker now; nil if it may.
     func refusalByCheck(of work: Work) async -> CommandOutcome? {
-        let answer = await askBroker { $0.beforeEnd(of: options.node) }
+        var answer = await askBroker { $0.beforeEnd(of: options.node) }
+        if answer.result == .unavailable { answer = await askOtherBroker() }
         return answer.veto(accepting: work.command.risks).map {
             .failed(.preconditionFailed, "the engine's own check refuses: \($0)")
+        }
+    }
+
+    /// Whether the cluster can do without this broker, which starts, pauses or is cut off.
+    ///
+    /// Such a broker may be what the others wait for. Muster's proof cannot decide that: it takes a removed
+    /// node for gone, while RabbitMQ counts its broker until after the stop.
+    func askOtherBroker() async -> EngineCheck {
+        do throws(ErlangProblem) {
+            guard let other = try await otherBroker() else { return .answered() }
+            return .answered(
+                try await client(of: other.node).check().harmsToCluster(byEndOf: options.node))
+        } catch {
+            return .refused(
+                "nobody knows whether the others need this broker for their majority: \(error)")
         }
     }
 

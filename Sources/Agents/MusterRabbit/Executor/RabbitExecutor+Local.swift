@@ -77,6 +77,12 @@ extension RabbitExecutor {
             } catch {
                 return .failed(.failed, "nobody knows which queues need the broker: \(error)")
             }
+            // A broker does not answer in the first seconds of its start, which the hook would end.
+            if !isRunning, await !holdsNoData,
+                let need = await askOtherBroker().veto(accepting: work.command.risks)
+            {
+                return .succeeded(detail: "the broker does not run, and may start, because \(need)")
+            }
             let stops = isRunning && hooks.missing(["stopMember"]).isEmpty
             if stops, let refusal = await refusalByCheck(of: work) { return refusal }
             let outcome = await hooks.carryOutHere(work) { _ in }

@@ -17,6 +17,7 @@ package final class RabbitExecutor: Executor {
     let memory = Mutex(QueueMemory())
     private let protection = Mutex(ProtectionMemory())
     private let deletions = Mutex(DeletionWatch())
+    private let exclusion = ExclusionCheck()
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
@@ -54,6 +55,7 @@ package final class RabbitExecutor: Executor {
         } catch {
             return try await unseen(error)
         }
+        exclusion.reset()
         try checkDisk(sight)
         try await noteData()
         let roster = try await roster()
@@ -64,10 +66,12 @@ package final class RabbitExecutor: Executor {
         let now = Self.now
         let capabilities = RabbitOptions.capabilities(
             hasLearners: sight.hasLearners, reconciles: sight.reconciles)
+        // Clients may declare queues at a new broker before it joins. These are no groups of the cluster.
+        let queues = awaitsJoin(sight, roster) ? [] : sight.queues
         let reports = memory.withLock { memory in
             memory.capabilities = capabilities
-            memory.note(sight.queues, now: now)
-            return sight.queues.compactMap { queue in
+            memory.note(queues, now: now)
+            return queues.compactMap { queue in
                 memory.report(
                     queue, disks, own: options.node, permitsChange: !sight.reconciles,
                     now: now)
@@ -76,7 +80,7 @@ package final class RabbitExecutor: Executor {
         // Members that were on an earlier disk are not here, whatever the broker has made of them.
         let store = folder.mark.identity.store
         let isHere = (disks[options.node] ?? store) == store
-        let list = (isHere ? sight.queues : []).map {
+        let list = (isHere ? queues : []).map {
             NodeGroup(group: $0.name.group, capabilities: capabilities, applied: $0.applied)
         }
         let isBlank = list.isEmpty && folder.mark.engine == nil
@@ -105,6 +109,13 @@ package final class RabbitExecutor: Executor {
         }
         // A broker that is being started joins the others then.
         if starting.withLock({ $0 != nil }) { problems.removeAll { $0.code == .wrongServer } }
+        // A node in trouble gets no replica, and without a replica this broker would never join.
+        if awaitsJoin(sight, roster), sight.ownQueues.isEmpty,
+            roster[options.node]?.hasQueue == false,
+            let index = problems.firstIndex(where: { $0.code == .wrongServer })
+        {
+            problems[index].code = .other
+        }
         problems += [problemOfEarlierDisk].compactMap(\.self)
         let context = BrokerContext(
             own: options.node, client: client, sight: sight, roster: roster,
@@ -113,6 +124,15 @@ package final class RabbitExecutor: Executor {
         problems = await EmptyQueueDiagnosis(context: context, overdue: overdue).explaining(
             problems)
         return await problems + CoordinatorDiagnosis(context: context).problems()
+    }
+
+    /// Whether Muster knows this disk as a blank one, and its broker is still apart from those with the queues.
+    private func awaitsJoin(_ sight: BrokerSight, _ roster: SortedMap<NodeID, MemberRecord>) -> Bool
+    {
+        let (own, mark) = (options.node, folder.mark)
+        return sight.nodes == [own] && mark.engine == nil
+            && roster[own]?.store == mark.identity.store
+            && roster.others(than: own).contains(where: \.hasQueue)
     }
 
     private func engine(_ cluster: String?) -> EngineIdentity? {
@@ -164,7 +184,9 @@ package final class RabbitExecutor: Executor {
         }
         // Without the log, the general advice is still right.
         let others = (try? await roster()) ?? SortedMap()
-        let cause = BrokerSight.problemOfBlockedStart(of: options.node, among: others) ?? problem
+        let cause =
+            BrokerSight.problemOfBlockedStart(of: options.node, among: others)
+            ?? problemOfExclusion(among: others) ?? problem
         var groups = memory.withLock { $0.groups }
         if groups.isEmpty {
             let record = try await roster()[options.node]
@@ -178,6 +200,19 @@ package final class RabbitExecutor: Executor {
             list: groups.map {
                 NodeGroup(group: $0, capabilities: capabilities, applied: nil)
             }, groups: reports, problems: [problemOfEarlierDisk, cause].compactMap(\.self))
+    }
+
+    private func problemOfExclusion(among roster: SortedMap<NodeID, MemberRecord>) -> NodeProblem? {
+        let own = options.node
+        guard let record = roster[own], record.membership != .removed,
+            starting.withLock({ $0 == nil })
+        else { return nil }
+        let isExcluded = exclusion.lastAnswer { [self] in
+            // Without an answer, the general advice stands.
+            guard let other = try? await otherBroker() else { return false }
+            return other.sight.hasMajority(seenBy: other.node) && !other.sight.nodes.contains(own)
+        }
+        return isExcluded ? ExclusionCheck.problem(of: own, on: options.disk) : nil
     }
 
     /// The observation if the broker cannot be asked.

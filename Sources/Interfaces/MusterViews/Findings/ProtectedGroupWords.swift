@@ -1,5 +1,6 @@
 internal import MusterFindings
 internal import MusterModel
+internal import MusterState
 
 /// The sentences for the symptoms of the groups that the engine places itself.
 struct ProtectedGroupWords {
@@ -14,7 +15,7 @@ struct ProtectedGroupWords {
                     + "\(group.working.count) (missing: \(group.missing.spaced))",
                 context.symptom.severity == .planned
                     ? ["stop no other node until the work on held nodes is done"]
-                    : context.serverChecks)
+                    : startOfRemovedMembers(of: group) + context.serverChecks)
         case .engineGroupTooSmall(let group):
             Wording(
                 "the \(group.name) needs each of its \(counted(group.needed, "member")), so it pauses while one of "
@@ -42,6 +43,17 @@ struct ProtectedGroupWords {
                     : nil)
         case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
         }
+    }
+
+    /// Without a majority, the engine cannot take a removed node out of its own group.
+    private func startOfRemovedMembers(of group: EngineGroupHealth) -> [Remedy] {
+        let removed = group.missing.filter {
+            context.state.membership(of: $0) == .removed
+        }
+        guard group.spare < 0, !removed.isEmpty else { return [] }
+        return [
+            "start \(removed.spaced) again: the engine counts a removed server until a majority has taken it out"
+        ]
     }
 
     /// The step that keeps the data stands before the request that gives it up.

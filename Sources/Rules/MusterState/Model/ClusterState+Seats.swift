@@ -57,7 +57,12 @@ extension ClusterState {
     /// Whether the node already runs a server on this disk, for any group. That is assumed if the
     /// node has reported data, or Muster has finished starting a server there.
     package func hasRunningServer(_ who: Change.NodeOnDisk) -> Bool {
-        nodes.look(who.node) { $0.identity.store == who.store && $0.hasData } ?? false
+        let hasClusterData = nodes.look(who.node) {
+            // A server that has only run by itself has data too. Its start makes it join the others.
+            let hasOnlyRunAlone = engine != nil && $0.engine == nil && $0.groups.isEmpty
+            return $0.identity.store == who.store && $0.hasData && !hasOnlyRunAlone
+        }
+        return hasClusterData == true
             || seats.all.contains {
                 $0.node == who.node && $0.store == who.store && $0.want.isEntry
                     && [.learner, .catchUp, .promote, .done].contains($0.step.name)

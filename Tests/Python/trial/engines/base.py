@@ -29,6 +29,8 @@ class Group:
     learners: tuple[str, ...] = ()
     # Whether only the engine chooses its members.
     is_internal: bool = False
+    # Whether a server can leave it only after its stop, and counts until then with any disk.
+    is_left_after_stop: bool = False
 
 
 def block_of_guide(guide: str, language: str) -> str:

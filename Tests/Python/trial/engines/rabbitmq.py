@@ -155,7 +155,7 @@ class RabbitMQ(Engine):
     def groups_in(self, found: dict) -> dict[str, Group]:
         needs_majority = found["khepri"] or self.handling == "pause_minority"
         brokers = tuple(each.partition("@")[2] for each in found["brokers"] if needs_majority)
-        groups = {"brokers": Group(brokers, {*found["brokers"]} == {*found["running"]})}
+        groups = {"brokers": Group(brokers, {*found["brokers"]} == {*found["running"]}, is_left_after_stop=True)}
         if any(name.startswith("stream") for name in found["queues"]):
             # The streams show whether it works.
             groups["stream coordinator"] = Group(tuple(each.partition("@")[2] for each in found["coordinator"]), True, is_internal=True)
@@ -172,8 +172,11 @@ class RabbitMQ(Engine):
         """What `rabbitmq-queues shrink` does."""
         self.act(machine, "rabbit_quorum_queue:shrink_all(node())")
 
+    def log(self, machine: Machine) -> bytes:
+        return (machine.logs / f"{self.node(machine)}.log").read_bytes()
+
     def has_failed_start(self, machine: Machine) -> bool:
-        log = (machine.logs / f"{self.node(machine)}.log").read_bytes()
+        log = self.log(machine)
         return log.rfind(b"BOOT FAILED") > log.rfind(b"Starting RabbitMQ")
 
     def follow(self, advice: str) -> bool:
@@ -184,6 +187,10 @@ class RabbitMQ(Engine):
                     self.act(machine, "application:set_env(rabbit, quorum_membership_reconciliation_enabled, false)")
             return True
         for machine in self.machines:
+            folder = f"{DATA}/{self.node(machine)}"
+            if f"move the folder {folder} " in advice and b"inconsistent_cluster" in self.log(machine)[-20_000:]:
+                machine.shell(f"systemctl stop {self.units}; mv {folder} $(mktemp -d)")
+                return True
             # The advice is not for a broker that pauses during a partition, or is just starting.
             if f"`rabbitmqctl -n {self.node(machine)} start_app`" in advice and not self.room.cut_since and self.has_failed_start(machine):
                 self.act(machine, "spawn(fun() -> group_leader(whereis(user), self()), rabbit:start() end)")
