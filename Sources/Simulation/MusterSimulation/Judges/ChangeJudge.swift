@@ -109,12 +109,15 @@ struct ChangeJudge {
         {
             last = machines.nodes[index].servers[model.id]?.log ?? 0
         }
-        // Nobody can know yet that it has lost its disk, or has got an older state of it.
-        let isOnThatDisk =
-            machines.machineIndex(of: node).map { machines.nodes[$0].identity.store == store }
+        // Nobody can know yet that its disk is lost, has an older state, or has the data of a new cluster.
+        let hasItsData =
+            machines.machineIndex(of: node).map {
+                machines.nodes[$0].identity.store == store
+                    && machines.nodes[$0].mistakes.apart == nil
+            }
             ?? false
         if let known = model.progress[node], machines.now - known.contact <= unnoticedFailureAge,
-            !isOnThatDisk || options.hasReturningDisks
+            !hasItsData || options.hasReturningDisks
         {
             last = max(last, known.match)
         }
