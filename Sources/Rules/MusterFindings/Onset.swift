@@ -19,6 +19,7 @@ struct Onset {
         case .work(let condition): time(of: condition)
         case .cluster(.paused(let pause)): pause.since
         case .cluster(.noNodeIsUp): nodes.map(\.livenessSince).max()
+        case .cluster(.noServer): state.nodes.values.map(\.started).min()
         case .cluster(.sharedAddress): nodes.map(\.started).max()
         case .cluster(.avoided): nodes.first?.failedCopies?.last
         case .cluster, .copies, .inferred, .foundInLog: nil
@@ -42,7 +43,7 @@ struct Onset {
     {
         switch condition {
         case .unhealthyVoters: nodes.compactMap { lossOfContact(with: $0, in: group) }.min()
-        case .noKnownLeader: examined.evidence.groups[group]?.until
+        case .noKnownLeader, .unlisted: examined.evidence.groups[group]?.until
         case .unchangeable(let refusal) where refusal.code == .unconfirmed:
             examined.evidence.groups[group]?.until
         default: nil

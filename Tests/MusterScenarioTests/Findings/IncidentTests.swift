@@ -9,7 +9,8 @@ import Testing
 @Suite(.timeLimit(.minutes(30))) struct IncidentTests {
     /// The state has no time for these incidents. That of a duplicate node comes from the log.
     private static let undated: [FindingCode] = [
-        .duplicateNode
+        .duplicateNode, .voterUnhealthy, .copiesMissing, .removalBlocked, .diskStaysFull,
+        .tooFewVoters, .fragileGroup, .weakerProof, .decisionTooLarge,
     ]
 
     @Test(arguments: FindingCode.allCases)

@@ -1,7 +1,6 @@
 """NATS, ZooKeeper and Kafka on machines with systemd, as they run before Muster comes."""
 import base64
 import hashlib
-import os
 import pathlib
 import shutil
 
@@ -10,7 +9,7 @@ from kraft_cluster import CLUSTER, HOME, LOGGING
 from patience import wait_for
 from systemd_machines import UNITS, Machine
 
-KAFKA_LIBRARIES = pathlib.Path(os.environ.get("KAFKA_DISTRIBUTION", HOME), "libs").resolve()
+KAFKA_LIBRARIES = (HOME / "libs").resolve()
 ZOOKEEPER_LIBRARIES = ":".join(f"/usr/share/java/{name}.jar" for name in ("zookeeper", "slf4j-simple", "netty-codec", "netty-resolver"))
 
 

@@ -12,7 +12,7 @@ import tempfile
 from neighbours import Neighbours
 from patience import PATIENCE, free_ports
 
-HOME = pathlib.Path(os.environ.get("KAFKA_HOME", "/nonexistent"))
+HOME = pathlib.Path(os.environ.get("KAFKA_DISTRIBUTION") or os.environ.get("KAFKA_HOME", "/nonexistent"))
 CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg"
 LOG = "__cluster_metadata-0"
 LOGGING = """appender.out.type = Console

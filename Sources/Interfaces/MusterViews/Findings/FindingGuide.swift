@@ -296,7 +296,8 @@ extension FindingCode {
                 meaning: "A group has fewer voters than it had, or than the policy wants.",
                 risk: "it tolerates fewer failures",
                 action:
-                    "Add a node. If the smaller size is intended, run `muster adopt --cluster NAME`."
+                    "Add a node. If the smaller size is intended, run `muster adopt --cluster NAME`. "
+                    + "If the policy wants more voters, lower its `--voters-min` or `--replicas` too."
             )
         case .fragileGroup:
             FindingGuide(

@@ -106,7 +106,7 @@ extension Messages {
         case (.add, .unknownNode):
             "first start the agent of the node, or publish that the node is up"
         case (.add, .nodeDown), (.replace, .nodeDown):
-            "first start \(refusal?.nodes.first?.text ?? "the node") and its agent"
+            "first start \(refusal?.nodes.first?.text ?? "the node") and its agent; if the agent runs, `muster status` says what it waits for"
         case (.replace, .noReplacement): "first start another node, then send the request again"
         case (.demote, .floor): "first make another node a voter"
         case (.remove, .floor) where !advice.contains(where: \.isReplacement):

@@ -80,7 +80,8 @@ struct Transfer {
             case CURLE_SSL_PINNEDPUBKEYNOTMATCH:
                 "the server's key does not have the fingerprint of the credential"
             case CURLE_PEER_FAILED_VERIFICATION: Self.reason(ofDistrust: result.text)
-            case CURLE_SSL_CONNECT_ERROR: "there is no TLS at this address (\(result.text))"
+            case CURLE_SSL_CONNECT_ERROR:
+                "the TLS handshake has failed: the server went away, or does not use TLS (\(result.text))"
             default: result.connectionErrorText ?? result.text
             }
         return .failed(cause, wasSent: result.wasSent)

@@ -112,7 +112,12 @@ struct ClusterSymptoms {
             }
         }
         return overdue.map { _ in
-            Symptom(.decisionsLate, .cluster(.decisionOverdue(by: Self.decisionDelayMax)))
+            let lastHeard = state.nodes.values.filter { $0.liveness != .down }.map {
+                $0.lastHeard(examined.evidence)
+            }.min()
+            return Symptom(
+                .decisionsLate, .cluster(.decisionOverdue(by: Self.decisionDelayMax)),
+                since: lastHeard.map { max($0 + state.lease, state.at) })
         }
     }
 
