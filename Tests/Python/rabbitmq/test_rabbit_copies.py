@@ -319,6 +319,20 @@ class CopyTests(unittest.TestCase):
         self.muster.run("configure", "--replicas", "4")
         until("it has a replica", lambda: newcomer.name in self.muster.voters()["orders"])
 
+    def test_a_member_whose_folder_is_missing_gets_a_new_copy_by_the_advice(self):
+        self.assertTrue(self.first.publish("orders", "old"))
+        self.victim.evaluate("""begin
+            ra:stop_server(quorum_queues, {'%2F_orders', node()}),
+            file:del_dir_r(ra_env:server_data_dir(quorum_queues, ra_directory:uid_of(quorum_queues, '%2F_orders'))) end""")
+        until("status has the advice", lambda: f"a restart does not help: run `muster drain {self.victim.name}" in self.status())
+        # With only three brokers, the queue has two members for a moment.
+        self.muster.run("configure", "--replicas", "2", "--voters-min", "2")
+        self.muster.request("drain", self.victim.name, cluster="mq")
+        self.muster.request("release", self.victim.name, cluster="mq")
+        self.muster.run("configure", "--replicas", "3")
+        until("the broker has its replica again", self.is_whole)
+        self.assertEqual(self.victim.messages("orders"), ["old"])
+
     def test_a_broker_whose_process_runs_without_rabbitmq_returns_by_the_advice(self):
         self.victim.control("stop_app")
         until("status has the advice", lambda: f"`rabbitmqctl -n {self.victim.name} start_app`" in self.status())

@@ -38,6 +38,8 @@ package struct BrokerSight: Hashable, Sendable {
         case raftEnded = "raft_ended"
         /// The stream coordinator, which this broker leads, does not know a stream.
         case forgottenStream = "forgotten_stream"
+        /// The folder of a quorum queue's member is missing, so no restart brings that member back.
+        case memberWithoutFiles = "member_without_files"
     }
 
     /// A stream, whose replicas Muster does not move.

@@ -54,7 +54,11 @@ extension BrokerSight {
             found.append(problemOfLoneBroker(own, apartFrom: other.node))
         }
         guard isInMaintenance else {
-            return found + problemsOfQueues(after: memory, restart: restart)
+            let repair =
+                defects.contains(.memberWithoutFiles)
+                ? Self.adviceToCopyAgain(to: own, in: roster[own]?.cluster)
+                : "the broker is at fault, so \(restart)"
+            return found + problemsOfQueues(after: memory, repair: repair)
         }
         // RabbitMQ has stopped its members on purpose.
         return found + [
@@ -128,7 +132,12 @@ extension BrokerSight {
             "if it stays so, run `rabbitmqctl eval 'C = rabbit_stream_coordinator, is_pid(whereis(C)) "
             + "andalso ra:add_member([{C, N} || N <- nodes()], {C, node()}).'` on its machine")
 
-    private func problemsOfQueues(after memory: QueueMemory, restart: String) -> [NodeProblem] {
+    private static func adviceToCopyAgain(to own: NodeID, in cluster: ClusterID?) -> String {
+        "the member's files are missing, and a restart does not help: run `\(CommandText("drain", own.text, of: cluster))`, "
+            + "and then `\(CommandText("release", own.text, of: cluster))`, so that the broker gets new copies"
+    }
+
+    private func problemsOfQueues(after memory: QueueMemory, repair: String) -> [NodeProblem] {
         // A queue that is being declared or deleted has no running member for a moment.
         let stopped = queues.filter {
             $0.state == .stopped && memory.wasStopped($0.name.group)
@@ -140,7 +149,7 @@ extension BrokerSight {
                     + (stopped.count > 1
                         ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
                 advice:
-                    "if a client was deleting the queue, delete it again; otherwise the broker is at fault, so \(restart)"
+                    "if a client was deleting the queue, delete it again; otherwise \(repair)"
             )
         }
     }

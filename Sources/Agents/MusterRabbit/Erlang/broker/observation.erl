@@ -116,7 +116,17 @@ alarms() ->
 %% What RabbitMQ has no alarm for. `BrokerSight.Defect` has these words.
 defects(All) ->
   [start_blocker || blocks_starts(All)] ++ [raft_ended || has_raft_ended()] ++
-    [forgotten_stream || has_forgotten_stream(All)].
+    [forgotten_stream || has_forgotten_stream(All)] ++
+    [member_without_files || lists:any(fun lacks_files/1, All)].
+
+%% After a crash, Ra's list of members can name a folder that does not exist. Such a member fails
+%% at every start of the broker.
+lacks_files(Q) ->
+  is_quorum(Q) andalso whereis(server(Q)) =:= undefined andalso is_on(Q, node()) andalso
+    case catch ra_directory:uid_of(quorum_queues, server(Q)) of
+      Id when is_binary(Id) -> (catch filelib:is_dir(ra_env:server_data_dir(quorum_queues, Id))) =:= false;
+      _ -> false
+    end.
 
 here(Q, Name) ->
   case ets:lookup(ra_state, Name) of
