@@ -29,6 +29,11 @@ struct ViewNumbering: Sendable {
 
     /// Fills in the numbers that the views of this observation lack.
     mutating func fillInMissingNumbers(_ groups: inout [GroupReport], by own: NodeIdentity) {
+        // A server that leads under another name is not this node's. Without its view, it would pass for a follower.
+        groups.removeAll {
+            $0.view?.missing[.version] == true && $0.state == .leader
+                && $0.leader ?? own.node != own.node
+        }
         let earlierAges = ages
         // A group that is missing from the observation keeps its term. The members view shows
         // whether another node has led since.

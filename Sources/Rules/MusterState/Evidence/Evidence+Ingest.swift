@@ -143,7 +143,11 @@ extension Evidence {
                 || heard.position.offset < last.position.offset)
         if isHeartbeat, !isOutOfOrder || heard.appended >= last.appended {
             let isEarlier = heard.appended < last.appended
+            let previous = behind ?? last
             behind = isEarlier && last.appended - heard.appended > lease ? heard : nil
+            if behind != nil, heard.appended < previous.appended {
+                groups.updateAll { $0.discardDerivedContacts(after: heard.appended) }
+            }
         }
         if heard.appended <= last.appended { return }
         if heard.appended - last.appended > lease && !isFirstHeartbeat {
@@ -263,6 +267,18 @@ extension GroupEvidence {
         if new.confirmed { trackMembersAcrossViews(new, commit, heard, lease: lease) }
         view = Observation(
             heard: heard, leader: observer, term: groupReport.term, view: new, commitBefore: commit)
+    }
+
+    /// Forgets the contacts that rest on reports from before the log's clock went back to this moment.
+    ///
+    /// Those reports would look new until the clock has caught up. An engine that knows contacts checks them again
+    /// before a change, but here nothing else would show that a member has died meanwhile.
+    fileprivate mutating func discardDerivedContacts(after moment: Timestamp) {
+        guard let known = view?.view, known.missing[.contactAge] else { return }
+        for position in known.members.indices { view?.view.members[position].contactAge = nil }
+        members.updateAll { member in
+            if member.own?.heard.appended ?? moment > moment { member.own = nil }
+        }
     }
 
     /// Rule 2.9: some engines do not tell the leader's agent how far each follower is. This fills
