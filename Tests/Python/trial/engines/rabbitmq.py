@@ -27,6 +27,7 @@ QUEUES = {
 RECONCILIATION = "quorum_queue.continuous_membership_reconciliation.enabled"
 # For each quorum queue and stream: its name, the members as its leader knows them, and of each whether it votes and where its log ends.
 # A broker of 3.10 can hang for good if it is asked for its queues while it starts.
+# The coordinator lists a deleted replica of a stream until its broker returns, but counts it in no election.
 MEMBERS = """
 true = rabbit:is_running(),
 Position = fun(Server) -> try {ok, Index, _} = ra:local_query(Server, fun(_) -> ok end, 500), element(1, element(1, Index)) catch _:_ -> -1 end end,
@@ -43,7 +44,8 @@ Brokers = try rabbit_nodes:list_members() catch error:undef -> rabbit_nodes:all(
 Running = try rabbit_nodes:list_running() catch error:undef -> rabbit_nodes:all_running() end,
 Streams = [{element(4, amqqueue:get_name(Q)),
             try {ok, Replicas} = rabbit_stream_coordinator:members(maps:get(name, amqqueue:get_type_state(Q))),
-                [[Node, true, case Pid of undefined -> -1; _ -> 0 end] || {Node, {Pid, _}} <- maps:to_list(Replicas)]
+                [[Node, true, case Pid of undefined -> -1; _ -> 0 end] || {Node, {Pid, _}} <- maps:to_list(Replicas),
+                 is_pid(Pid) orelse lists:member(Node, maps:get(nodes, amqqueue:get_type_state(Q)))]
             catch _:_ -> [] end}
            || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_stream_queue],
 Coordinator = try {ok, Coordinators, _} = ra:members({rabbit_stream_coordinator, node()}, 1000), [Host || {_, Host} <- Coordinators] catch _:_ -> [] end,
