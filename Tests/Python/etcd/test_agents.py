@@ -128,7 +128,7 @@ class AgentTests(unittest.TestCase):
         began = time.monotonic()
         muster.request("add", "e4")
         wait_for("e4 votes", lambda: etcd.voters().get("e4"))
-        muster.wait("kv", "node/e4=member")
+        muster.wait("kv", "node/e4=joined")
         self.assertEqual(muster.roles("e4"), ["learner", "voter"])
         print(f"joined and voting after {time.monotonic() - began:.1f} s", file=sys.stderr)
 
