@@ -8,7 +8,7 @@ internal import MusterVerdicts
 package enum ClusterCondition: Sendable {
     /// Removals are suspended, because too many nodes are silent.
     case frozen(Refusal)
-    /// Removals are still suspended, although too many nodes are no longer silent.
+    /// Enough nodes are heard again. Removals stay suspended until that has lasted for a lease.
     case thawing
     /// Removals are suspended, because the manager itself may be cut off.
     case blind(Refusal)
