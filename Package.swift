@@ -65,7 +65,7 @@ let manager = [
 
 let agents = [
     module("Agents/MusterAgent", messages, ["MusterLogChoice", "MusterCurl", "CLibcurl"]),
-    module("Agents/MusterEtcd", messages, ["MusterAgent"]),
+    module("Agents/MusterEtcd", messages, ["MusterAgent", "CLibcrypto"]),
     module("Agents/MusterKraft", messages, ["MusterAgent", "MusterCurl", "CLibcurl"]),
     module(
         "Agents/MusterRabbit", messages, ["MusterAgent", "CErlangSources"],

@@ -19,7 +19,7 @@ package final class EtcdExecutor: Executor {
     let hooks: (any ServerControl)?
     let client: EtcdClient
     let revisions: EtcdRevisionCheck
-    private let vote: EtcdVoteCheck
+    let vote: EtcdVoteCheck
     let readdition = EtcdReadditionCheck()
     let state = Mutex(State())
 
@@ -331,7 +331,7 @@ package final class EtcdExecutor: Executor {
         var ages = await ages(of: others, answers, view.own, isStrict: isStrict, at: moment)
         view.problems += unanswered(others, ages)
         // A member without a contact counts in no majority.
-        for member in await vote.unproved(among: others.filter { !$0.isLearner }.map(\.id)) {
+        for member in await vote.uncounted(among: others.filter { !$0.isLearner }.map(\.id)) {
             ages[member] = nil
         }
         let version = ConfigurationVersion(

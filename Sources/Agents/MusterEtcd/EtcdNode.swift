@@ -107,6 +107,13 @@ package final class EtcdNode: Executor {
         return await etcd.prepare(work)
     }
 
+    /// As `Executor` has it.
+    package func check(_ outage: PlannedOutage) async -> EngineCheck {
+        // The observations report a server that does not belong to the node.
+        guard (try? await prove()) != nil else { return .notOffered }
+        return await etcd.check(outage)
+    }
+
     // MARK: The proof
 
     /// Lets the server prove that it belongs to this node.

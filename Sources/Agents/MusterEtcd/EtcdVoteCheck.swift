@@ -12,13 +12,18 @@ internal import Synchronization
 /// Two agents look at each member, each in the files of its own server. The leader's agent does so before it reports
 /// a new voter, so that the member never counts. The member's own agent reports the problem for a person.
 ///
-/// Neither a vote nor this state can end, so the files are read until they have answered once.
+/// Neither a vote nor this state can end, so the files are read until they have answered once. An agent without the files
+/// presumes a vote if nothing speaks against it. That is enough to show the cluster as healthy, but not to let a voter go.
 final class EtcdVoteCheck: Sendable {
+    private enum Vote {
+        case proved, presumed, missing
+    }
+
     private let client: EtcdClient
     private let options: EtcdOptions
     private let folder: NodeFolder
     private let background = BackgroundCheck()
-    private let answers = Mutex<[UInt64: Bool]>([:])
+    private let answers = Mutex<[UInt64: Vote]>([:])
     /// The peer URLs that members had when they were last seen as learners.
     private let learners = Mutex<[UInt64: [String]]>([:])
 
@@ -37,19 +42,29 @@ final class EtcdVoteCheck: Sendable {
     }
 
     /// Those of these listed voters that have no vote, or whose vote cannot be checked at this moment.
-    func unproved(among voters: [UInt64]) async -> [UInt64] {
+    func uncounted(among voters: [UInt64]) async -> [UInt64] {
         var found: [UInt64] = []
-        for voter in voters where await hasVote(voter) != true { found.append(voter) }
+        for voter in voters where await vote(of: voter) ?? .missing == .missing {
+            found.append(voter)
+        }
+        return found
+    }
+
+    /// Those of these listed voters for which this agent has no proof. The files may have become readable, so it looks again.
+    func unproved(among voters: [UInt64]) async -> [UInt64] {
+        answers.withLock { $0 = $0.filter { $0.value != .presumed } }
+        var found: [UInt64] = []
+        for voter in voters where await vote(of: voter) != .proved { found.append(voter) }
         return found
     }
 
     /// The problem if the member is known to have no vote. Begins a check if nothing is known yet.
     func problem(ofListedVoter member: UInt64) -> NodeProblem? {
-        guard let isVoter = answers.withLock({ $0[member] }) else {
-            background.beginIfDue { [self] in _ = await hasVote(member) }
+        guard let answer = answers.withLock({ $0[member] }) else {
+            background.beginIfDue { [self] in _ = await vote(of: member) }
             return nil
         }
-        if isVoter { return nil }
+        if answer != .missing { return nil }
         let (node, cluster) = (folder.mark.identity.node, folder.mark.cluster)
         return NodeProblem(
             .corrupt, group: options.group,
@@ -60,29 +75,32 @@ final class EtcdVoteCheck: Sendable {
     }
 
     /// Nil if that cannot be told now.
-    private func hasVote(_ member: UInt64) async -> Bool? {
+    private func vote(of member: UInt64) async -> Vote? {
         if let known = answers.withLock({ $0[member] }) { return known }
         guard let answer = await examine(member) else { return nil }
         answers.withLock { $0[member] = answer }
         return answer
     }
 
-    private func examine(_ member: UInt64) async -> Bool? {
+    private func examine(_ member: UInt64) async -> Vote? {
         // A promotion that a server's list shows is among the entries that its next status calls committed.
         guard let list = try? await client.members(options.endpoint),
             let listed = list.members.first(where: { $0.id == member && !$0.isLearner }),
             let status = try? await client.status(options.endpoint), list.source == status.member
         else { return nil }
         if let role = await role(of: member, onDiskOf: status), let isVoter = role.isVoter {
-            return isVoter || role.lastIndex >= status.index ? isVoter : nil
+            if isVoter { return .proved }
+            return role.lastIndex >= status.index ? .missing : nil
         }
         // Without the files, two signs are left. An update changes the address and the role at once.
         let wasUpdated = learners.withLock { $0[member] }.map { $0 != listed.peers } ?? false
-        if wasUpdated, Self.updateSpoilsLearner(status) { return false }
-        guard member == status.member else { return true }
+        if wasUpdated, Self.updateSpoilsLearner(status) { return .missing }
+        guard member == status.member else { return .presumed }
         // The server sets this metric only when it applies its own addition from the log.
         let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
-        return metrics.map { !$0.split(separator: "\n").contains("etcd_server_is_learner 1") }
+        return metrics.map {
+            $0.split(separator: "\n").contains("etcd_server_is_learner 1") ? .missing : .presumed
+        }
     }
 
     /// Nil if the agent cannot read the server's files.

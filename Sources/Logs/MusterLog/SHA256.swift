@@ -1,7 +1,7 @@
 internal import CLibcrypto
 package import MusterModel
 
-/// SHA-256 hashes. Only this file uses libcrypto. Pointers are borrowed for the call.
+/// SHA-256 hashes. Pointers are borrowed for the call.
 package enum SHA256 {
     /// The SHA-256 of these bytes.
     package static func hash(of bytes: UnsafeRawBufferPointer) -> Hash {

@@ -173,21 +173,7 @@ class ReturningDiskTests(unittest.TestCase):
         """With a low snapshot count, only the learner's snapshot shows its role. Otherwise its log does."""
         for options in ([], ["--snapshot-count", "5"]):
             with self.subTest(options), self.managed(Members(3)) as follower:
-                learner, leader = self.etcd.new_server(), self.etcd.leader()
-                # etcd refuses changes in the first five seconds of its connections.
-                time.sleep(6)
-                added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
-                learner.start(self.etcd.servers, "existing", *options)
-                wait_for("the learner has started", lambda: "e4" in self.etcd.voters())
-                listed = post(leader.client, "cluster/member/update", {"ID": added, "peerURLs": [learner.peer]})["members"]
-                if any(each.get("isLearner") for each in listed):
-                    self.skipTest("this release of etcd keeps a learner a learner")
-                for _ in range(20):
-                    post(leader.client, "kv/put", {"key": "a2V5"})
-                # etcd refuses this, but its log has the attempt.
-                self.assertRaises(OSError, post, leader.client, "cluster/member/promote", {"ID": added})
-                learner.kill()
-                learner.start(self.etcd.servers, "existing")
+                learner, added = self.add_updated_learner(self.etcd, *options)
                 self.muster.beside(self.etcd, learner)
                 wait_for("the missing vote is found", lambda: "it has no vote" in str(self.findings()))
                 wait_for("only the others count", lambda: self.muster.ask("groups")["groups"][0].get("healthy") == ["e1", "e2", "e3"])
@@ -214,6 +200,42 @@ class ReturningDiskTests(unittest.TestCase):
             for _ in range(10):
                 self.assertNotIn("e4", self.muster.ask("groups")["groups"][0].get("healthy", []))
                 time.sleep(0.3)
+
+    def test_agents_without_etcds_files_rely_only_on_the_votes_of_founders(self):
+        for founders, is_refused in ((3, False), (2, True)):
+            with self.subTest(founders), Members(founders) as etcd, Muster() as muster:
+                leader = etcd.leader()
+                follower = next(each for each in etcd.servers if each is not leader)
+                if founders == 2:
+                    self.add_updated_learner(etcd, "--snapshot-count", "5")
+                for server in etcd.servers:
+                    (muster.folder / server.name).mkdir()
+                    muster.alone(server.name, "--etcd", server.client, "--etcd-peer", server.peer)
+                muster.wait("kv", *(f"node/{server.name}=member" for server in etcd.servers), "group/etcd=leader")
+                muster.run("configure", "--cluster", "kv", "--automation", "observe", *TIMES)
+                muster.wait("kv", "group/etcd=healthy")
+                answer = muster.run("hold", follower.name, "--until-back", check=False)
+                self.assertEqual(answer.returncode, 6 if is_refused else 0, answer)
+                self.assertEqual("would depend on e3" in answer.stdout + answer.stderr, is_refused, answer)
+
+    def add_updated_learner(self, etcd, *options):
+        """Adds a listed voter without a vote, and returns it with its id. If it restarts from a snapshot, its metrics hide that too."""
+        learner, leader = etcd.new_server(), etcd.leader()
+        # etcd refuses changes in the first five seconds of its connections.
+        time.sleep(6)
+        added = post(leader.client, "cluster/member/add", {"peerURLs": [learner.peer], "isLearner": True})["member"]["ID"]
+        learner.start(etcd.servers, "existing", *options)
+        wait_for("the learner has started", lambda: learner.name in etcd.voters())
+        listed = post(leader.client, "cluster/member/update", {"ID": added, "peerURLs": [learner.peer]})["members"]
+        if any(each.get("isLearner") for each in listed):
+            self.skipTest("this release of etcd keeps a learner a learner")
+        for _ in range(20):
+            post(leader.client, "kv/put", {"key": "a2V5"})
+        # etcd refuses this, but its log has the attempt.
+        self.assertRaises(OSError, post, leader.client, "cluster/member/promote", {"ID": added})
+        learner.kill()
+        learner.start(etcd.servers, "existing")
+        return learner, added
 
     def test_a_promoted_learner_counts_although_its_snapshot_shows_a_learner(self):
         with self.managed(Members(3)):
