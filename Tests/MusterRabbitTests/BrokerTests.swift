@@ -136,7 +136,10 @@ struct BrokerTests {
     @Test(.enabled(if: FakeBroker.program != nil, "needs erl"))
     func `a broker that is being started is stopped before its data is cleared`() async throws {
         try await FakeBroker.with(isStarted: false) { broker in
-            let clearing = try await carryOut(.prepareNode, broker, wipes: true)
+            // No broker can tell which queues need the data.
+            #expect(try await carryOut(.prepareNode, broker, wipes: true).ran.isEmpty)
+            let clearing = try await carryOut(
+                .prepareNode, broker, wipes: true, risks: AcceptedRisks(groups: ["*"]))
             #expect(clearing.ran == "stopMember quorum\nprepareNode\n", "\(clearing)")
         }
     }

@@ -56,9 +56,12 @@ extension RabbitExecutor {
                 .preconditionFailed,
                 "the data is kept, because \(harms.sentence); to give a queue up, repeat the request "
                     + "with --risk-group NAME")
-        } catch .absent where command.wipes {
-            // No broker can tell, and a person has named this disk.
-            return nil
+        } catch .absent {
+            if command.wipes, command.risks.groups.contains("*") { return nil }
+            return .failed(
+                .failed,
+                "the data is kept, because no broker answers that could tell which queues need it; start a broker"
+            )
         } catch {
             return .failed(.failed, "nobody knows which queues need the data: \(error)")
         }

@@ -75,7 +75,7 @@ enum RequestCommands {
             CommandOption(
                 "wipe", value: "DISK", .text,
                 "the identity of a disk whose data may be deleted: 32 hex digits"),
-        ] + RequestOptions.ofJoining + [RequestOptions.protected]
+        ] + RequestOptions.ofJoining + [RequestOptions.protected, RequestOptions.riskGroup]
     ) { call in
         let groups = try call.texts("group").map { text throws(CommandError) in
             try call.name(text, "--group", as: GroupID.self)
