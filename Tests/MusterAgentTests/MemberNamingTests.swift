@@ -49,6 +49,23 @@ struct MemberNamingTests {
         }
     }
 
+    @Test(arguments: [
+        ("", "", true), (#""serverName":"n2","#, "", false), ("", #","contactAge":"0""#, false),
+    ])
+    func `hooks without contacts have to name their server`(
+        name: String, contact: String, isWarned: Bool
+    ) async throws {
+        try await TemporaryFolder.with { files in
+            let view = #"{"confirmed":true,"members":[{"node":"n2","role":"voter"\#(contact)}]}"#
+            let text =
+                #"{"blank":false,\#(name)"groups":[{"group":"g1","state":"leader","leader":"n2","view":\#(view)}]}"#
+            try files.program("observe", "echo '\(text)'")
+            let seen = try await HookExecutor(folder: try HookFolder(files.path), data: files.path)
+                .observe()
+            #expect(seen.problems.contains { $0.advice.contains("serverName") } == isWarned)
+        }
+    }
+
     private func surroundings(recordedDisk: StoreID) -> Surroundings {
         var inventory = Inventory()
         inventory.ids = [

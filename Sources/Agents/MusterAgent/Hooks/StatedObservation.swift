@@ -52,6 +52,17 @@ struct StatedObservation {
             advice: "correct the server's address in the hooks, or the agent's --node")
     }
 
+    /// The problem if Muster has to believe each agent about its own server, and nothing shows which server that is.
+    var problemIfServerIsAnonymous: NodeProblem? {
+        guard serverName == nil, id == nil,
+            groups.contains(where: { $0.report.view?.missing[.contactAge] == true })
+        else { return nil }
+        return NodeProblem(
+            .other,
+            "the program observe prints no contactAge and no serverName, so a dead member would count if its agent watched another server",
+            advice: "ask the server for its own name, and print it as serverName")
+    }
+
     /// The ids in its views that no agent has reported.
     func unknownIDs(in surroundings: Surroundings) -> Set<String> {
         let ids = groups.flatMap { $0.view?.members ?? [] }.compactMap(\.id?.text)
@@ -79,6 +90,7 @@ struct StatedObservation {
             seen.problems.insert(
                 NodeProblem(.serverDown, "its server is stopped", advice: "start it"), at: 0)
         }
+        if let problem = problemIfServerIsAnonymous { seen.problems.append(problem) }
         seen.protected = protected?.map { group in
             let members = naming.named(inProtectedGroup: group.members)
             var found = ProtectedGroups(

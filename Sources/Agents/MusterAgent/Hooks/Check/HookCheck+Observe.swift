@@ -31,6 +31,11 @@ extension HookCheck {
         do throws(ExecutorProblem) {
             let text = ObservationText(text: trial.output)
             let stated = try text.read()
+            if let problem = stated.problemIfServerIsNot(of: node.name)
+                ?? stated.problemIfServerIsAnonymous
+            {
+                note(.broken, "observe", problem.sentence, trial)
+            }
             if let id = stated.id {
                 bench.ids[node.name] = [Inventory.MemberID(id, store: node.store)]
             }
