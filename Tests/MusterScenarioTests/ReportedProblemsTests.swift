@@ -70,6 +70,20 @@ import Testing
             "\(found.map(\.sentence))")
     }
 
+    @Test func `a server that has just come back gets time to open its replicas`() throws {
+        var scene = IncidentScene()
+        try scene.play([
+            "\(IncidentScene.placed); up n4; request pause; restart n3", .stopServer(of: "n3"),
+            "wait 30s", .report(on: "n3"),
+        ])
+        for (wait, isLost) in [("2s", false), ("20s", true)] {
+            try scene.play(["wait \(wait)"])
+            var later = scene
+            later.runner.world.state.nodes.update(NodeID(unchecked: "n3")) { $0.groups = [] }
+            #expect(later.text.contains("without its data") == isLost, "\(later.text)")
+        }
+    }
+
     @Test(arguments: [false, true])
     func `a server that is not started is a problem if a protected group waits for it`(
         belongsToEngine: Bool

@@ -273,6 +273,11 @@ enum GoldenMessages {
                 state: Sample.unsettledSpaceState)
         ),
         (
+            "snapshot.onsets",
+            Snapshot(
+                journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.onsetState)
+        ),
+        (
             "snapshot.permits",
             Snapshot(
                 journalOffset: Offset(1), headOffset: nil, foldVersion: 1, state: Sample.permitState

@@ -53,6 +53,23 @@ extension Sample {
         return state
     }()
 
+    static let onsetState: ClusterState = {
+        var onsets = NodeOnsets()
+        (onsets.leaving, onsets.conflict, onsets.recovery) = (time(1), time(2), time(3))
+        (onsets.nearlyFullDisk, onsets.unplacedCopies, onsets.laggingCopies) = (
+            time(4), time(5), time(6)
+        )
+        (onsets.unprovedCopies, onsets.missingEngineMember, onsets.smallEngineGroup) = (
+            time(7), time(8), time(9)
+        )
+        var group = GroupState()
+        (group.voterCountSince, group.tooFewVotersSince) = (time(10), time(11))
+        var state = unsettledSpaceState
+        state.nodes[n1]?.onsets = onsets
+        state.groups[g1] = group
+        return state
+    }()
+
     static let spaceState: ClusterState = {
         var state = ClusterState(id: cluster, genesis: hash(1))
         var node = NodeState(upLeast, at: time(1))

@@ -22,11 +22,9 @@ extension ClusterState {
             && membership(of: node) != .removed
     }
 
-    /// The number of voters that a group should have: its target size, but at least the policy's
-    /// minimum.
-    package func votersWanted(in group: GroupID) -> Int {
-        if allocation.movesReplicasIndividually { return replicas(of: group) }
-        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
+    /// The nodes whose reports of protected groups count.
+    var nodesWithValidInventory: [NodeState] {
+        nodes.values.filter { $0.liveness == .up && tombstones[$0.identity.store] == nil }
     }
 
     /// Whether the cluster has nodes, but all their disks are empty and no group has been observed.

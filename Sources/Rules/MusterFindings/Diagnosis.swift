@@ -49,6 +49,9 @@ package struct Diagnosis: Sendable {
         for (index, symptom) in found.enumerated() {
             found[index].cluster = state.id
             found[index].since = symptom.since ?? onset.time(of: symptom)
+            if found[index].since == nil {
+                found[index].firstSighting = onset.firstSighting(of: symptom)
+            }
         }
         symptoms = found
         isHealthUnknown = found.contains { symptom in

@@ -5,25 +5,66 @@ internal import MusterVerdicts
 
 /// When did a symptom begin, if the search that found it does not say?
 ///
-/// Only recorded times count. A condition that grows gradually, such as lag or a filling disk, has none.
+/// The state has that time for everything that a decision has recorded. Other symptoms, such as lag, show only in
+/// reports. A reader has only the recent reports, so it may know no more than that the symptom is older than they are.
 struct Onset {
     let examined: ExaminedCluster
 
     private var state: ClusterState { examined.state }
 
+    /// Nil if the beginning is not known.
     func time(of symptom: Symptom) -> Timestamp? {
-        let nodes = symptom.nodes.compactMap { state.nodes[$0] }
-        return switch symptom.condition {
+        switch symptom.condition {
         case .node(let node, let condition): time(of: condition, on: node, in: symptom.groups)
         case .group(let group, let condition): time(of: condition, in: group, on: symptom.nodes)
         case .work(let condition): time(of: condition)
-        case .cluster(.paused(let pause)): pause.since
-        case .cluster(.noNodeIsUp): nodes.map(\.livenessSince).max()
-        case .cluster(.noServer): state.nodes.values.map(\.started).min()
-        case .cluster(.sharedAddress): nodes.map(\.started).max()
-        case .cluster(.avoided): nodes.first?.failedCopies?.last
-        case .cluster, .copies, .inferred, .foundInLog: nil
+        case .cluster(let condition):
+            time(of: condition, on: symptom.nodes.compactMap { state.nodes[$0] })
+        case .copies(let condition): time(of: condition)
+        case .inferred, .foundInLog: nil
         }
+    }
+
+    /// The earliest moment at which a symptom without a known beginning is known to have stood.
+    func firstSighting(of symptom: Symptom) -> Timestamp? {
+        switch symptom.condition {
+        case .group(let group, .unhealthyVoters):
+            symptom.nodes.compactMap { examined.evidence.groups[group]?.members[$0] }
+                .flatMap { [$0.behindSince, $0.outOfContactSince] }.compactMap(\.self).min()
+        case .group(let group, .weakerProofs): examined.evidence.groups[group]?.since
+        case .group(_, .membersUnknown), .node(_, .neverHeard): state.at
+        default: nil
+        }
+    }
+
+    private func time(of condition: ClusterCondition, on nodes: [NodeState]) -> Timestamp? {
+        switch condition {
+        case .paused(let pause): pause.since
+        case .noNodeIsUp: nodes.map(\.livenessSince).max()
+        case .noServer: state.nodes.values.map(\.started).min()
+        case .sharedAddress: nodes.map(\.started).max()
+        case .avoided: nodes.first?.failedCopies?.last ?? nodes.first?.failedLeads?.last
+        case .diskNearlyFull, .diskStaysFull: nodes.first?.onsets?.nearlyFullDisk
+        case .frozen, .thawing, .blind, .proposals, .decisionOverdue: nil
+        }
+    }
+
+    private func time(of condition: CopyCondition) -> Timestamp? {
+        switch condition {
+        case .engineGroupAtRisk: firstReport(of: \.missingEngineMember)
+        case .engineGroupTooSmall: firstReport(of: \.smallEngineGroup)
+        case .unplaced: firstReport(of: \.unplacedCopies)
+        case .tooFewKeepUp, .behind: firstReport(of: \.laggingCopies)
+        case .unproved: firstReport(of: \.unprovedCopies)
+        case .leaveWithNode(let node, _):
+            state.changes[node]?.began ?? state.nodes[node]?.removal?.since
+        case .removedServerIsNeeded(let node): state.newestTombstone(of: node)?.at
+        case .lastCopyOnEarlierDisk, .awaitUnstartedServer: nil
+        }
+    }
+
+    private func firstReport(of condition: KeyPath<NodeOnsets, Timestamp?>) -> Timestamp? {
+        state.nodesWithValidInventory.compactMap { $0.onsets?[keyPath: condition] }.min()
     }
 
     private func time(of condition: NodeCondition, on node: NodeID, in groups: [GroupID])
@@ -32,6 +73,7 @@ struct Onset {
         switch condition {
         case .held(let hold): hold.since
         case .permitted(let permit): permit.interval.since
+        case .identityConflict: state.nodes[node]?.onsets?.conflict
         case .agentOnOtherDisk, .needsRequestToRejoin: state.nodes[node]?.started
         case .overruled: groups.compactMap { state.groups[$0]?.disputedSince }.min()
         default: nil
@@ -42,7 +84,11 @@ struct Onset {
         -> Timestamp?
     {
         switch condition {
-        case .unhealthyVoters: nodes.compactMap { lossOfContact(with: $0, in: group) }.min()
+        case .unhealthyVoters:
+            nodes.compactMap { lossOfContact(with: $0, in: group) ?? startOfLag(of: $0, in: group) }
+                .min()
+        case .tooFewVoters: state.groups[group]?.tooFewVotersSince
+        case .noSpareVoter, .evenSize, .dependsOnZone: state.groups[group]?.voterCountSince
         case .noKnownLeader, .unlisted: examined.evidence.groups[group]?.until
         case .unchangeable(let refusal) where refusal.code == .unconfirmed:
             examined.evidence.groups[group]?.until
@@ -58,7 +104,7 @@ struct Onset {
             .outcomeUnknown(let change, _, _):
             change.began
         case .stuck(let work): start(of: work.workItem)
-        case .leaveBlocked: nil
+        case .leaveBlocked(let node, _): state.nodes[node]?.onsets?.leaving
         }
     }
 
@@ -69,8 +115,17 @@ struct Onset {
         case .drain(let node): state.nodes[node]?.drained
         case .move(let group): state.groups[group]?.move?.change.began
         case .dispute: work.group.flatMap { state.groups[$0]?.disputedSince }
-        case .seat, .proposals, .hold, .replicas, .liveness, .placement, .request: nil
+        case .replicas(let group): state.groups[group]?.tooFewVotersSince
+        case .seat, .proposals, .hold, .liveness, .placement, .request: nil
         }
+    }
+
+    /// Nil if the member was already behind in the first view that was read.
+    private func startOfLag(of node: NodeID, in group: GroupID) -> Timestamp? {
+        guard let reports = examined.evidence.groups[group], let firstView = reports.since,
+            let start = reports.members[node]?.behindSince, start > firstView
+        else { return nil }
+        return start
     }
 
     /// The leader's last contact with a member; nil if it still has contact, or never had any.

@@ -20,6 +20,8 @@ package struct Symptom: Sendable {
     package internal(set) var groups: [GroupID]
     /// When the symptom began; nil if that is not recorded.
     package var since: Timestamp?
+    /// If the beginning is not recorded: the earliest moment at which the symptom is known to have stood.
+    package var firstSighting: Timestamp?
     /// The requests that help, the best first. A manager would accept each of them now.
     package internal(set) var advice: [Advice] = []
     package internal(set) var handwork: [Handwork] = []

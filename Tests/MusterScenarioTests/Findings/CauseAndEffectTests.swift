@@ -31,6 +31,35 @@ import Testing
         #expect(try scene(after: .report(warning, on: "n5")).problems.isEmpty)
     }
 
+    @Test func `a hold does not excuse a voter that fails to start with its server`() throws {
+        let warning = NodeProblem(
+            .other, group: GroupID(unchecked: "g1"), "its replica has no files",
+            advice: "add it again")
+        let scene = try scene(
+            after: "request hold n5; wait 5s; server n5 off", .report(warning, on: "n5"))
+        #expect(scene.problems == ["serverDown n5"])
+    }
+
+    @Test func `a removed server that the engine needs is the one cause of its lost majorities`()
+        throws
+    {
+        var scene = try scene(
+            after: "request remove n5; wait 30s", .engineGroups(on: "n1", missing: ["n5"]))
+        #expect(scene.problems == ["serverDown n5"])
+        #expect(scene.findings[0].severity == .outage && scene.text.contains("; start n5 again"))
+
+        try scene.play([.engineGroups(on: "n1", "n5", missing: [])])
+        #expect(scene.problems == [])
+    }
+
+    @Test func `nobody is told to start a removed server on an empty disk`() throws {
+        let scene = try scene(
+            after: "policy join=listed; request remove n5; wait 30s; silence n5; wait 40s; wipe n5",
+            .engineGroups(on: "n1", missing: ["n5"]))
+        #expect(scene.problems == ["majorityLost n5"])
+        #expect(!scene.text.contains("start n5 again"))
+    }
+
     @Test func `a freeze that is ending calls nobody silent`() throws {
         var scene = try scene(after: "silence n3 n4 n5")
         try scene.play(["return n3; return n4; return n5; wait 3s"])

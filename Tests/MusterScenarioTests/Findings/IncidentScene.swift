@@ -99,6 +99,21 @@ struct IncidentStep: ExpressibleByStringInterpolation {
         }
     }
 
+    /// The nodes report two groups of the engine itself, in which only they work.
+    static func engineGroups(on nodes: String..., missing: [String]) -> Self {
+        var inventory = Inventory()
+        inventory.protected = ["metadata store", "stream coordinator"].map { name in
+            var group = ProtectedGroups(
+                name, copies: nodes.map { NodeID(unchecked: $0) },
+                behind: missing.map { NodeID(unchecked: $0) })
+            group.belongsToEngine = true
+            return group
+        }
+        return Self { scene in
+            for node in nodes { try scene.publish(as: node) { $0.inventory = inventory } }
+        }
+    }
+
     /// Sends the first request that the worst finding advises.
     static var followAdvice: Self {
         Self { scene in

@@ -7,12 +7,6 @@ import MusterViews
 import Testing
 
 @Suite(.timeLimit(.minutes(30))) struct IncidentTests {
-    /// The state has no time for these incidents. That of a duplicate node comes from the log.
-    private static let undated: [FindingCode] = [
-        .duplicateNode, .voterUnhealthy, .copiesMissing, .removalBlocked, .diskStaysFull,
-        .tooFewVoters, .fragileGroup, .weakerProof, .decisionTooLarge,
-    ]
-
     @Test(arguments: FindingCode.allCases)
     func `one fault has one finding, and its action ends it`(code: FindingCode) async throws {
         switch Incident.leading(to: code) {
@@ -26,11 +20,9 @@ import Testing
 
             let beforeFault = scene.world.now
             try scene.play(fault)
-            if !Self.undated.contains(code) {
-                // A silence begins with the last sign of life.
-                let possible = (beforeFault - .seconds(5))...scene.world.now
-                #expect(relevant.allSatisfy { $0.cause.since.map(possible.contains) ?? false })
-            }
+            // A silence begins with the last sign of life.
+            let possible = (beforeFault - .seconds(5))...scene.world.now
+            #expect(relevant.allSatisfy { $0.cause.since.map(possible.contains) ?? false })
             #expect(
                 relevant.map(\.codeAndNodes) == [([code.rawValue] + nodes).joined(separator: " ")],
                 "\(scene.text)")
@@ -57,6 +49,17 @@ import Testing
             try await scene.play(["away; silence n1 n2 n3; wait 5m"])
             let found = try await scene.findings()
             #expect(found.map(\.code) == ["noManager", "nodesSilent"])
+        }
+    }
+
+    @Test func `a lag that is older than the reports of a reader says so`() async throws {
+        try await withHealthyLog { scene in
+            for (wait, mayBeOlder) in [("20s", false), ("2m", true)] {
+                try await scene.play(["lag n3 100000; wait \(wait)"])
+                let found = try #require(await scene.findings().first)
+                #expect(found.code == "voterUnhealthy" && found.since != nil)
+                #expect(found.mayBeOlder == mayBeOlder)
+            }
         }
     }
 

@@ -22,6 +22,8 @@ final class LogScene {
         let code: String
         let severity: String
         let cause: String
+        let since: String?
+        let mayBeOlder: Bool
         let actions: [Action]
 
         var text: String { ([cause] + actions.map(\.sentence)).joined(separator: "; ") }

@@ -65,6 +65,12 @@ package struct ProtectedGroups: Hashable, Sendable {
     /// Whether fewer copies work than the engine's settings ask for.
     package var lacksCopies: Bool { wanted.map { copies.count < $0 } ?? false }
 
+    /// Whether the engine has assigned fewer copies than its settings ask for.
+    package var hasUnplacedCopies: Bool { copies.count + behind.count < wanted ?? 0 }
+
+    /// A group with a single copy needs no proof, because that copy cannot lag behind another.
+    package var lacksProof: Bool { !isProved && copies.count + behind.count > 1 }
+
     /// Whether the groups work without one of their nodes when all others are well.
     package var canSpareMember: Bool { copies.count + behind.count > needed }
 

@@ -7,10 +7,11 @@ extension ClusterState {
         state.nodes.updateAll {
             ($0.repetition, $0.failedCopies, $0.failedLeads) = (nil, nil, nil)
             $0.wasInDeletedGroup = false
-            ($0.spaceJump, $0.vacatedSpace) = (nil, nil)
+            ($0.spaceJump, $0.vacatedSpace, $0.onsets) = (nil, nil, nil)
         }
         state.groups.updateAll {
             ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)
+            ($0.voterCountSince, $0.tooFewVotersSince) = (nil, nil)
         }
         for var seat in seats.all where seat.step.blockedSince != nil {
             seat.step.blockedSince = nil

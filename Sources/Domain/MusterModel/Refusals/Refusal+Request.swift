@@ -61,6 +61,7 @@ extension Refusal {
                 + "\(node?.text ?? "the node") and add it as a replica"
         case (let node?, _) where place.group == nil:
             "\(node) cannot do that" + (what.map { ": \($0)" } ?? "")
+        case (nil, let reason?) where place.group == nil: reason
         default:
             "the engine of \(place) does not support this change" + (what.map { " (\($0))" } ?? "")
         }

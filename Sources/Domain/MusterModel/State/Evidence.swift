@@ -142,6 +142,8 @@ package struct MemberEvidence: Hashable, Sendable {
     package var trend = LagTrend()
     /// The most bytes of a snapshot that it has had in this term. Decisions do not contain it either.
     package var bytesMost: UInt64 = 0
+    /// Since when no view shows it as caught up; nil if the newest one does. Only findings use it.
+    package var behindSince: Timestamp?
     /// The last report of the member's own agent; nil if there is none.
     package var own: OwnReport?
     /// The leadership in that report; nil if its server has no leader.

@@ -27,6 +27,16 @@ extension GroupState {
         _modify { yield &fields.own.value.disputed }
     }
 
+    package var voterCountSince: Timestamp? {
+        get { fields.shared.value.voterCountSince }
+        _modify { yield &fields.own.value.voterCountSince }
+    }
+
+    package var tooFewVotersSince: Timestamp? {
+        get { fields.shared.value.tooFewVotersSince }
+        _modify { yield &fields.own.value.tooFewVotersSince }
+    }
+
     package var disputedSince: Timestamp? {
         get { fields.shared.value.disputedSince }
         _modify { yield &fields.own.value.disputedSince }

@@ -37,6 +37,10 @@ package struct GroupState: Hashable, Sendable {
         @Boxed var givenLeadership: GivenLeadership?
         /// The size of its leader's replica; 0 if it is unknown or small.
         var bytes: UInt64 = 0
+        /// Since when it has its present number of voters; nil before its first configuration.
+        var voterCountSince: Timestamp?
+        /// Nil if it has as many voters as it should have.
+        @Boxed var tooFewVotersSince: Timestamp?
         @usableFromInline var trail = Trail()
     }
 

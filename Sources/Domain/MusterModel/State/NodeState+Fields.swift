@@ -237,6 +237,11 @@ extension NodeState {
         _modify { yield &fields.own.value.inventory }
     }
 
+    package var onsets: NodeOnsets? {
+        get { fields.shared.value.onsets }
+        _modify { yield &fields.own.value.onsets }
+    }
+
     @inlinable package var trail: Trail {
         get { fields.shared.value.trail }
         _modify { yield &fields.own.value.trail }

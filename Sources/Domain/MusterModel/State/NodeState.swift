@@ -91,6 +91,8 @@ package struct NodeState: Hashable, Sendable {
         @Boxed var vacatedSpace: VacatedSpace?
         /// Nil if its agent has reported none.
         @Boxed var inventory: Inventory?
+        /// Nil if it has none of these conditions.
+        @Boxed var onsets: NodeOnsets?
         @usableFromInline var trail = Trail()
     }
 

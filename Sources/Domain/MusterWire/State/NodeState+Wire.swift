@@ -55,6 +55,7 @@ extension NodeState: WireKeyed, WireMapValue {
         try visitPermits(&field)
         try field("spaceJump", &spaceJump, since: 13, "The last sudden change of its space.")
         try field("vacatedSpace", &vacatedSpace, since: 13, "The space of replicas that have left.")
+        try field("onsets", &onsets, since: 14, "When its present conditions began.")
     }
 
     private mutating func visitPermits<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
@@ -188,6 +189,10 @@ extension GroupState: WireObject, WireMapValue {
             "givenLeadership", &givenLeadership, since: 5,
             "The leadership that its last move has given.")
         try field("bytes", &bytes, since: 5, default: 0, "The size of its leader's replica.")
+        try field(
+            "voterCountSince", &voterCountSince, since: 14, "Since when it has that many voters.")
+        try field(
+            "tooFewVotersSince", &tooFewVotersSince, since: 14, "Since when it has too few voters.")
     }
 }
 

@@ -28,7 +28,7 @@ package struct ClusterProblems: Sendable {
         }
         problems = all.filter { !$0.symptom.isInferred }
         problems += state.oversizedDecisions(evidence: evidence, at: now).map {
-            Self.oversized($0, $1, in: state.id)
+            Self.oversized($0, $1, in: state)
         }
         problems += Self.publisherMistake(in: snapshot, named).map { [$0] } ?? []
         inferred = all.filter(\.symptom.isInferred)
@@ -55,7 +55,8 @@ package struct ClusterProblems: Sendable {
             .sentence
     }
 
-    private static func oversized(_ subject: Subject, _ size: Int, in cluster: ClusterID) -> Problem
+    private static func oversized(_ subject: Subject, _ size: Int, in state: ClusterState)
+        -> Problem
     {
         let what =
             switch subject {
@@ -65,11 +66,17 @@ package struct ClusterProblems: Sendable {
             case .change(let node): "the change of \(node.text)"
             case .placement, .seats, .old: "the nodes of all replicas"
             }
+        let due: Timestamp? =
+            switch subject {
+            case .removal(let node): state.nodes[node]?.removal?.due
+            case .change(let node): state.changes[node]?.began ?? state.nodes[node]?.started
+            case .liveness, .blindness, .request, .placement, .seats, .old: nil
+            }
         return Problem(
             .decisionTooLarge,
             "Muster cannot record a decision about \(what): the record would have \(size) bytes, "
                 + "and at most \(JournalRecord.bytesMax) can be written",
-            steps: ["use fewer groups in each cluster"], cluster: cluster)
+            steps: ["use fewer groups in each cluster"], cluster: state.id, since: due)
     }
 
     /// Nodes report, but no group is recorded. A mistake of their publisher may be the reason.

@@ -46,6 +46,17 @@ package struct FindingView: ResultObject {
         return lines + remedies.map { "to do:  \($0.instruction)" }
     }
 
+    private var mayBeOlder: Bool { cause.since == nil && cause.firstSighting != nil }
+
+    private var detail: String? {
+        let parts = [
+            finding.cause.wording.detail,
+            mayBeOlder ? "it may have begun before the time below" : nil,
+        ]
+        .compactMap(\.self)
+        return parts.isEmpty ? nil : parts.joined(separator: "; ")
+    }
+
     private var problems: [Problem] { [finding.cause] + finding.effects }
 
     /// The sentence of an inferred cause sums up the symptoms from which it was inferred.
@@ -104,10 +115,13 @@ package struct FindingView: ResultObject {
             Set($0.symptoms.flatMap(\.groups)).sorted()
         },
         .init("cause", "what is the matter") { $0.headline },
-        .init("detail", "more about the cause; absent: nothing") {
-            $0.finding.cause.wording.detail
+        .init("detail", "more about the cause; absent: nothing") { $0.detail },
+        .init("since", "when it began; absent: that is not recorded") {
+            $0.cause.since ?? $0.cause.firstSighting
         },
-        .init("since", "when it began; absent: that is not recorded") { $0.cause.since },
+        .init("mayBeOlder", "whether `since` is only the earliest sign that was read", .hidden) {
+            $0.mayBeOlder
+        },
         .init("effects", "what follows from it, the worst first", title: "effect", path: "sentence")
         {
             $0.effects.map(Effect.init)

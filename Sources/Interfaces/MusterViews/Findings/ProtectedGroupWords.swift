@@ -15,7 +15,11 @@ struct ProtectedGroupWords {
                     + "\(group.working.count) (missing: \(group.missing.spaced))",
                 context.symptom.severity == .planned
                     ? ["stop no other node until the work on held nodes is done"]
-                    : startOfRemovedMembers(of: group) + context.serverChecks)
+                    : context.serverChecks)
+        case .removedServerIsNeeded(let node):
+            Wording(
+                "\(node) was removed and takes no part, but the engine counts its server until a majority has taken it out",
+                ["start \(node) again"])
         case .engineGroupTooSmall(let group):
             Wording(
                 "the \(group.name) needs each of its \(counted(group.needed, "member")), so it pauses while one of "
@@ -43,17 +47,6 @@ struct ProtectedGroupWords {
                     : nil)
         case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
         }
-    }
-
-    /// Without a majority, the engine cannot take a removed node out of its own group.
-    private func startOfRemovedMembers(of group: EngineGroupHealth) -> [Remedy] {
-        let removed = group.missing.filter {
-            context.state.membership(of: $0) == .removed
-        }
-        guard group.spare < 0, !removed.isEmpty else { return [] }
-        return [
-            "start \(removed.spaced) again: the engine counts a removed server until a majority has taken it out"
-        ]
     }
 
     /// The step that keeps the data stands before the request that gives it up.

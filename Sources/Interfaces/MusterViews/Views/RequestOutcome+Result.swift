@@ -170,7 +170,7 @@ extension RequestOutcome {
             }
             let changes = PolicyMembers.changes(from: policyBefore ?? Policy(), to: new)
             let was = policyBefore == nil ? "by default" : "was"
-            return [Messages.sentence(event)]
+            return [isDry ? "the policy would be set" : Messages.sentence(event)]
                 + changes.map { "\($0.name): \($0.to) (\(was) \($0.from))" }
         }
     }

@@ -103,9 +103,12 @@ struct ProblemAdviceSearch {
         // Require a restart on this disk. A node that has joined during its first run has data by
         // now, but its announcement still describes an empty disk.
         let hasRestartedOnThisDisk = nodeState.returned != nil && nodeState.identity.start.value > 1
+        // A server that answers again needs a moment to open its replicas.
+        let isServerStarting =
+            nodeState.onsets?.recovery.map { moment - $0 <= cluster.lease } ?? false
         guard nodeState.liveness == .up, cluster.nodeWithChange(blocking: node) == nil,
             hasRestartedOnThisDisk,
-            moment - nodeState.started > cluster.lease,
+            moment - nodeState.started > cluster.lease, !isServerStarting,
             usesReplicaMoves
                 ? nodeState.problems.isEmpty && nodeState.drained == nil : nodeState.blank
         else { return false }

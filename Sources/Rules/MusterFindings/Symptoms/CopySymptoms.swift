@@ -7,6 +7,8 @@ internal import MusterVerdicts
 package enum CopyCondition: Sendable {
     case engineGroupAtRisk(EngineGroupHealth)
     case engineGroupTooSmall(EngineGroupHealth)
+    /// Muster has removed the node, but one of the engine's own groups has no majority without its server.
+    case removedServerIsNeeded(NodeID)
     /// The engine has assigned these groups fewer copies than they want.
     case unplaced([ProtectedGroups])
     /// These groups have fewer working copies than they need.
@@ -31,9 +33,7 @@ struct CopySymptoms {
 
     init(examined: ExaminedCluster) {
         self.examined = examined
-        allGroups = examined.state.nodes.values
-            .filter { $0.liveness == .up && examined.state.tombstones[$0.identity.store] == nil }
-            .flatMap { $0.inventory?.protected ?? [] }
+        allGroups = examined.state.nodesWithValidInventory.flatMap { $0.inventory?.protected ?? [] }
         userGroups = allGroups.filter { !$0.belongsToEngine }
     }
 
@@ -46,10 +46,22 @@ struct CopySymptoms {
                 symptomOfCopiesLostByRemoval(of: $0),
             ]
         }
-        return
-            (EngineGroupHealth.all(in: state).map(symptom) + symptomsOfUserGroups + symptomsOfNodes)
-            .compactMap(
+        let engineGroups = EngineGroupHealth.all(in: state)
+        return symptomsOfRemovedServers(neededBy: engineGroups)
+            + (engineGroups.map(symptom) + symptomsOfUserGroups + symptomsOfNodes).compactMap(
                 \.self)
+    }
+
+    /// Without a majority, the engine cannot take a removed node out of its own groups. A node counts as removed
+    /// only while it has the disk that was removed, so its server has the data to take part.
+    private func symptomsOfRemovedServers(neededBy groups: [EngineGroupHealth]) -> [Symptom] {
+        groups.filter { $0.spare < 0 }.flatMap(\.missing).distinct
+            .filter { state.membership(of: $0) == .removed }
+            .map {
+                Symptom(.serverDown, .copies(.removedServerIsNeeded($0)), nodes: [$0]).asking(for: [
+                    .checkServer($0)
+                ])
+            }
     }
 
     /// The symptom of an internal group of the engine that has no majority or tolerates no further
@@ -69,11 +81,10 @@ struct CopySymptoms {
 
     private var symptomsOfUserGroups: [Symptom?] {
         let lacking = userGroups.filter(\.lacksCopies)
-        let unplaced = lacking.filter { $0.copies.count + $0.behind.count < $0.wanted ?? 0 }
+        let unplaced = userGroups.filter(\.hasUnplacedCopies)
         let withoutMajority = userGroups.filter { $0.copies.count < $0.needed }
         let behind = lacking.filter { !$0.behind.isEmpty && $0.copies.count >= $0.needed }
-        // A group with a single copy needs no proof, because that copy cannot lag behind another.
-        let unproved = userGroups.filter { !$0.isProved && $0.copies.count + $0.behind.count > 1 }
+        let unproved = userGroups.filter(\.lacksProof)
         // Unplaced copies are only a notice while a change is running, because the engine may be
         // about to place them.
         let isChanging = state.changes.hasValue { !$0.isStalled }

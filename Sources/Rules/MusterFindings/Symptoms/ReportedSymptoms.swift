@@ -45,6 +45,9 @@ struct ReportedSymptoms {
         let code = keepsServersDown ? .serverDown : Self.findingCode(of: problem)
         let severity: Symptom.Severity =
             switch code {
+            // A hold excuses a stop, but not a voter that fails to start with its server.
+            case .serverDown where nodes.contains(where: { explainsStoppedVoter(problem, on: $0) }):
+                .trouble
             case .serverDown, .serverSilent: examined.severity(ofOutageOf: nodes)
             case .networkPartition: examined.severity(ofOutageOf: problem.unreached)
             case .serverUnobserved where problem.code == .unobserved:

@@ -90,6 +90,7 @@ extension ClusterState {
         case .move(let event): apply(event)
         case .old(let event): apply(event)
         }
+        updateOnsets(after: event)
         // Add this decision to the history of its node and group only now, because the event may
         // just have created them.
         let (node, group) = event.subject

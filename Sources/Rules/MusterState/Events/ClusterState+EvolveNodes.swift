@@ -94,7 +94,7 @@ extension ClusterState {
             new.regressed = old.regressed
             (new.notes, new.strays) = (old.notes, old.strays)
             (new.overruledIn, new.overruledUntil) = (old.overruledIn, old.overruledUntil)
-            new.problems = old.problems
+            (new.problems, new.onsets) = (old.problems, old.onsets)
             new.space = old.space
             (new.spaceJump, new.vacatedSpace) = (old.spaceJump, old.vacatedSpace)
             new.failedCopies = old.failedCopies?.withBackoffEnded(at: at)
@@ -118,9 +118,10 @@ extension ClusterState {
         case .configurationObserved(let group, let version, let members, let pending):
             let old = groups[group]?.configuration?.members
             createGroupIfMissing(group)
-            groups.update(group) {
-                $0.configuration = GroupState.Configuration(
-                    version: version, members: members, pending: pending)
+            let new = GroupState.Configuration(version: version, members: members, pending: pending)
+            groups.update(group) { [at] in
+                if $0.configuration?.voterCount != new.voterCount { $0.voterCountSince = at }
+                $0.configuration = new
                 $0.disputed = nil
             }
             if old == nil {

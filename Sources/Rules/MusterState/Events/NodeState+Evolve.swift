@@ -5,7 +5,7 @@ extension NodeState {
     mutating func apply(_ event: NodeEvent, at now: Timestamp) {
         switch event {
         case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
-        case .problemsChanged(_, let list): problems = list
+        case .problemsChanged(_, let list): recordProblems(list, at: now)
         case .spaceObserved(_, let new): recordSpace(new, at: now)
         case .inventoryChanged(_, let new): inventory = new
         case .copiesMissed(_, let disks):

@@ -351,7 +351,7 @@ extension MemberEvidence {
         if !wasListedWithSameDisk {
             // The member is new or has a new disk, so the progress recorded under its name does not
             // apply.
-            caughtUpSince = nil
+            (caughtUpSince, behindSince) = (nil, nil)
             (progressed, trend) = (nil, LagTrend())
         }
         // A new leader starts the snapshot transfer again, so reset the count of bytes.
@@ -372,6 +372,7 @@ extension MemberEvidence {
         } else {
             caughtUpSince = nil
         }
+        behindSince = caughtUpSince == nil ? behindSince ?? heard.appended : nil
         let isReached = member.contactAge == nil ? member.match != nil : inContact
         if caughtUpSince != nil || !isReached { trend = LagTrend() }
         guard let match, before?.match.map({ match > $0 }) ?? true, member.match != nil || inContact

@@ -236,7 +236,7 @@ private struct AccessedGroupEvidence {
         for node in memberProgressRead.keys {
             guard var member = groupEvidence.members[node] else { continue }
             (member.own, member.trend, member.bytesMost) = (nil, LagTrend(), 0)
-            member.allegiance = nil
+            (member.allegiance, member.behindSince) = (nil, nil)
             part.members[node] = member
         }
         for node in selfReportsRead.keys {

@@ -1,0 +1,84 @@
+package import MusterModel
+
+// Keeps the times at which conditions began, for the findings.
+//
+// After an event that can begin or end a condition, the condition is tested. It gets the time of the decision
+// if it is new, keeps its time if it lasts, and loses its time if it has ended.
+
+extension ClusterState {
+    /// The number of voters that a group should have: its target size, but at least the policy's
+    /// minimum.
+    package func votersWanted(in group: GroupID) -> Int {
+        if allocation.movesReplicasIndividually { return replicas(of: group) }
+        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
+    }
+
+    mutating func updateOnsets(after event: Event) {
+        switch event {
+        case .cluster(.policyConfigured):
+            for node in nodes.keys { updateOnsets(of: node) }
+            for group in groups.keys { updateOnset(of: group) }
+        case .node(.started), .node(.leaveAnnounced), .node(.identityConflict),
+            .node(.conflictEnded),
+            .node(.spaceObserved), .node(.inventoryChanged), .change(.started):
+            if let node = event.subject.node { updateOnsets(of: node) }
+        case .group(.configurationObserved), .group(.desiredChanged), .group(.replicasAsked):
+            if let group = event.subject.group { updateOnset(of: group) }
+        default: break
+        }
+    }
+
+    private mutating func updateOnset(of group: GroupID) {
+        guard let count = groups[group]?.configuration?.voterCount else { return }
+        let isShort = count < votersWanted(in: group)
+        groups.update(group) { [at] in
+            $0.tooFewVotersSince = isShort ? $0.tooFewVotersSince ?? at : nil
+        }
+    }
+
+    private mutating func updateOnsets(of node: NodeID) {
+        let percent = policy?.diskUseRelieved
+        nodes.update(node) { [at] in $0.updateOnsets(at: at, nearlyFullPercent: percent) }
+    }
+}
+
+extension NodeState {
+    /// Takes the problems that the agent reports now.
+    mutating func recordProblems(_ list: [NodeProblem], at now: Timestamp) {
+        var times = onsets ?? NodeOnsets()
+        times.recovery = list.isEmpty ? now : nil
+        problems = list
+        store(times)
+    }
+
+    fileprivate mutating func updateOnsets(at now: Timestamp, nearlyFullPercent: UInt32?) {
+        func track(_ onset: inout Timestamp?, if holds: Bool) { onset = holds ? onset ?? now : nil }
+
+        let protected = inventory?.protected ?? []
+        let (ofEngine, ofUsers) = (
+            protected.filter { $0.belongsToEngine }, protected.filter { !$0.belongsToEngine }
+        )
+        let isNearlyFull =
+            if let space, let nearlyFullPercent {
+                space.used > space.bytes(percent: nearlyFullPercent)
+            } else { false }
+        var times = onsets ?? NodeOnsets()
+        track(&times.leaving, if: leaving)
+        track(&times.conflict, if: conflict != nil)
+        track(&times.nearlyFullDisk, if: isNearlyFull)
+        track(&times.unplacedCopies, if: ofUsers.contains { $0.hasUnplacedCopies })
+        track(&times.laggingCopies, if: ofUsers.contains { !$0.behind.isEmpty })
+        track(&times.unprovedCopies, if: ofUsers.contains { $0.lacksProof })
+        track(&times.missingEngineMember, if: ofEngine.contains { !$0.behind.isEmpty })
+        track(&times.smallEngineGroup, if: ofEngine.contains { !$0.canSpareMember })
+        store(times)
+    }
+
+    private mutating func store(_ times: NodeOnsets) {
+        onsets = times == NodeOnsets() ? nil : times
+    }
+}
+
+extension GroupState.Configuration {
+    var voterCount: Int { members.count { $0.role == .voter } }
+}
