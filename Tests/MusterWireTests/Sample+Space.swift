@@ -62,7 +62,9 @@ extension Sample {
         (onsets.unprovedCopies, onsets.missingEngineMember, onsets.smallEngineGroup) = (
             time(7), time(8), time(9)
         )
+        onsets.silence = time(12)
         var group = GroupState()
+        group.newestMemberSince = time(13)
         (group.voterCountSince, group.tooFewVotersSince) = (time(10), time(11))
         var state = unsettledSpaceState
         state.nodes[n1]?.onsets = onsets

@@ -38,7 +38,8 @@ enum FailedCommands {
                 switch fact {
                 case .commandFailed(let report, _), .commandOutcomeUnknown(let report):
                     if decisions.contains(report.command.sequence), !report.detail.isEmpty {
-                        reason = report.detail
+                        reason = report.detail.split(whereSeparator: \.isNewline).joined(
+                            separator: "; ")
                     }
                 default: break
                 }

@@ -85,3 +85,11 @@ extension GroupHealth {
         return health
     }
 }
+
+extension NodeState {
+    /// For a silent node, when it was last heard. A failure that its agent had reported until then is part of the same outage.
+    var startOfOutage: Timestamp {
+        let failures = problems.present.filter(\.code.meansServerFailure).compactMap(\.since)
+        return failures.reduce(onsets?.silence ?? livenessSince, min)
+    }
+}

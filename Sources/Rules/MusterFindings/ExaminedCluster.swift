@@ -48,10 +48,20 @@ struct ExaminedCluster {
     func unreachedMembers(of node: NodeID) -> [NodeID] {
         func isRunningMember(_ node: NodeID) -> Bool {
             state.nodes[node]?.liveness == .up && state.isMember(node)
-                && !state.isServerDown(on: node)
+                && !state.isServerDown(on: node) && !hasNeverRun(node)
         }
         let reported = state.nodes[node]?.problems.flatMap(\.unreached) ?? []
         return reported.filter { isRunningMember($0) && isRunningMember(node) }
+    }
+
+    /// Whether a new member has shown no server yet. Its agent reports no failure, because an empty disk needs no server.
+    private func hasNeverRun(_ node: NodeID) -> Bool {
+        guard let nodeState = state.nodes[node], nodeState.blank,
+            case let groups = state.groups(of: node), !groups.isEmpty
+        else { return false }
+        return !groups.contains {
+            evidence.groups[$0]?.members[node]?.own?.identity == nodeState.identity
+        }
     }
 
     /// `planned` if all these nodes are held, and `trouble` otherwise.

@@ -63,10 +63,10 @@ package struct Finding<Item> {
 
     /// Raises the finding's severity to that of `cause` or `effect`, whichever is milder. A symptom
     /// that `cause` explains only in part may be listed in another finding. An inferred cause would
-    /// then remain a notice without effects, and be dropped.
+    /// then remain a notice without effects, and be dropped. Each cause of a lost majority is an outage.
     private mutating func raiseSeverity(because cause: Symptom, contributesTo effect: Symptom) {
         let milderSeverity = max(cause.severity, effect.severity)
-        severity = min(severity, milderSeverity)
+        severity = min(severity, effect.severity == .loss ? .loss : milderSeverity)
     }
 
     private static func sortedWithCausesFirst(_ items: [Item], by symptomOf: (Item) -> Symptom)

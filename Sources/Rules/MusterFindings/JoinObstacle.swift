@@ -11,9 +11,11 @@ package enum JoinObstacle: Sendable {
     case serverCannotStart(NodeID, NodeProblem)
     /// Learners that no running work will promote or remove have all learner slots of a group.
     case noLearnerSlot(NodeID, Refusal)
+    /// The engine adds no member while a voter is away.
+    case voterIsAway(NodeID, Refusal)
 
     /// Nil if the change adds no member, or if nothing is in its way.
-    package init?(of change: Change, in state: ClusterState) {
+    package init?(of change: Change, in state: ClusterState, _ evidence: Evidence) {
         let node = change.joiningNode.node
         if let problem = Self.problemPreventingStart(in: change, state) {
             self = .serverCannotStart(node, problem)
@@ -21,8 +23,15 @@ package enum JoinObstacle: Sendable {
         }
         let groups = Self.groups(joinedBy: change, state)
         let refusals = groups.compactMap { Self.refusalIfNoSlotFrees(for: change, in: $0, state) }
-        guard let refusal = refusals.first else { return nil }
-        self = .noLearnerSlot(node, refusal)
+        if let refusal = refusals.first {
+            self = .noLearnerSlot(node, refusal)
+            return
+        }
+        let absences = groups.lazy.compactMap {
+            Self.refusalIfVotersAreAway(for: change, in: $0, state, evidence)
+        }
+        guard let refusal = absences.first else { return nil }
+        self = .voterIsAway(node, refusal)
     }
 
     /// The same for a node that a request admits without a change, so that it gets replicas later.
@@ -59,6 +68,23 @@ package enum JoinObstacle: Sendable {
         }
         let clearsDisk = change.wipes || change.kind == .replace && node == change.node
         return checked ?? (clearsDisk ? missingHook : nil)
+    }
+
+    /// A voter that a change is taking out is no obstacle.
+    private static func refusalIfVotersAreAway(
+        for change: Change, in id: GroupID, _ state: ClusterState, _ evidence: Evidence
+    ) -> Refusal? {
+        guard change.kind == .join, let group = state.groups[id], let leader = group.leader,
+            !group.has(change.node),
+            state.nodes[leader]?.listed(id)?.capabilities.addNeedsAllVoters == true
+        else { return nil }
+        let away = group.voters.filter { voter in
+            switch VoterTrouble(of: voter, in: id, state, evidence) {
+            case .serverStopped, .outOfContact: state.changes[voter] == nil
+            case .behind, nil: false
+            }
+        }
+        return away.isEmpty ? nil : .allVotersNeeded(in: id, away)
     }
 
     private static func refusalIfNoSlotFrees(

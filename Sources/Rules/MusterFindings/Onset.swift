@@ -32,7 +32,8 @@ struct Onset {
             symptom.nodes.compactMap { examined.evidence.groups[group]?.members[$0] }
                 .flatMap { [$0.behindSince, $0.outOfContactSince] }.compactMap(\.self).min()
         case .group(let group, .weakerProofs): examined.evidence.groups[group]?.since
-        case .group(_, .membersUnknown), .node(_, .neverHeard): state.at
+        case .node(let node, .neverHeard):
+            state.groups(of: node).compactMap { state.groups[$0]?.newestMemberSince }.min()
         default: nil
         }
     }
@@ -40,7 +41,7 @@ struct Onset {
     private func time(of condition: ClusterCondition, on nodes: [NodeState]) -> Timestamp? {
         switch condition {
         case .paused(let pause): pause.since
-        case .noNodeIsUp: nodes.map(\.livenessSince).max()
+        case .noNodeIsUp: nodes.map(\.startOfOutage).max()
         case .noServer: state.nodes.values.map(\.started).min()
         case .sharedAddress: nodes.map(\.started).max()
         case .avoided: nodes.first?.failedCopies?.last ?? nodes.first?.failedLeads?.last
@@ -103,6 +104,7 @@ struct Onset {
         case .stalled(let change, _, _), .oldPhase(let change, _),
             .outcomeUnknown(let change, _, _):
             change.began
+        case .awaitsVoters(let seat, _): seat.step.since
         case .stuck(let work): start(of: work.workItem)
         case .leaveBlocked(let node, _): state.nodes[node]?.onsets?.leaving
         }

@@ -20,8 +20,9 @@ struct ProblemReporterTests {
         #expect(observe([], at: 10, known: down) == [])
     }
 
-    @Test mutating func `a trouble whose text changes has no gap`() {
-        let starting = [NodeProblem(.serverDown, "it is not started completely")]
+    @Test(arguments: [NodeProblem.Code.serverDown, .serverSilent])
+    mutating func `a failure that changes has no gap`(code: NodeProblem.Code) {
+        let starting = [NodeProblem(code, "it is not started completely")]
         for second in [0, 5] { _ = observe(down, at: second) }
         for second in [7, 9, 11] { #expect(observe(starting, at: second, known: down) == nil) }
         #expect(observe(starting, at: 13, known: down) == starting)

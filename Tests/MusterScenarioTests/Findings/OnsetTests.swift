@@ -34,6 +34,17 @@ import Testing
         #expect(since == now)
     }
 
+    @Test mutating func `an outage keeps its beginning while it gets worse`() throws {
+        try scene.play(["\(IncidentScene.fiveVoters)"])
+        let suspect = try onset(of: .memberDown, after: "silence n5; wait 25s")
+        #expect(try suspect != nil && onset(of: .memberDown, after: "wait 20s") == suspect)
+
+        let stop = try onset(of: .serverDown, after: .stopServer(of: "n4"), "wait 20s")
+        #expect(
+            try stop != nil
+                && onset(of: .memberDown, after: "return n5; silence n4; wait 40s") == stop)
+    }
+
     @Test mutating func `the effects of a dead machine have their own beginnings`() throws {
         try scene.play(["\(IncidentScene.threeVoters)"])
         let death = scene.world.now

@@ -218,6 +218,7 @@ def of_etcd() -> list[Step]:
         Step("etcd-operations", PYTHON + "etcd/test_operations.py {muster}"),
         Step("etcd-disks", PYTHON + "etcd/test_etcd_disks.py {muster}", without="keeps_everything_beside"),
         Step("etcd-returning-disks", PYTHON + "etcd/test_returning_disks.py {muster}"),
+        Step("etcd-blame", PYTHON + "etcd/test_blame.py {muster}"),
         Step("etcd-watch", PYTHON + "etcd/test_etcd.py {muster}"),
         Step("etcd-health", PYTHON + "etcd/test_health.py {muster}"),
         *(step for step in versions.own_steps("etcd") if step.lanes == 1),

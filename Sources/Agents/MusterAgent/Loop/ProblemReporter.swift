@@ -62,11 +62,12 @@ package struct ProblemReporter: Sendable {
         entries.removeAll { entry in
             if entry.lastSeenAt == now { return false }
             if entry.problem.preventsStart { return true }
-            // If only the text of a trouble has changed, the node must not look healthy until the new one counts.
+            // If only the text of a trouble or the kind of a failure has changed, the node must not look healthy until the new one counts.
             let awaitsSuccessor =
                 entry.problem.code.isTrouble && now - entry.lastSeenAt < Self.debounceDelay * 3
                 && recent.contains {
                     $0.code == entry.problem.code && $0.group == entry.problem.group
+                        || $0.code.meansServerFailure && entry.problem.code.meansServerFailure
                 }
             return now - entry.lastSeenAt >= Self.debounceDelay && !awaitsSuccessor
         }

@@ -11,7 +11,7 @@ extension ClusterState {
         }
         state.groups.updateAll {
             ($0.repetition, $0.disputedSince, $0.givenLeadership) = (nil, nil, nil)
-            ($0.voterCountSince, $0.tooFewVotersSince) = (nil, nil)
+            ($0.voterCountSince, $0.newestMemberSince, $0.tooFewVotersSince) = (nil, nil, nil)
         }
         for var seat in seats.all where seat.step.blockedSince != nil {
             seat.step.blockedSince = nil

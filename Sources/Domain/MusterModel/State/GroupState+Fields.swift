@@ -37,6 +37,11 @@ extension GroupState {
         _modify { yield &fields.own.value.tooFewVotersSince }
     }
 
+    package var newestMemberSince: Timestamp? {
+        get { fields.shared.value.newestMemberSince }
+        _modify { yield &fields.own.value.newestMemberSince }
+    }
+
     package var disputedSince: Timestamp? {
         get { fields.shared.value.disputedSince }
         _modify { yield &fields.own.value.disputedSince }

@@ -39,6 +39,8 @@ package struct GroupState: Hashable, Sendable {
         var bytes: UInt64 = 0
         /// Since when it has its present number of voters; nil before its first configuration.
         var voterCountSince: Timestamp?
+        /// When a member was last added; nil before its first configuration.
+        var newestMemberSince: Timestamp?
         /// Nil if it has as many voters as it should have.
         @Boxed var tooFewVotersSince: Timestamp?
         @usableFromInline var trail = Trail()

@@ -2,6 +2,8 @@
 ///
 /// Findings say since when they stand, and must not search the journal for that. No decision depends on these times.
 package struct NodeOnsets: Hashable, Sendable {
+    /// The node is silent. This is its last sign of life.
+    package var silence: Timestamp?
     /// The node asks to leave.
     package var leaving: Timestamp?
     /// Two processes use the node's name.

@@ -4,6 +4,7 @@ extension NodeOnsets: WireObject {
     package static var zero: Self { Self() }
 
     package mutating func visit<V: FieldVisitor>(_ field: inout V) throws(V.Failure) {
+        try field("silence", &silence, "It is silent.")
         try field("leaving", &leaving, "It asks to leave.")
         try field("conflict", &conflict, "Two processes use its name.")
         try field("recovery", &recovery, "Its agent reports no problem any more.")

@@ -193,6 +193,8 @@ extension GroupState: WireObject, WireMapValue {
             "voterCountSince", &voterCountSince, since: 14, "Since when it has that many voters.")
         try field(
             "tooFewVotersSince", &tooFewVotersSince, since: 14, "Since when it has too few voters.")
+        try field(
+            "newestMemberSince", &newestMemberSince, since: 14, "When a member was last added.")
     }
 }
 

@@ -184,7 +184,9 @@ extension FindingCode {
                     "The disk of a node, or the space that the engine may use, is full or nearly "
                     + "full.",
                 risk: "on a full disk, the engine refuses writes or its server stops",
-                action: "Free or add space. Where replicas are placed, add a node.")
+                action:
+                    "Free or add space, and end the engine's alarm if it has one. Where replicas are placed, add a node."
+            )
         case .addressWrong:
             FindingGuide(
                 meaning:

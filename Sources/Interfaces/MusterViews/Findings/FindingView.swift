@@ -78,10 +78,12 @@ package struct FindingView: ResultObject {
             let needsOtherNodes = effect.isLoss && !ownNodes.isSuperset(of: effect.symptom.nodes)
             return effect.wording.steps.filter { needsOtherNodes || !$0.isGuess }
         }
-        var seen = Set<String>()
-        return (finding.cause.wording.steps + ofEffects).filter {
-            seen.insert($0.command ?? $0.sentence).inserted
+        // A lost majority repeats the report of each missing voter as a step.
+        var seen = Set(problems.map(\.sentence))
+        let steps = (finding.cause.wording.steps + ofEffects).filter {
+            seen.insert($0.command ?? $0.instruction).inserted
         }
+        return steps.filter { !$0.isLastResort } + steps.filter(\.isLastResort)
     }
 
     private var risk: String? {

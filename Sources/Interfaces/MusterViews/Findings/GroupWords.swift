@@ -94,6 +94,9 @@ struct GroupWords {
         let sentences = context.symptom.nodes.compactMap { node -> String? in
             switch VoterTrouble(of: node, in: group, context.state, evidence) {
             case .serverStopped: "the agent of \(node) reports that its server is stopped"
+            case .outOfContact where context.state.nodes[node] == nil:
+                "the leader gets no answer from \(node), and no agent has reported for it. "
+                    + "If it was just added, check its address in the engine's own list of members"
             case .outOfContact: "the leader gets no answer from \(node)"
             case .behind(let entries):
                 "\(node) answers its leader, but lags behind"
@@ -126,7 +129,7 @@ struct GroupWords {
         Remedy(
             "if disks are lost, recover the group\(source.map { " from \($0)" } ?? "") with the tools of the engine, then run",
             CommandText(.adopt(node: nil), of: context.named)
-        ).prefixed(by: "only as a last resort, because it can lose writes")
+        ).asLastResort
     }
 
     private func waysBack(of voters: [GroupCondition.AbsentVoter]) -> [Remedy] {

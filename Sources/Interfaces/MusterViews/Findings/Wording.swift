@@ -29,6 +29,9 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     /// Whether it helps only as long as the cause of its symptom is unknown.
     private(set) var isGuess = false
 
+    /// Whether it can lose writes, so that every other step comes first.
+    private(set) var isLastResort = false
+
     /// Where or when to do it; nil if the sentence says that.
     private var circumstance: String?
 
@@ -66,6 +69,12 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     func prefixed(by circumstance: String) -> Remedy {
         var remedy = self
         remedy.circumstance = circumstance
+        return remedy
+    }
+
+    var asLastResort: Remedy {
+        var remedy = prefixed(by: "only as a last resort, because it can lose writes")
+        remedy.isLastResort = true
         return remedy
     }
 

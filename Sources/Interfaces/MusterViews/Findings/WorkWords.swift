@@ -39,6 +39,8 @@ struct WorkWords {
             Wording(
                 "\(name(change)) in \(group): the outcome of command \(command) is unknown; \(group) is not changed until it is known",
                 [.guess("check that the agent of the leader of \(group) runs")])
+        case .awaitsVoters(let seat, let refusal):
+            Wording("\(seat.node) cannot join yet: \(refusal.sentence)")
         case .stuck(let work):
             Wording(
                 "\(name(work)) \(trouble(work, WaitWords(state, at: context.snapshot.now, named: context.named)))",

@@ -1,6 +1,7 @@
 internal import MusterFindings
 package import MusterJournal
 package import MusterModel
+internal import MusterState
 internal import MusterVerdicts
 
 /// Answers the question: which decisions have caused the present state of a node or a group?
@@ -26,13 +27,17 @@ package struct CausalStory {
         case group(GroupID)
 
         /// Whether the cause or an effect of the finding lies on the subject, or holds up its change.
-        package func isConcerned(by finding: FindingView) -> Bool {
+        /// A lost majority concerns all members.
+        package func isConcerned(by finding: FindingView, in state: ClusterState) -> Bool {
             finding.symptoms.contains { symptom in
                 switch self {
                 case .node(let node):
                     symptom.nodes.contains(node)
                         || symptom.workItems.contains { Self.node(of: $0) == node }
-                case .group(let group): symptom.groups.contains(group)
+                        || symptom.severity == .loss
+                            && symptom.groups.contains { state.groups[$0]?.has(node) == true }
+                case .group(let group):
+                    symptom.groups.contains(group) || symptom.reportedProblem?.group == group
                 }
             }
         }

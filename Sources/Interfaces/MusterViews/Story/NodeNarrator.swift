@@ -9,7 +9,8 @@ struct NodeNarrator {
         var verbatim: Happening { context.verbatim(.node(event)) }
         return switch event {
         case .started(let up, let replaced): started(up, hasOtherDisk: replaced != nil)
-        case .stopAnnounced(let node): away(node, [.says("\(node) announced that it stops")])
+        case .stopAnnounced(let node):
+            away(node, [.says("the agent of \(node) announced that it stops")])
         case .suspected(let node, let heard, let by):
             isSuspectedSinceThen(node)
                 ? away(node, [by == nil ? lastHeard(node, heard) : verbatim]) : []
@@ -26,6 +27,15 @@ struct NodeNarrator {
             [.sequel, .opens(.outside(node)), verbatim]
         case .logAccepted(let node), .strayEnded(let node, _), .strayAccepted(let node, _):
             [.closes(.outside(node)), verbatim]
+        case .identityConflict(let node, _) where context.open.contains(.silence(node)):
+            [
+                .sequel, .opens(.conflict(node)),
+                .tells(
+                    .init(
+                        start:
+                            "\(node) appeared with another disk or process, which does not count while the earlier one may still run",
+                        refusal: .identityConflict)),
+            ]
         case .identityConflict(let node, _): [.sequel, .opens(.conflict(node)), verbatim]
         case .conflictEnded(let node): [.closes(.conflict(node)), verbatim]
         case .drained(let node, let person, _):

@@ -32,7 +32,7 @@ package struct NodeSummary {
 
     private var recordedState: String {
         let problems = view.record.problems.present.filter(\.code.isTrouble).prefix(1).map {
-            "its agent reports: \($0.sentence)"
+            "its agent \(view.record.liveness == .up ? "reports" : "last reported"): \($0.sentence)"
         }
         let causes = [change ?? removal, refusal, hold, drain].compactMap { $0 }
         return (["\(name) is \(roles), and \(liveness)"] + causes + problems).joined(

@@ -25,7 +25,7 @@ extension RequestOutcome {
                 MoveForecast(
                     request, events, state, evidence, at: moment,
                     named: namesCluster ? state.id : nil))
-            outcome.obstacle = outcome.findObstacle(in: state)
+            outcome.obstacle = outcome.findObstacle(in: state, evidence)
             if outcome.obstacle != nil { outcome.word = .blocked }
         }
         outcome.background =
@@ -58,13 +58,13 @@ extension RequestOutcome {
         return [state.changes[node]].compactMap(\.self)
     }
 
-    private func findObstacle(in state: ClusterState) -> String? {
+    private func findObstacle(in state: ClusterState, _ evidence: Evidence) -> String? {
         let changes = changes(in: state)
         switch request.action {
         case .add(let node, _, _, _) where changes.isEmpty && !isIdle:
             return JoinObstacle(ofAdmitted: node, in: state)?.sentence
         case .add, .replace, .approve, .retry:
-            return changes.compactMap { JoinObstacle(of: $0, in: state) }.first?.sentence
+            return changes.compactMap { JoinObstacle(of: $0, in: state, evidence) }.first?.sentence
         default: return nil
         }
     }

@@ -66,9 +66,10 @@ enum WhyCommand {
             }
             if let told = subject.ofStory {
                 page.episode = CausalStory(of: told, in: state, from: chain.read)
-                page.findings = evidence.map {
-                    ClusterProblems(of: state, $0, now: query.now, isAlone: named == nil)
-                        .findings.filter(told.isConcerned)
+                if let evidence {
+                    let problems = try await ClusterProblems(
+                        of: state, evidence, now: query.now, isAlone: named == nil, query.log)
+                    page.findings = problems.findings.filter { told.isConcerned(by: $0, in: state) }
                 }
                 if evidence != nil, let missing = await query.missingManager() {
                     page.findings?.append(contentsOf: FindingView.all(among: [missing]))

@@ -190,7 +190,9 @@ struct GroupSymptoms {
     private func symptomOfVoterCount(of id: GroupID, _ group: GroupState) -> Symptom? {
         let (count, wanted) = (group.voters.count, state.votersWanted(in: id))
         if count >= wanted {
-            return Proof.evenSize(count) == nil
+            // The notice counts the failures that a healthy group survives.
+            let healthy = examined.health[id]?.countingParticipatingVoters?.healthy.count ?? count
+            return Proof.evenSize(count) == nil || healthy < count
                 ? nil : symptom(.fragileGroup, id, .evenSize(count), .notice)
         }
         let replacement = state.changes.values.first { $0.kind == .replace }

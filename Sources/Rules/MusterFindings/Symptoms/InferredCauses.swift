@@ -42,7 +42,7 @@ struct InferredCauses {
         let lastHeard = silentWithoutHold.compactMap { node in
             state.nodes[node].flatMap {
                 $0.liveness == .up
-                    ? examined.evidence.nodes[node]?.heard.appended : $0.livenessSince
+                    ? examined.evidence.nodes[node]?.heard.appended : $0.startOfOutage
             }
         }
         return Symptom(

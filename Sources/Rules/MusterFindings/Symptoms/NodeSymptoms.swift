@@ -98,7 +98,7 @@ struct NodeSymptoms {
             : .down(nodeState.liveness, outlook: removalOutlook(of: nodeState))
         return Symptom(
             hasWorkingServer ? .agentSilent : .memberDown, of: node, condition,
-            examined.severity(ofOutageOf: [node]), since: nodeState.livenessSince
+            examined.severity(ofOutageOf: [node]), since: nodeState.startOfOutage
         ).asking(for: [.startAgent(node)])
     }
 
@@ -117,9 +117,21 @@ struct NodeSymptoms {
             .filter { name in
                 !state.groups(of: name).contains { examined.isSecondMember(name, in: $0) }
             }
+            .filter { !isUnhealthyVoter($0) }
             .distinct.map {
                 Symptom(.agentSilent, of: $0, .neverHeard, .notice).advising(
                     removalOfAbsentLearner($0))
+            }
+    }
+
+    /// `GroupSymptoms` reports such a voter, and says that it has no agent.
+    private func isUnhealthyVoter(_ node: NodeID) -> Bool {
+        state.policy != nil
+            && state.groups(of: node).contains { group in
+                guard let health = examined.health[group]?.countingParticipatingVoters else {
+                    return false
+                }
+                return health.voters.contains(node) && !health.healthy.contains(node)
             }
     }
 

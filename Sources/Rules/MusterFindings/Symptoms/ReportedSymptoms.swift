@@ -149,6 +149,12 @@ struct ReportedSymptoms {
     private func isWorthShowing(_ problem: NodeProblem, on node: NodeID) -> Bool {
         if problem.code == .serverDown, state.waitsForFirstReplica(node) { return false }
         if !problem.unreached.isEmpty { return !examined.unreachedMembers(of: node).isEmpty }
+        // The member has left, although its change goes on, for example with a successor.
+        if problem.code.meansServerFailure, state.membership(of: node) == .removing,
+            !state.isMember(node)
+        {
+            return false
+        }
         guard state.membership(of: node) == .removed else {
             return !problem.followsRemoval || state.isBeingRemoved(node)
         }

@@ -12,9 +12,11 @@ extension Symptom {
         guard health.condition == .lost else { return nil }
         // A voter counts as running even if it does not participate: a leader without a majority
         // runs, but cannot confirm that it leads.
-        let running = health.voters.filter {
+        var running = health.voters.filter {
             health.participatingVoters.contains($0) || health.runningVoters.contains($0)
         }
+        // A server that hangs explains the missing leader better than the network does.
+        if running.count >= health.majoritySize { running.removeAll(where: state.isServerDown) }
         let away = health.voters.filter { !running.contains($0) }
         let (condition, suspects): (GroupCondition, [NodeID]) =
             if !health.recoveredVoters.isEmpty {

@@ -14,6 +14,8 @@ package enum WorkCondition: Sendable {
     case stalled(Change, Refusal, attempts: AttemptSeries?)
     case oldPhase(Change, OldPhase)
     case outcomeUnknown(Change, GroupID, CommandID)
+    /// The engine adds no member while a voter is away.
+    case awaitsVoters(Seat, Refusal)
     case stuck(StuckWork)
 }
 
@@ -30,10 +32,28 @@ struct WorkSymptoms {
             state.nodes.values.compactMap(symptomOfBlockedRemoval)
             + (state.nodeChangeViews + state.unfinishedCleanups).flatMap(symptoms)
         let coveredWork = described + symptomsOfChanges.flatMap(\.workItems)
-        return symptomsOfChanges
-            + examined.verdicts.stuckWorkByCause.filter { !coveredWork.contains($0[0].workItem) }
-            .map(
-                symptom)
+        let stuck = examined.verdicts.stuckWorkByCause.filter {
+            !coveredWork.contains($0[0].workItem)
+        }.map(symptom)
+        return symptomsOfChanges + stuck
+            + symptomsOfWaitingJoins(besides: coveredWork + stuck.flatMap(\.workItems))
+    }
+
+    /// The wait is not overdue yet, but whoever has asked for the join should learn what it depends on.
+    private func symptomsOfWaitingJoins(besides described: [WorkItem]) -> [Symptom] {
+        state.changes.keys.compactMap { owner in
+            for seat in state.seats.of(.change(owner)) {
+                guard let refusal = examined.verdicts.wait(of: seat)?.refusal,
+                    refusal.code == .allVotersNeeded,
+                    !described.contains(WorkItem(seat))
+                else { continue }
+                return Symptom(
+                    .changeStuck, .work(.awaitsVoters(seat, refusal)), .notice, nodes: [seat.node]
+                )
+                .failing(on: refusal.nodes).blocking([WorkItem(seat)], by: refusal)
+            }
+            return nil
+        }
     }
 
     private func symptomOfBlockedRemoval(of nodeState: NodeState) -> Symptom? {
@@ -79,7 +99,8 @@ struct WorkSymptoms {
                     nodes: nodes, since: change.began
                 )
                 .advising(examined.advice(on: .change(change.node)))
-                .asking(for: servers.map(Handwork.checkServer)).failing(on: servers)
+                .asking(for: servers.map(Handwork.checkServer))
+                .failing(on: refusal.code == .attemptsUsedUp ? refusal.nodes : servers)
                 .blocking([.change(change.node)], by: refusal))
         case .old(let phase):
             found.append(Symptom(.changeStuck, .work(.oldPhase(change, phase)), nodes: nodes))
@@ -116,9 +137,14 @@ struct WorkSymptoms {
             .failing(on: (servers + [failingTarget(of: work)].compactMap(\.self)).distinct)
     }
 
-    /// The node to which the copies for this work have failed; nil if there is none.
+    /// The node on which the start or the copies for this work have failed; nil if there is none.
     private func failingTarget(of work: StuckWork) -> NodeID? {
         if case .targetHasFailures(let node, _)? = work.wait?.reason { return node }
+        if case .fails = work.kind, case .seat(let node, let group) = work.workItem,
+            let step = state.seats[node, group]?.step.name, [.clear, .seed, .start].contains(step)
+        {
+            return node
+        }
         guard case .repeats = work.kind,
             let setback = work.workItem.group.flatMap({ state.groups[$0]?.setback }),
             state.nodes[setback.node]?.failedCopies != nil

@@ -120,9 +120,8 @@ extension ClusterState {
             createGroupIfMissing(group)
             let new = GroupState.Configuration(version: version, members: members, pending: pending)
             groups.update(group) { [at] in
-                if $0.configuration?.voterCount != new.voterCount { $0.voterCountSince = at }
-                $0.configuration = new
-                $0.disputed = nil
+                $0.recordOnsets(of: new, at: at)
+                ($0.configuration, $0.disputed) = (new, nil)
             }
             if old == nil {
                 for member in members { keepExistingLearnerRole(of: member.node, in: group) }

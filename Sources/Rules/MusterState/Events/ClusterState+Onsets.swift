@@ -43,11 +43,15 @@ extension ClusterState {
 }
 
 extension NodeState {
-    /// Takes the problems that the agent reports now.
-    mutating func recordProblems(_ list: [NodeProblem], at now: Timestamp) {
+    /// Sets the times that only the event itself can tell.
+    mutating func recordOnsets(of event: NodeEvent, at now: Timestamp) {
         var times = onsets ?? NodeOnsets()
-        times.recovery = list.isEmpty ? now : nil
-        problems = list
+        switch event {
+        case .problemsChanged(_, let list): times.recovery = list.isEmpty ? now : nil
+        case .suspected(_, let lastHeard, _), .down(_, let lastHeard, _): times.silence = lastHeard
+        case .returned, .started: times.silence = nil
+        default: return
+        }
         store(times)
     }
 
@@ -79,6 +83,14 @@ extension NodeState {
     }
 }
 
+extension GroupState {
+    /// Notes what is new in the configuration that is about to replace the present one.
+    mutating func recordOnsets(of new: Configuration, at now: Timestamp) {
+        if configuration?.voterCount != new.voterCount { voterCountSince = now }
+        if new.members.contains(where: { !has($0.node) }) { newestMemberSince = now }
+    }
+}
+
 extension GroupState.Configuration {
-    var voterCount: Int { members.count { $0.role == .voter } }
+    fileprivate var voterCount: Int { members.count { $0.role == .voter } }
 }

@@ -3,9 +3,10 @@ import MusterModel
 extension NodeState {
     /// Applies an event about this node.
     mutating func apply(_ event: NodeEvent, at now: Timestamp) {
+        recordOnsets(of: event, at: now)
         switch event {
         case .groupsChanged(_, let version, let list): (groupsVersion, groups) = (version, list)
-        case .problemsChanged(_, let list): recordProblems(list, at: now)
+        case .problemsChanged(_, let list): problems = list
         case .spaceObserved(_, let new): recordSpace(new, at: now)
         case .inventoryChanged(_, let new): inventory = new
         case .copiesMissed(_, let disks):
