@@ -11,6 +11,8 @@ package enum DiskClearance: Sendable {
     case unconfirmedIn([GroupID])
     /// The leaders of these groups name the disk as a member, although the journal does not.
     case reportedAsMemberOf([GroupID])
+    /// The server was recovered by force, and the other voters of these groups may lack some of its writes.
+    case hasLastWritesOf([GroupID])
     case hasOnlyCopyOf([ProtectedGroups])
 
     /// - Parameter evidence: nil for an answer from the journal alone.
@@ -18,6 +20,8 @@ package enum DiskClearance: Sendable {
         let dependents = DiskDependents(state)
         if case let groups = dependents.groupsRelying(on: node), !groups.isEmpty {
             self = .neededBy(groups)
+        } else if case let groups = Self.groupsWithLastWrites(on: node, state), !groups.isEmpty {
+            self = .hasLastWritesOf(groups)
         } else if case let groups = dependents.unconfirmedGroups(of: node), !groups.isEmpty {
             self = .unconfirmedIn(groups)
         } else if case let groups = Self.groupsReportingDisk(of: node, state, evidence),
@@ -32,6 +36,21 @@ package enum DiskClearance: Sendable {
     }
 
     package var allowsEmptying: Bool { if case .mayBeEmptied = self { true } else { false } }
+
+    /// A write is known to be elsewhere only if the voters that are away or without their data are no majority.
+    private static func groupsWithLastWrites(on node: NodeID, _ state: ClusterState) -> [GroupID] {
+        let recovered = (state.nodes[node]?.strays ?? []).filter {
+            state.recordedGroupMayHaveEvolved(into: $0, reportedBy: node)
+        }
+        return recovered.map(\.group).filter { id in
+            guard let group = state.groups[id], group.voters.contains(node) else { return false }
+            let others = group.voters.filter { $0 != node }.compactMap { state.nodes[$0] }.count {
+                $0.liveness == .up && $0.regressed == nil
+                    && group.has($0.identity.node, on: $0.identity.store)
+            }
+            return group.voters.count - others >= Proof.quorum(of: group.voters.count)
+        }
+    }
 
     private static func groupsReportingDisk(
         of node: NodeID, _ state: ClusterState, _ evidence: Evidence?

@@ -39,6 +39,11 @@ struct ExaminedCluster {
     /// Whether the journal has no node with the member's name, and no agent is heard under that name.
     func hasNoAgent(_ member: NodeID) -> Bool { state.nodes[member] == nil && !isHeard(member) }
 
+    /// Whether other members have contact with the node's server, whatever its own agent says.
+    func isServerInContact(_ node: NodeID) -> Bool {
+        inspection.leader(reaching: node) != nil || inspection.isFollowed(node)
+    }
+
     /// Whether the name stands for another disk of a known node. Such a member has no agent to start.
     func isSecondMember(_ name: NodeID, in group: GroupID) -> Bool {
         state.groups[group]?.member(name).map(SecondMembers(state).contains) ?? false

@@ -31,6 +31,23 @@ import Testing
         #expect(isConcerned(.group(group)))
     }
 
+    @Test mutating func `a server that returns without its agent is no outage`() throws {
+        let hang = NodeProblem(.serverSilent, "it does not answer", advice: "restart it")
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n3"), "wait 20s",
+            .report(hang, on: "n2"),
+        ])
+        #expect(
+            scene.text.contains("leave it running") && !scene.text.contains("; restart it"),
+            "\(scene.text)")
+
+        try scene.play(["silence n2; contact n2; wait 40s"])
+        #expect(scene.problems == ["agentSilent n2", "serverDown n3"])
+        #expect(
+            scene.findings.allSatisfy { $0.severity != .outage }
+                && !scene.text.contains("does not answer"))
+    }
+
     private func isConcerned(_ subject: CausalStory.Subject) -> Bool {
         scene.findings.contains { subject.isConcerned(by: $0, in: scene.world.state) }
     }

@@ -5,6 +5,8 @@
 """
 import json
 import pathlib
+import re
+import shutil
 import signal
 import sys
 import time
@@ -64,6 +66,30 @@ class BlameTests(unittest.TestCase):
         both = [("serverDown", self.follower.name), ("serverSilent", self.leader.name)]
         wait_for("both are causes of the outage", lambda: self.causes("outage") == both)
         self.assertNotIn("partition", self.output("status"))
+        self.assertIn("was last led by", self.output("why", "etcd"))
+        self.assertNotIn("ends within seconds", self.output("hold", "e1", "--until-back", "--dry-run"))
+
+    def test_nobody_is_told_to_start_a_server_that_muster_starts(self):
+        (self.etcd.hooks / "startMember").write_text('#!/bin/sh\nmkdir -p "$MUSTER_DATA/etcd"\n')
+        self.muster.run("configure", "--start-limit", "8s")
+        self.muster.run("add", self.start_spare().name, "--no-wait")
+        wait_for("the failed starts are named", lambda: re.search("without success|starting the server has failed", self.output("status")))
+        self.assertNotIn("start etcd", self.output("status"))
+
+    def test_the_survivor_of_a_forced_recovery_keeps_its_data(self):
+        self.muster.run("configure", "--lease", "15s")
+        for server in self.etcd.servers:
+            self.etcd.kill(server)
+        for server in self.etcd.servers[1:]:
+            shutil.rmtree(server.folder / "member")
+        wait_for("both disks are lost", lambda: self.output("status").count("has another disk now") >= 2)
+        self.etcd.servers[0].start(self.etcd.servers[:1], "existing", "--force-new-cluster")
+
+        def is_accepted():
+            self.assertNotIn("stop the server of e1 and move", self.output("status"))
+            return self.muster.ask("groups")["groups"][0]["voters"] == ["e1"]
+
+        wait_for("the recovery is accepted", is_accepted)
 
     def test_a_voter_with_a_mistyped_address_explains_why_a_join_waits(self):
         spare = self.start_spare()

@@ -51,8 +51,8 @@ package struct ClusterProblems: Sendable {
             case .group(_, let condition) = symptom.condition
         else { return nil }
         let words = SymptomWords(symptom: symptom, snapshot: snapshot, named: cluster)
-        return Problem(symptom, GroupWords(context: words, group: group).predicate(condition))
-            .sentence
+        let wording = GroupWords(context: words, group: group).predicate(condition)
+        return ([wording.cause] + wording.steps.map(\.instruction)).joined(separator: "; ")
     }
 
     private static func oversized(_ subject: Subject, _ size: Int, in state: ClusterState)

@@ -18,6 +18,8 @@ extension DiskClearance {
             "keep the data of \(node) until a leader has reported the members of \(names(groups))"
         case .reportedAsMemberOf(let groups):
             "keep the data of \(node), because the leader of \(names(groups)) reports this disk as a member"
+        case .hasLastWritesOf(let groups):
+            "keep the data of \(node) nevertheless, because it may have writes of \(names(groups)) that no other voter has"
         case .hasOnlyCopyOf(let groups):
             "keep the data of \(node), because no other node has a working copy of these "
                 + "protected groups: \(groups.named)"

@@ -143,9 +143,12 @@ extension RequestOutcome {
     /// What to do instead, or before the request is sent again.
     private var instead: String? {
         let help = Messages.help(advice, as: claimedOwner, in: namesCluster ? cluster : nil)
+        let outlook =
+            lostGroup.map { "\($0) has lost its majority; `muster status` says what to do" }
+            ?? "this usually ends within seconds, and a request would wait for that"
         let first =
             isDry && awaited != nil
-            ? "this usually ends within seconds, and a request would wait for that"
+            ? outlook
             : Messages.firstStep(request.action, refusal, advice)
         return ((first ?? "") + help).trimmingPrefix("; ").description.unlessEmpty
     }

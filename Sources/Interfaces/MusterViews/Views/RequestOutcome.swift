@@ -33,6 +33,8 @@ package struct RequestOutcome: ResultObject {
     package var refusal: Refusal?
     /// What the request lacked, if it has had to wait for evidence; in a dry run, if it would.
     package var awaited: Refusal?
+    /// The group of the refusal, if it has no majority. No report ends the refusal then.
+    var lostGroup: GroupID?
     var proofs: [Proof] = []
     var events: [Event] = []
     /// The evidence about the node of the request.
@@ -138,6 +140,11 @@ package struct RequestOutcome: ResultObject {
                 }
         }
         guard let evidence else { return }
+        if let group = refusal?.group, state.groups[group] != nil,
+            state.inspection(evidence: evidence, at: moment).health(of: group).condition == .lost
+        {
+            lostGroup = group
+        }
         if let refusal, word == .rejected {
             var asked = Advice(request.action, overrides: request.overrides, to: "")
             asked.riskedGroups = request.riskedGroups

@@ -220,7 +220,9 @@ private struct WhyPage: ResultObject {
         guard let group = state.groups[name] else {
             return "cluster \(state.id.text) does not know \(name.text)"
         }
-        let leader = group.leader.map { "is led by \($0.text) in term \(group.term)" }
+        let leader = group.leader.map {
+            "\(loss == nil ? "is" : "was last") led by \($0.text) in term \(group.term)"
+        }
         let voters = group.voters.map(\.text).joined(separator: " ")
         let version = group.configuration.map { " " + Messages.words($0.version) } ?? ""
         var size = "\(group.desired)"

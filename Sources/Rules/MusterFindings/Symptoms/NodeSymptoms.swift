@@ -91,7 +91,7 @@ struct NodeSymptoms {
             return nil
         }
         let leader = examined.inspection.leader(reaching: node)
-        let hasWorkingServer = leader != nil || examined.inspection.isFollowed(node)
+        let hasWorkingServer = examined.isServerInContact(node)
         let condition: NodeCondition =
             hasWorkingServer
             ? .agentSilent(reachedBy: leader)

@@ -14,9 +14,7 @@ struct ReportedSymptoms {
         var indexByKey = SortedMap<String, Int>()
         for (node, nodeState) in state.nodes {
             for var problem in nodeState.problems where isWorthShowing(problem, on: node) {
-                // Drop the agent's advice to start the server: without its data, the server repairs
-                // nothing and can lose writes.
-                if problem.code == .serverDown, lacksItsData(nodeState) { problem.advice = "" }
+                problem.advice = advice(on: problem, of: nodeState)
                 let key = mergeKey(of: problem, on: node)
                 if let index = indexByKey[key] {
                     found[index].nodes.append(node)
@@ -31,6 +29,42 @@ struct ReportedSymptoms {
         return NodeProblem.Code.allCases.flatMap { code in
             found.filter { $0.problem.code == code }.map(symptom)
         }
+    }
+
+    /// An agent sees only its own node, so its advice does not always fit the cluster.
+    private func advice(on problem: NodeProblem, of nodeState: NodeState) -> String {
+        let node = nodeState.identity.node
+        switch problem.code {
+        // Without its data, the server repairs nothing and can lose writes.
+        case .serverDown where lacksItsData(nodeState): return ""
+        case .serverDown where isStartRepeated(on: node):
+            return
+                "Muster has started it without success, and tries again; read the server's output, and correct the cause"
+        case .serverSilent where isNeededForMajority(node):
+            return
+                "leave it running until the other voters are back: its leader still reaches it, and needs it for the majority"
+        default: return problem.advice
+        }
+    }
+
+    private func isStartRepeated(on node: NodeID) -> Bool {
+        !state.allocation.movesReplicasIndividually
+            && state.seats.all.contains {
+                $0.node == node && $0.step.name == .start && $0.step.attempt > 1
+                    && state.isInProgress($0)
+            }
+    }
+
+    /// Whether a group works only thanks to this voter, because another one is away.
+    private func isNeededForMajority(_ node: NodeID) -> Bool {
+        examined.inspection.leader(reaching: node) != nil
+            && state.groups(of: node).contains { group in
+                guard let health = examined.health[group], health.condition == .works,
+                    health.voters.contains(node)
+                else { return false }
+                let others = health.participatingVoters.count { $0 != node }
+                return others < health.majoritySize && others < health.voters.count - 1
+            }
     }
 
     private func symptom(_ problem: NodeProblem, on nodes: [NodeID]) -> Symptom {
@@ -148,6 +182,12 @@ struct ReportedSymptoms {
     /// files.
     private func isWorthShowing(_ problem: NodeProblem, on node: NodeID) -> Bool {
         if problem.code == .serverDown, state.waitsForFirstReplica(node) { return false }
+        // The server has returned, and its silent agent cannot say so.
+        if [.serverDown, .serverSilent].contains(problem.code), state.nodes[node]?.liveness != .up,
+            examined.isServerInContact(node)
+        {
+            return false
+        }
         if !problem.unreached.isEmpty { return !examined.unreachedMembers(of: node).isEmpty }
         // The member has left, although its change goes on, for example with a successor.
         if problem.code.meansServerFailure, state.membership(of: node) == .removing,

@@ -47,9 +47,20 @@ package struct GroupAvailability: RuleComponent {
     /// The voters that participate and are not known to lag, in node order. Empty if no leader has
     /// reported recently.
     package var workingVoters: [NodeID] {
+        // An agent that has fallen silent cannot withdraw its report of an outage.
+        func isBackWithoutAgent(_ view: MemberView) -> Bool {
+            guard let nodeState = nodes[view.member.node], nodeState.liveness != .up,
+                view.member.isOn(nodeState.identity.store),
+                view.contactAge.map({ $0 <= policy.lease }) == true
+            else { return false }
+            let failures = nodeState.problems.map(\.code).filter(\.meansServerFailure)
+            return !failures.isEmpty
+                && failures.allSatisfy { $0 == .serverDown || $0 == .serverSilent }
+        }
         if freshLeaderReport == nil { return [] }
         return group.members.filter {
-            $0.member.role == .voter && group.isParticipating($0) && group.isCaughtUp($0) != false
+            $0.member.role == .voter && (group.isParticipating($0) || isBackWithoutAgent($0))
+                && group.isCaughtUp($0) != false
         }.map(\.member.node)
     }
 
