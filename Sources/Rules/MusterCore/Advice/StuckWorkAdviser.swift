@@ -70,7 +70,8 @@ struct StuckWorkAdviser: ComponentWithAllocator {
                 [adviser.addingOverride(.protected, in: cluster.adviceToReplaceDisk(of: node))]
             // A member that has lost its disk and cannot be replaced may still be removed.
             case .change(let node) where nodes[node].map(cluster.mustRejoinAsNewMember) == true:
-                [Advice(.remove(node: node), to: "remove \(node.text)")]
+                [Advice(.remove(node: node), to: "remove \(node.text)")].map(
+                    adviser.addingOverrideIfNeeded)
             case .move(let group): adviceToCancelOrOverride(changeOf: .move(group), refusal)
             case .replicas(let group): adviceToMoveReplica(of: group, stuckItem)
             case .change, .liveness, .hold, .request, .removal, .proposals, .dispute, .placement,
