@@ -237,7 +237,8 @@ struct LookingTests {
         #expect(why.hasPrefix("n3 is member and has never sent a heartbeat, in g1\n"), "\(why)")
         let status = try await scene.muster("status").out
         #expect(
-            status.contains("member n3 has never sent a heartbeat\n  to do   start its agent"),
+            status.contains(
+                /member n3 has never sent a heartbeat\n(  .*\n)*  to do   start its agent/),
             "\(status)")
         #expect(status.contains(/orders +\w+ +acts +3 +3 +2\b/), "\(status)")
     }
@@ -263,7 +264,7 @@ struct LookingTests {
                 "n3 asks to be removed, but is needed: "
                 + advised.replacing("; ", with: "\n  to do   ")
             #expect(
-                status.out.replacing(/\n  (risk|detail) .*/, with: "").contains(said),
+                status.out.replacing(/\n  (risk|detail|since) .*/, with: "").contains(said),
                 "\(status.out)")
             let story = try await scene.muster("why", "n3", "--all").out
             #expect(story.contains("; its removal is blocked: " + advised), "\(story)")

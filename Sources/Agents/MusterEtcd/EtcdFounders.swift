@@ -18,7 +18,9 @@ enum EtcdFounders {
     }
 
     private static func clusterID(foundedBy members: [UInt64]) -> UInt64 {
-        let bytes = members.flatMap { withUnsafeBytes(of: $0.bigEndian) { Array($0) } }
+        let bytes = members.flatMap { id in
+            (0..<8).reversed().map { UInt8(truncatingIfNeeded: id >> ($0 * 8)) }
+        }
         var digest = [UInt8](repeating: 0, count: Int(SHA_DIGEST_LENGTH))
         SHA1(bytes, bytes.count, &digest)
         return digest.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }

@@ -31,7 +31,6 @@ struct Onset {
         case .group(let group, .unhealthyVoters):
             symptom.nodes.compactMap { examined.evidence.groups[group]?.members[$0] }
                 .flatMap { [$0.behindSince, $0.outOfContactSince] }.compactMap(\.self).min()
-        case .group(let group, .weakerProofs): examined.evidence.groups[group]?.since
         case .node(let node, .neverHeard):
             state.groups(of: node).compactMap { state.groups[$0]?.newestMemberSince }.min()
         default: nil
