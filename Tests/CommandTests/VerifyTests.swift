@@ -229,9 +229,10 @@ struct VerifyTests {
 
     @Test func `a deleted decision is reported at the next record`() async throws {
         try await withJournal { scene, partition in
+            let head = try await head(scene)
             try scene.sqlite("DELETE FROM records WHERE \(Self.journal) AND offset = 3")
-            let found = try await verify(scene)
-            #expect(found.run.status == 9)
+            let found = try await verify(scene, "--expect", head)
+            #expect(found.run.status == 9 && !found.run.out.contains("cut off"))
             #expect(
                 found.has("missing", at: "journal/\(partition)/4", saying: "decision 3 is missing"),
                 "\(found.run.out)")

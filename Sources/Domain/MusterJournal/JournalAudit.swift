@@ -291,6 +291,10 @@ package struct JournalAudit {
         for cluster in expectations.keys.sorted() {
             let end = reader.state(of: cluster)?.head.sequence ?? SequenceNumber(0)
             let isRead = Self.isRead(cluster, reader, partitions)
+            let isBroken = findings.contains {
+                $0.cluster == cluster && [.changed, .missing, .reordered].contains($0.kind)
+            }
+            let cause = isBroken ? "it is broken there" : "its end was cut off"
             for sequence in (expectations[cluster] ?? [:]).keys.sorted() {
                 if !isRead {
                     find(
@@ -303,8 +307,7 @@ package struct JournalAudit {
                 find(
                     AuditFinding(
                         .unexpected, nil, cluster, sequence,
-                        "decision \(sequence) was noted, and the chain ends at \(end): its end was "
-                            + "cut off"))
+                        "decision \(sequence) was noted, and the chain ends at \(end): \(cause)"))
             }
         }
     }

@@ -216,7 +216,7 @@ package enum Messages {
             "a node gets the data before it becomes a member; the number of copies is limited"
                 + values.of(\.concurrentSyncsMax)
         case .transferLeadership:
-            "before a leader is removed, a healthy voter takes over the leadership"
+            "only a healthy voter takes over the leadership"
         case .stopMember:
             "the server of a removed member is stopped, because it would try to become leader"
         case .startMember: "a server is started only on the disk that the command names"

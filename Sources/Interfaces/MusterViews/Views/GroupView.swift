@@ -80,7 +80,9 @@ package struct GroupView: ResultObject {
             $0.known?.toleratedFailures
         },
         .init(
-            "workingSpare", "the same for the working voters", title: "spare",
+            "workingSpare",
+            "the same for the working voters; negative: so many more are needed for a majority",
+            title: "spare",
             tones: ["0": .warning]
         ) { $0.working?.toleratedFailures },
         .init("oneMoreFailure", "the effect of one more failure", .wide) {

@@ -53,6 +53,12 @@ package struct NodeView: ResultObject {
         }
     }
 
+    private var statusLabel: String {
+        if isOnlyAgentSilent { return "agent silent" }
+        let isStopping = node.stopAnnounced && node.liveness != .down
+        return isStopping ? "stopping" : record.liveness.rawValue
+    }
+
     private func ifHeard<Value>(_ value: Value) -> Value? {
         node.liveness == .unknown ? nil : value
     }
@@ -68,10 +74,14 @@ package struct NodeView: ResultObject {
             "status", "the status, based on the heartbeats of the node's agent", .hidden
         ) { $0.record.liveness },
         .init(
-            "statusLabel", "the status for people; agent silent: the node's server works",
+            "statusLabel",
+            "the status for people; agent silent: the node's server works; stopping: the node has announced its stop",
             title: "status",
-            tones: ["up": .good, "suspect": .warning, "agent silent": .warning, "down": .bad]
-        ) { $0.isOnlyAgentSilent ? "agent silent" : $0.record.liveness.rawValue },
+            tones: [
+                "up": .good, "suspect": .warning, "agent silent": .warning, "stopping": .warning,
+                "down": .bad,
+            ]
+        ) { $0.statusLabel },
         .init(
             "statusSince", "the start of this status; absent: no heartbeat was received",
             title: "since", minor: 2
