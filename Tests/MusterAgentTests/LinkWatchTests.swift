@@ -31,6 +31,26 @@ import Testing
         #expect(reports { $0.problems = [NodeProblem(.serverDown, "stopped")] } == [[], []])
     }
 
+    @Test(arguments: [true, false])
+    func `a contact ends the report at once only if the other server was away`(wasAway: Bool) {
+        var (watch, members) = (LinkWatch(), MembersView())
+        var problem = NodeProblem(.other, "its server cannot reach n3")
+        problem.unreached = [other]
+        let failures = wasAway ? [NodeProblem(.serverDown, "stopped")] : []
+        for (node, problems) in [(own, [problem]), (other, failures)] {
+            var record = MemberRecord.zero
+            (record.node, record.membership, record.liveness) = (node, .member, .up)
+            record.problems = problems
+            _ = members.update(with: record)
+        }
+        let before = watch.problem(of: own, unreached: [other], among: members, now: .zero)
+        let after = watch.problem(
+            of: own, unreached: [], reached: [other], among: members, now: .seconds(1))
+        #expect(before?.unreached == [other])
+        #expect(after == nil)
+        #expect(watch.returned == (wasAway ? [other] : []))
+    }
+
     @Test func `a restart at either end does not withdraw the report`() {
         var problem = NodeProblem(.other, "its server cannot reach n3")
         problem.unreached = [other]

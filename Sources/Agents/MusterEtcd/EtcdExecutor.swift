@@ -80,10 +80,8 @@ package final class EtcdExecutor: Executor {
         else { return }
         if boot == .now { seen.serverStart = await serverStart(metrics, boot) }
         guard let connections = EtcdConnections(metrics: metrics) else { return }
-        seen.unreached = view.members.filter {
-            $0.id != view.own.member && !connections.includes($0)
-        }
-        .map(view.node(of:))
+        seen.reached = view.others.filter(connections.includes).map(view.node(of:))
+        seen.unreached = view.others.filter { !connections.includes($0) }.map(view.node(of:))
     }
 
     /// The number of the server's present start; nil if it is not known now.

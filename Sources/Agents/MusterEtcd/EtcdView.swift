@@ -46,6 +46,9 @@ struct EtcdView: Sendable {
     /// The member that was asked; nil if it is not in the list.
     var me: EtcdMember? { members.first { $0.id == own.member } }
 
+    /// The members beside the one that was asked.
+    var others: [EtcdMember] { members.filter { $0.id != own.member } }
+
     /// The name that the member has in views and commands.
     func node(of member: EtcdMember) -> NodeID {
         Self.seats(members, bindings).first { $0.member.id == member.id }?.node ?? member.nameByID

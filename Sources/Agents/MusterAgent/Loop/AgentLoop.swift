@@ -410,8 +410,10 @@ package struct AgentLoop: Sendable {
         spaceReporter.reportIfDue(observation, by: identity, now: now, &outbox)
         guard isAnnounced else { return }
         let brokenLinks = linkWatch.problem(
-            of: identity.node, unreached: observation.unreached, among: members, now: now)
-        reportProblems([brokenLinks].compactMap(\.self) + observation.problems)
+            of: identity.node, unreached: observation.unreached, reached: observation.reached,
+            among: members, now: now)
+        reportProblems(
+            [brokenLinks].compactMap(\.self) + observation.problems, returned: linkWatch.returned)
         if let record = ownRecord {
             reportInventory(observation, ownRecord: record)
             repeatWhatManagerLacks(observation, ownRecord: record)
@@ -493,14 +495,16 @@ package struct AgentLoop: Sendable {
             managerReadsDifferences: evidenceSender.managerReadsDifferences, &outbox)
     }
 
-    private mutating func reportProblems(_ problems: [NodeProblem]) {
+    private mutating func reportProblems(_ problems: [NodeProblem], returned: [NodeID] = []) {
         let record = members.record(ofStore: identity)
         // A stopped server is no problem on a node that is not a member.
         let isMember = record.map { $0.membership == .member } ?? true
         problemReporter.note(
-            isMember ? problems : problems.filter { $0.code != .serverDown }, now: now)
+            isMember ? problems : problems.filter { $0.code != .serverDown }, returned: returned,
+            now: now)
         guard
-            let changed = problemReporter.problemsToPublish(after: record?.problems ?? [], now: now)
+            let changed = problemReporter.problemsToPublish(
+                after: record?.problems ?? [], of: record?.store, now: now)
         else { return }
         outbox.removeUnsent { $0.kind == .problems }
         let report = GroupsReport(observer: identity, groups: [], problems: changed)

@@ -24,6 +24,8 @@ package struct NodeObservation: Hashable, Sendable {
     package var problems: [NodeProblem]
     /// The other members that the node's server cannot reach now, whatever the reason is.
     package var unreached: [NodeID] = []
+    /// The other members to which the node's server has a connection now, if the engine shows that.
+    package var reached: [NodeID] = []
     /// The space of the node's disk; nil if placement should not rely on it.
     package var space: DiskSpace?
     /// The known sizes of the node's replicas, sorted.

@@ -11,8 +11,8 @@ package import MusterModel
 package struct ProblemReporter: Sendable {
     private var entries: [Entry] = []
     private var firstSeenAt: Duration?
-    private var lastPublished: [NodeProblem] = []
-    private var lastPublishedAt: Duration = .zero
+    /// The published list that the members view has not shown yet, and the store that the view had then.
+    private var awaited: (problems: [NodeProblem], store: StoreID?, publishedAt: Duration)?
     /// Why the node is not announced; see `withStableText`.
     private var announcementObstacle: (problem: NodeProblem, firstSeenAt: Duration)?
 
@@ -44,15 +44,24 @@ package struct ProblemReporter: Sendable {
     }
 
     /// Notes everything that is wrong now.
-    package mutating func note(_ problems: [NodeProblem], now: Duration) {
+    ///
+    /// - Parameter returned: as `LinkWatch` has it. A report of broken links that names such a member ends
+    ///   at once, and the report of the remaining links counts at once.
+    package mutating func note(_ problems: [NodeProblem], returned: [NodeID] = [], now: Duration) {
         firstSeenAt = firstSeenAt ?? now
+        func isOutdated(_ entry: Entry) -> Bool {
+            entry.problem.unreached.contains(where: returned.contains)
+        }
+        let linksBrokenSince = entries.first(where: isOutdated)?.firstSeenAt ?? now
+        entries.removeAll(where: isOutdated)
         let startPreventedSince = entries.first(where: \.problem.preventsStart)?.firstSeenAt ?? now
         for problem in problems {
             if let index = entries.firstIndex(where: { $0.problem.isSame(as: problem) }) {
                 entries[index].problem = problem
                 entries[index].lastSeenAt = now
             } else {
-                let since = problem.preventsStart ? startPreventedSince : now
+                var since = problem.preventsStart ? startPreventedSince : now
+                if !problem.unreached.isEmpty { since = linksBrokenSince }
                 entries.append(Entry(problem: problem, firstSeenAt: since, lastSeenAt: now))
             }
         }
@@ -75,20 +84,25 @@ package struct ProblemReporter: Sendable {
 
     /// Returns nil if the members view is up to date, or if the change has to wait.
     ///
-    /// - Parameter known: the list in the members view.
-    package mutating func problemsToPublish(after known: [NodeProblem], now: Duration)
-        -> [NodeProblem]?
-    {
+    /// - Parameters:
+    ///   - known: the list in the members view.
+    ///   - store: the agent's store, if the members view has it. A manager ignores the problems of other stores.
+    package mutating func problemsToPublish(
+        after known: [NodeProblem], of store: StoreID? = nil, now: Duration
+    ) -> [NodeProblem]? {
+        if let last = awaited, last.problems.areSame(as: known) || last.store != store {
+            awaited = nil
+        }
         guard let firstSeenAt, now - firstSeenAt >= Self.debounceDelay else { return nil }
         let lasting = entries.filter { now - $0.firstSeenAt >= Self.debounceDelay }.map(\.problem)
             .limited
         if lasting.areSame(as: known) { return nil }
-        if lasting.areSame(as: lastPublished), lastPublishedAt > .zero,
-            now - lastPublishedAt < Self.repeatInterval
+        if let awaited, lasting.areSame(as: awaited.problems),
+            now - awaited.publishedAt < Self.repeatInterval
         {
             return nil
         }
-        (lastPublished, lastPublishedAt) = (lasting, now)
+        awaited = (lasting, store, now)
         return lasting
     }
 }
