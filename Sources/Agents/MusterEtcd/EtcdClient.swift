@@ -102,7 +102,7 @@ package final class EtcdClient: Sendable {
     }
 
     private static let invalidArgument = 3
-    private static let unauthenticated = 16
+    static let unauthenticated = 16
 
     /// Gets a token that is valid for all members, from this member or from another one if this
     /// member does not issue tokens.

@@ -180,7 +180,8 @@ extension EtcdExecutor {
         switch code {
         // The last code means that the member did not know the agent's token yet.
         case 5, 6, 8, 9, 16: return .failed(.failed, words)
-        case 3, 7, 12: return .failed(.rejected, retryable: false, words)
+        case 7: return .failed(.rejected, retryable: false, "\(words); \(EtcdLogin.advice)")
+        case 3, 12: return .failed(.rejected, retryable: false, words)
         default:
             // "Unavailable" is used for a failed check before the proposal and for a proposal
             // without an answer.

@@ -9,13 +9,9 @@ extension EtcdExecutor {
     ///
     /// - Parameter what: what is impossible now, as a sentence.
     func problem(_ failure: EtcdClient.Problem, _ what: String) -> NodeProblem {
+        if let refusal = EtcdLogin(options).problem(behind: failure) { return refusal }
         let text = "\(what): \(failure)"
         switch failure {
-        case .refused(let code, let reason) where Self.isAboutAccess(code, reason):
-            return NodeProblem(
-                .accessRefused, group: options.group, text,
-                advice: "check --etcd-user and its password, and the permissions of its role for "
-                    + "keys that begin with \(options.prefix)")
         case .garbled(let reason) where reason.contains("its certificate is not trusted"):
             return NodeProblem(
                 .certificateInvalid, group: options.group, text,
@@ -29,15 +25,6 @@ extension EtcdExecutor {
             )
         default: return NodeProblem(.other, group: options.group, text)
         }
-    }
-
-    /// The gRPC codes for a missing permission and for missing or wrong credentials.
-    private static let codesOfAccess = [7, 16]
-
-    /// etcd calls a missing user and a wrong password an invalid argument.
-    private static func isAboutAccess(_ code: Int, _ reason: String) -> Bool {
-        codesOfAccess.contains(code) || reason.contains("user name is empty")
-            || reason.contains("authentication failed")
     }
 
     /// The observation if the member's server runs but cannot be asked. The node is announced by
@@ -77,18 +64,32 @@ extension EtcdExecutor {
     /// The result of the last slow checks.
     struct SlowChecks: Sendable {
         var at: Duration
+        /// If the server did not answer, the checks are repeated as soon as it does.
+        var wasAnswering: Bool
         var speed: EtcdDiskSpeed?
         var problems: [NodeProblem]
+        var problemOfRole: NodeProblem?
+
+        /// What these checks add to an observation. A refused login has the same cure as a missing role.
+        func problems(beside seen: NodeObservation) -> [NodeProblem] {
+            guard let problemOfRole, !seen.problems.contains(where: { $0.code == .accessRefused })
+            else { return problems }
+            return problems + [problemOfRole]
+        }
     }
 
     static let slowInterval = Duration.seconds(60)
 
-    /// Problems that need no look every second: certificates, the speed of the disk, and missing
-    /// programs.
-    func slowProblems() async -> [NodeProblem] {
+    /// Problems that need no look every second: certificates, the role of the agent's user, the speed of
+    /// the disk, and missing programs.
+    func slowProblems(beside seen: NodeObservation) async -> [NodeProblem] {
         let moment = now
         let last = state.withLock { $0.slow }
-        if let last, moment - last.at < Self.slowInterval { return last.problems }
+        // Only the node's own server is asked for its roles, and only if it has just answered.
+        let isAnswering = seen.member != nil && seen.engine?.cluster == folder.mark.engine
+        if let last, moment - last.at < Self.slowInterval, last.wasAnswering || !isAnswering {
+            return last.problems(beside: seen)
+        }
         // Without metrics nothing is known of the disk.
         let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
         let speed = metrics.flatMap { EtcdDiskSpeed(metrics: $0) }
@@ -103,8 +104,13 @@ extension EtcdExecutor {
                     "a write of etcd to its disk takes \(time) ms on average",
                     advice: "give etcd a faster disk, or one of its own"))
         }
-        state.withLock { $0.slow = SlowChecks(at: moment, speed: speed, problems: problems) }
-        return problems
+        var checks = SlowChecks(
+            at: moment, wasAnswering: isAnswering, speed: speed, problems: problems)
+        if isAnswering {
+            checks.problemOfRole = await EtcdLogin(options).problemOfRole(asking: client)
+        }
+        state.withLock { [checks] in $0.slow = checks }
+        return checks.problems(beside: seen)
     }
 
     /// How long before its end a certificate is reported.

@@ -68,7 +68,9 @@ package final class EtcdExecutor: Executor {
     /// As `Executor` has it.
     package func observe() async throws(ExecutorProblem) -> NodeObservation {
         var seen = try await observeServer()
-        if !seen.blank { seen.problems = (seen.problems + (await slowProblems())).limited }
+        if !seen.blank {
+            seen.problems = (seen.problems + (await slowProblems(beside: seen))).limited
+        }
         return seen
     }
 
@@ -286,7 +288,7 @@ package final class EtcdExecutor: Executor {
             try await client.bind(options.endpoint, options.prefix, me.id, to: binding)
         } catch {
             view.problems.append(
-                problem(error, "the member could not be bound to its disk in etcd"))
+                problem(error, "the agent cannot record in etcd which disk this member uses"))
         }
     }
 
@@ -313,7 +315,13 @@ package final class EtcdExecutor: Executor {
             view.own = try await client.status(url)
             isConfirmed = read.member == view.own.member && read.term == view.own.term
         } catch {
-            // Without a majority the read is not answered.
+            // Without a majority the read is not answered. A refused read says nothing about the
+            // majority, so there is no view then.
+            if let refusal = EtcdLogin(options).problem(behind: error) {
+                view.problems.append(refusal)
+                view.report.state = .leader
+                return
+            }
         }
         guard view.own.leader == view.own.member else {
             // The leadership has changed, so the result is not a leader's view.

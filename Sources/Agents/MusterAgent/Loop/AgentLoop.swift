@@ -434,9 +434,10 @@ package struct AgentLoop: Sendable {
         // A single report may lack its view because the members were changing.
         let earlier = last?.groupsLedWithoutView ?? []
         let names = observation.groupsLedWithoutView.filter(earlier.contains).map(\.text)
+        let isExplained = observation.problems.contains { $0.code == .accessRefused }
         effects.logIfChanged(
             "views", .warning,
-            names.isEmpty
+            names.isEmpty || isExplained
                 ? ""
                 : "this node leads \(names.joined(separator: " ")) but reports no `view`, so Muster "
                     + "does not know who is healthy there, and changes nothing")
