@@ -2,11 +2,32 @@ package import MusterAgent
 package import MusterModel
 
 extension EtcdExecutor {
-    /// Refuses the outage of a working voter if the majority would then rest on votes that are not proved.
-    /// `EtcdVoteCheck` explains why etcd's list is no proof. In all other cases, Muster's proof decides alone.
+    /// Refuses a restart after which the server could not connect again, and an outage that leaves no proved
+    /// majority. In all other cases, Muster's proof decides alone.
     package func check(_ outage: PlannedOutage) async -> EngineCheck {
         // A server that does not answer takes no part in a majority, and changes no members.
         guard let view = try? await look(isStrict: false) else { return .notOffered }
+        if outage.isRestart,
+            let reason = await peerCertificates.reasonAgainstRestart(
+                in: view, connected: connectedMembers(in: view))
+        {
+            return .refused(reason)
+        }
+        return await checkVotes(without: outage, in: view)
+    }
+
+    /// The members to which the server has a connection; all others if its metrics do not tell.
+    private func connectedMembers(in view: EtcdView) async -> [EtcdMember] {
+        let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
+        guard let connections = metrics.flatMap({ EtcdConnections(metrics: $0) }) else {
+            return view.others
+        }
+        return view.others.filter(connections.includes)
+    }
+
+    /// Refuses the outage of a working voter if the majority would then rest on votes that are not proved.
+    /// `EtcdVoteCheck` explains why etcd's list is no proof.
+    private func checkVotes(without outage: PlannedOutage, in view: EtcdView) async -> EngineCheck {
         let voters = view.members.filter { !$0.isLearner }
         let isOwn = outage.node == folder.mark.identity.node
         guard

@@ -37,7 +37,9 @@ extension EtcdExecutor {
         guard folder.mark.member != nil else { throw .blocked(problem) }
         if problem.code != .serverSilent { return lastKnown(nil, problem) }
         // A server that looks for a leader in vain does not answer.
-        var seen = lastKnown(.candidate, await movedAway() ?? problemOfForeignData() ?? problem)
+        var cause = await movedAway() ?? problemOfForeignData()
+        if cause == nil { cause = await peerCertificates.problemOfSilentServer(now: now) }
+        var seen = lastKnown(.candidate, cause ?? problem)
         await checkPeerOfSilentServer(&seen)
         return seen
     }
@@ -114,7 +116,7 @@ extension EtcdExecutor {
     }
 
     /// How long before its end a certificate is reported.
-    private static let expiryDays = 14
+    static let expiryDays = 14
 
     private func certificateProblems() async -> [NodeProblem] {
         var found: [NodeProblem] = []

@@ -20,6 +20,7 @@ package final class EtcdExecutor: Executor {
     let client: EtcdClient
     let revisions: EtcdRevisionCheck
     let vote: EtcdVoteCheck
+    let peerCertificates: EtcdPeerCertificates
     let readdition = EtcdReadditionCheck()
     let state = Mutex(State())
 
@@ -56,6 +57,7 @@ package final class EtcdExecutor: Executor {
             others: (options.others + remembered).filter { $0 != options.endpoint })
         revisions = EtcdRevisionCheck(client, endpoint: options.endpoint)
         vote = EtcdVoteCheck(client, options, folder)
+        peerCertificates = EtcdPeerCertificates(options)
         let past = EtcdPast(in: folder.path)
         let start = EtcdStart(in: folder.path)
         state.withLock { ($0.past, $0.saved, $0.start) = (past, past, start) }
@@ -128,6 +130,10 @@ package final class EtcdExecutor: Executor {
             let problem = revisions.problem(
                 of: me, node: node, in: options.group, cluster: folder.mark.cluster)
             if let problem { seen.problems.append(problem) }
+            if let problem = await peerCertificates.problem(isAlone: view.others.isEmpty, now: now)
+            {
+                seen.problems.append(problem)
+            }
             if !me.isLearner, let problem = vote.problem(ofListedVoter: own) {
                 seen.problems.append(problem)
             }

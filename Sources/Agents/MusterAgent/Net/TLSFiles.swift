@@ -35,6 +35,14 @@ package struct TLSFiles: Sendable {
         else { throw LocalProblem("\(key) holds no key that belongs to \(certificate)") }
     }
 
+    /// Makes a handshake of OpenSSL offer the agent's certificate, if there is a usable one.
+    func offerCertificate(in context: OpaquePointer) {
+        guard let certificate, let key else { return }
+        SSL_CTX_set_default_passwd_cb(context) { _, _, _, _ in 0 }
+        SSL_CTX_use_certificate_chain_file(context, certificate)
+        SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM)
+    }
+
     /// Makes a connection use these files.
     func apply(to curl: CurlHandle) {
         curl.trust(file: authority)
