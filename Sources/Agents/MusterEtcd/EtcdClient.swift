@@ -209,6 +209,14 @@ package final class EtcdClient: Sendable {
 }
 
 extension EtcdClient.Problem {
+    /// Why the exchange with the server at this URL has failed; nil for other failures.
+    func reason(withoutURL url: String) -> Substring? {
+        guard case .garbled(let text) = self, text.hasPrefix(url + "/"),
+            let space = text.firstIndex(of: " "), text[..<space].hasSuffix(":")
+        else { return nil }
+        return text[space...].dropFirst()
+    }
+
     /// Whether etcd accepts no keys at the moment. It still accepts changes of its members.
     var isLackOfSpace: Bool {
         if case .refused(_, let words) = self { words.contains("space exceeded") } else { false }

@@ -23,8 +23,13 @@ package struct EtcdDisk: Sendable {
     private(set) var isUnused = false
 
     /// How the agent recognizes the data of etcd.
-    package static let engine = EngineDisk { path, mark throws(LocalProblem) in
-        try EtcdDisk(in: path, of: mark).data
+    package static let engine = EngineDisk(
+        data: { path, mark throws(LocalProblem) in try EtcdDisk(in: path, of: mark).data },
+        printedCluster: { hex(ofCluster: $0) })
+
+    /// The id of a cluster as etcd prints it. Muster stores it as a decimal number.
+    static func hex(ofCluster stored: String) -> String {
+        UInt64(stored).map { String($0, radix: 16) } ?? stored
     }
 
     /// - Throws: an error if the data directory itself cannot be read.
@@ -91,7 +96,8 @@ package struct EtcdDisk: Sendable {
             isUnused && (owner != nil || Self.lacks(mark.member, inDatabaseOf: member))
         if log?.isInUse == true { data.doubts.append("a running etcd uses \(member)") }
         if let owner, let engine = mark.engine, engine != "\(owner.cluster)", !isUnused {
-            data.doubts.append("\(member) has data of another cluster, \(owner.cluster)")
+            data.doubts.append(
+                "\(member) has data of another cluster, \(String(owner.cluster, radix: 16))")
         }
     }
 

@@ -228,7 +228,9 @@ extension EtcdExecutor {
         // A member that was cut off has an old list, and another cluster has another one.
         let read = try await client.linearizableRead(url, options.prefix)
         if let engine = folder.mark.engine, engine != "\(read.cluster)" {
-            throw .garbled("\(url) is of the cluster \(read.cluster), not of \(engine)")
+            throw .garbled(
+                "\(url) is of the cluster \(String(read.cluster, radix: 16)), not of "
+                    + EtcdDisk.hex(ofCluster: engine))
         }
         let list = try await client.members(url)
         guard list.source == read.member else {

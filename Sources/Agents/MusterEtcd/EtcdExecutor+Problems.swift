@@ -34,6 +34,12 @@ extension EtcdExecutor {
     ) async throws(ExecutorProblem) -> NodeObservation {
         var problem = problem(failure, "etcd at \(options.endpoint) cannot be observed")
         if problem.code == .other { problem.code = .unobserved }
+        if let reason = failure.reason(withoutURL: options.endpoint) {
+            problem.text =
+                problem.code == .serverSilent
+                ? "etcd at \(options.endpoint) does not answer in time"
+                : "etcd at \(options.endpoint) cannot be observed: \(reason)"
+        }
         guard folder.mark.member != nil else { throw .blocked(problem) }
         if problem.code != .serverSilent { return lastKnown(nil, problem) }
         // A server that looks for a leader in vain does not answer.

@@ -148,8 +148,8 @@ package final class EtcdExecutor: Executor {
     }
 
     func foreign(_ own: EtcdStatus) -> String {
-        "etcd at \(options.endpoint) belongs to the cluster \(own.cluster), "
-            + "but the disk of this node is bound to \(folder.mark.engine ?? "none")"
+        "etcd at \(options.endpoint) belongs to the cluster \(String(own.cluster, radix: 16)), "
+            + "but the disk of this node is bound to \(EtcdDisk.hex(ofCluster: folder.mark.engine ?? "none"))"
     }
 
     /// The observation if no server answers: an empty disk, or a stopped member.

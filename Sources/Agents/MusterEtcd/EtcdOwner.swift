@@ -46,8 +46,8 @@ struct EtcdOwner: Sendable {
             if isOfAnother, let mine = data.owners.first {
                 return another(
                     own, me,
-                    "it is of the cluster \(own.cluster), but this disk has the data of the member "
-                        + "\(String(mine.member, radix: 16)) of \(mine.cluster)")
+                    "it is of the cluster \(String(own.cluster, radix: 16)), but this disk has the data of the member "
+                        + "\(String(mine.member, radix: 16)) of \(String(mine.cluster, radix: 16))")
             }
         }
         if isNamed { return .own }

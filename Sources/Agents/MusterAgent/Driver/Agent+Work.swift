@@ -203,6 +203,7 @@ extension Agent {
             let complete = await BlockingThread.run { [folder, mark, seen] in
                 var seen = seen
                 seen.store = mark.identity.store
+                seen.printedCluster = seen.engine.map { folder.printed(cluster: $0.cluster) }
                 // What cannot be read may be data.
                 seen.hasLostData =
                     seen.isBasedOnDiskFiles && mark.hasData
@@ -252,13 +253,13 @@ extension Agent {
         }
     }
 
+    /// It has no advice, because the right step depends on the other members.
     private func strange(_ engine: String, _ known: String) -> NodeProblem {
         NodeProblem(
             .wrongServer,
-            "the server of this node belongs to the cluster \(engine), but the disk of this node is "
-                + "bound to \(known), so the agent does not change it",
-            advice: "if the cluster was restored from a backup, `muster status` shows the request "
-                + "that accepts the data")
+            "the server of this node belongs to the cluster \(folder.printed(cluster: engine)), but the disk of "
+                + "this node is bound to \(folder.printed(cluster: known)), so the agent does not change it"
+        )
     }
 
     /// Binds the store to another cluster of the engine, because Muster's cluster has accepted its

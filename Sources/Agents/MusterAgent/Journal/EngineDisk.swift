@@ -9,6 +9,8 @@ package struct EngineDisk: Sendable {
     package var data: @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> ServerData
     /// Nil if the engine has no ids for its disks. Stores are random then.
     package var stores: Stores?
+    /// Turns the stored id of a cluster into the form that the engine's own tools print.
+    package var printedCluster: @Sendable (String) -> String
 
     /// How the stores of a node follow from the engine's ids of its disks.
     ///
@@ -31,9 +33,10 @@ package struct EngineDisk: Sendable {
 
     package init(
         data: @escaping @Sendable (String, NodeFolder.Mark) throws(LocalProblem) -> ServerData,
-        stores: Stores? = nil
+        stores: Stores? = nil, printedCluster: @escaping @Sendable (String) -> String = { $0 }
     ) {
         self.data = data
         self.stores = stores
+        self.printedCluster = printedCluster
     }
 }

@@ -142,6 +142,9 @@ package final class NodeFolder: Sendable {
         return try next(mark, path, disk)
     }
 
+    /// The id of an engine's cluster as the engine's own tools print it.
+    func printed(cluster: String) -> String { disk?.printedCluster(cluster) ?? cluster }
+
     /// Durably binds the store to the engine's names for its member and its cluster.
     ///
     /// - Parameter known: the identity at the time when they were observed; nothing is done if it
@@ -154,7 +157,8 @@ package final class NodeFolder: Sendable {
         if let known, known != mark { return }
         if let known = mark.engine, let engine, known != engine {
             throw LocalProblem(
-                "the server holds data of the cluster \(engine), and \(path) is bound to \(known)",
+                "the server holds data of the cluster \(printed(cluster: engine)), and \(path) is bound to "
+                    + printed(cluster: known),
                 .identity)
         }
         if let known = mark.member, let member, known != member {

@@ -384,15 +384,16 @@ package struct AgentLoop: Sendable {
         let before = lastObservation
         logFindings(of: observation, after: before)
         if let new = observation.engine {
+            let name = observation.printedCluster ?? new.cluster
             // If the data differs from the announcement, a new start must announce the present
             // data.
             if phase != .awaitingFirstObservation, expectsNoData {
-                return halt(.needsNewStart("the disk has got data of the cluster \(new.cluster)"))
+                return halt(.needsNewStart("the disk has got data of the cluster \(name)"))
             }
             if phase != .awaitingFirstObservation, let engine, engine != new {
                 return halt(
                     .needsNewStart(
-                        "the servers of the node have data of another cluster, \(new.cluster)"))
+                        "the servers of the node have data of another cluster, \(name)"))
             }
             engine = new
         }

@@ -6,6 +6,8 @@ package struct NodeObservation: Hashable, Sendable {
     package var blank: Bool
     /// The engine cluster of the data; nil if there is no data or the engine has no cluster id.
     package var engine: EngineIdentity?
+    /// The id of that cluster as the engine's own tools print it; nil: as `engine` has it.
+    package var printedCluster: String?
     /// The complete list of the node's groups, sorted.
     package var list: [NodeGroup]
     /// The reports of the node's servers about their groups, sorted.
