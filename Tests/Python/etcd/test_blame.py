@@ -8,6 +8,7 @@ import pathlib
 import re
 import shutil
 import signal
+import subprocess
 import sys
 import time
 import unittest
@@ -15,15 +16,56 @@ import unittest
 import stoppable
 import test_etcd
 from agents import Members, post
-from patience import wait_for
+from patience import PATIENCE, wait_for
 from test_agents import Muster
 
 TIMES = ["--heartbeat-interval", "1s", "--lease", "6s", "--stabilization", "1s", "--trust-delay", "1s"]
 
 
-class BlameTests(unittest.TestCase):
+class CertifiedPeers(Members):
+    """Members that accept only each other at their peer URLs, each with a certificate of its own. The agents have none."""
+
+    def __init__(self, count):
+        super().__init__(count)
+        key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
+        self.openssl("req", "-x509", *key, "-days", "100", "-keyout", "ca.key", "-out", "ca.pem", "-subj", "/CN=authority")
+        self.openssl("req", *key, "-keyout", "peer.key", "-out", "peer.csr", "-subj", "/CN=peer")
+        (self.folder / "san").write_text("subjectAltName=IP:127.0.0.1\n")
+        for server in self.servers:
+            self.certify(server, days=90)
+            server.peer = server.peer.replace("http:", "https:")
+            server.options = [f"--peer-cert-file={self.folder}/{server.name}.pem", f"--peer-key-file={self.folder}/peer.key",
+                              f"--peer-trusted-ca-file={self.folder}/ca.pem", "--peer-client-cert-auth"]
+
+    def openssl(self, *words):
+        subprocess.run(["openssl", *words], check=True, capture_output=True, cwd=self.folder, timeout=PATIENCE)
+
+    def certify(self, server, days):
+        """Replaces the server's certificate. With -1 days, it has expired."""
+        self.openssl("x509", "-req", "-in", "peer.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-days", str(days), "-extfile", "san",
+                     "-out", "new.pem")
+        (self.folder / "new.pem").replace(self.folder / f"{server.name}.pem")
+
+
+class SelfCertifiedPeers(Members):
+    """Members with --peer-auto-tls, whose certificates have expired."""
+
+    def __init__(self, count):
+        super().__init__(count)
+        for server in self.servers:
+            folder = server.folder / "fixtures/peer"
+            folder.mkdir(mode=0o700, parents=True)
+            for words in ("req -newkey rsa:2048 -nodes -keyout key.pem -out request -subj /O=etcd",
+                          "x509 -req -in request -signkey key.pem -days -1 -out cert.pem"):
+                subprocess.run(["openssl", *words.split()], check=True, capture_output=True, cwd=folder, timeout=PATIENCE)
+            server.peer, server.options = server.peer.replace("http:", "https:"), ["--peer-auto-tls"]
+
+
+class BlameCase(unittest.TestCase):
+    members = Members
+
     def setUp(self):
-        self.etcd, self.muster = self.enterContext(Members(3)), self.enterContext(Muster())
+        self.etcd, self.muster = self.enterContext(self.members(3)), self.enterContext(Muster())
         for server in self.etcd.servers:
             self.muster.beside(self.etcd, server)
         self.muster.wait("kv", "node/e1=member", "node/e2=member", "node/e3=member", "group/etcd=leader")
@@ -44,6 +86,61 @@ class BlameTests(unittest.TestCase):
     def causes(self, *severities):
         findings = json.loads(self.output("status", "-o", "json"))["findings"]
         return sorted((each["code"], *each["nodes"]) for each in findings if each["severity"] in severities)
+
+    def restart_agents(self, *more):
+        for server in self.etcd.servers:
+            self.muster.kill_agent(server.name)
+            self.muster.beside(self.etcd, server, *more)
+
+
+class BlameTests(BlameCase):
+    def test_a_server_that_dies_again_after_its_replacement_is_no_partition(self):
+        name = self.follower.name
+        self.etcd.kill(self.follower)
+        wait_for("its agent reports it", lambda: ("serverDown", name) in self.causes("problem"))
+        self.muster.run("replace", name, "--with", name)
+        self.muster.wait("kv", f"node/{name}=member", "group/etcd=healthy")
+        self.etcd.kill(self.follower)
+
+        def is_reported():
+            causes = self.causes("problem")
+            self.assertNotIn("networkPartition", [cause[0] for cause in causes])
+            return ("serverDown", name) in causes
+
+        wait_for("its agent reports it again", is_reported)
+
+    def test_a_refused_login_is_one_problem_and_a_missing_role_is_a_notice(self):
+        for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add keys",
+                      "role grant-permission keys --prefix readwrite muster/", "user grant-role watcher keys", "auth enable"):
+            self.etcd.control(*words.split())
+        wait_for("all agents are refused", lambda: self.causes("outage", "problem") == [("serverUnobserved", "e1", "e2", "e3")])
+        status = self.output("status")
+        self.assertRegex(status, "--etcd-password-file .* role root")
+        self.assertEqual(status.count("e1 e2 e3:"), 1, status)
+        self.assertNotIn("too few voters", status + self.output("hold", "e1", "--until-back", "--dry-run"))
+        password = self.muster.folder / "password"
+        password.write_text("secret\n")
+        self.restart_agents("--etcd-user", "watcher", "--etcd-password-file", password)
+        wait_for("only the role is missed", lambda: self.causes("outage", "problem", "notice") == [("nodeWarning", "e1", "e2", "e3")])
+        self.assertIn("grant-role watcher root", self.muster.run("status").stdout)
+        self.etcd.control("--user", "root:secret", "user", "grant-role", "watcher", "root")
+        self.restart_agents("--etcd-user", "watcher", "--etcd-password-file", password)
+        wait_for("nothing is missed", lambda: not self.causes("outage", "problem", "notice"))
+
+    def test_the_data_of_another_cluster_is_named_as_etcd_names_it(self):
+        def cluster():
+            return f"{int(post(self.follower.client, 'maintenance/status', {})['header']['cluster_id']):x}"
+
+        known = cluster()
+        self.muster.agents[self.follower.name].send_signal(signal.SIGSTOP)
+        self.etcd.kill(self.follower)
+        shutil.rmtree(self.follower.folder / "member")
+        self.follower.start([self.follower], "new", "--initial-cluster-token", "another")
+        wait_for("it runs", self.follower.is_healthy)
+        self.muster.agents[self.follower.name].send_signal(signal.SIGCONT)
+        sentence = f"belongs to the cluster {cluster()}, but the disk of this node is bound to {known}"
+        wait_for("status names both", lambda: sentence in self.output("status"))
+        self.assertNotIn("`muster status`", self.output("status"))
 
     def test_a_successor_that_cannot_start_is_the_only_problem(self):
         hook = self.etcd.hooks / "startMember"
@@ -66,6 +163,7 @@ class BlameTests(unittest.TestCase):
         both = [("serverDown", self.follower.name), ("serverSilent", self.leader.name)]
         wait_for("both are causes of the outage", lambda: self.causes("outage") == both)
         self.assertNotIn("partition", self.output("status"))
+        self.assertIn(f"etcd at {self.leader.client} does not answer in time", self.output("status"))
         self.assertIn("was last led by", self.output("why", "etcd"))
         self.assertNotIn("ends within seconds", self.output("hold", "e1", "--until-back", "--dry-run"))
 
@@ -105,6 +203,39 @@ class BlameTests(unittest.TestCase):
         self.assertEqual(self.causes("problem", "notice"), [("voterUnhealthy", name)])
         self.muster.run("remove", name)
         wait_for("it votes", lambda: self.etcd.voters().get(spare.name))
+
+
+class PeerCertificateTests(BlameCase):
+    members = CertifiedPeers
+
+    def test_an_expired_certificate_is_reported_and_forbids_restarts_until_it_is_renewed(self):
+        expired = self.follower
+        other = next(each for each in self.etcd.servers if each not in (self.leader, expired))
+        self.etcd.certify(expired, days=-1)
+        self.etcd.certify(other, days=5)
+        for server in (expired, other):
+            answer = self.muster.run("hold", server.name, "--until-back", check=False)
+            self.assertNotEqual(answer.returncode, 0)
+            self.assertIn(f"the peer certificate of {expired.name} has expired", answer.stdout + answer.stderr)
+        # An agent looks at a valid certificate only once a minute.
+        self.restart_agents()
+        wait_for("the end is reported", lambda: f"{expired.peer} has expired" in self.output("status"))
+        wait_for("the near end is reported", lambda: f"{other.peer} expires in 4 days" in self.output("status"))
+        self.etcd.kill(expired)
+        expired.start(self.etcd.servers, "existing")
+        wait_for("it explains the silence", lambda: "does not answer, and its peer certificate has expired" in self.output("status"))
+        self.etcd.certify(expired, days=90)
+        wait_for("the renewal is enough", lambda: not self.causes("outage", "problem"))
+        self.muster.wait("kv", "group/etcd=healthy")
+        self.muster.run("hold", other.name, "--until-back")
+
+
+class UnverifiedCertificateTests(BlameCase):
+    members = SelfCertifiedPeers
+
+    def test_certificates_that_nobody_verifies_may_expire(self):
+        self.muster.run("hold", self.follower.name, "--until-back")
+        self.assertNotIn("certificate", self.muster.text_of(self.follower.name))
 
 
 if __name__ == "__main__":
