@@ -310,10 +310,10 @@ class StopTests(unittest.TestCase):
         self.addCleanup(broker.evaluate, "vm_memory_monitor:set_vm_memory_high_watermark(0.6)")
         for each in self.brokers:
             self.addCleanup(self.muster.run, "release", each.name, check=False)
-        until("status names the alarm", lambda: "its limit for memory is reached" in self.muster.status())
+        until("status names the alarm", lambda: "memory alarm blocks publishers" in self.muster.status())
         done = self.muster.run("upgrade", "--id", "alarm", "--timeout", "10s", "--run", self.program(f"touch {ran}"), check=False)
         self.assertFalse(ran.exists(), done.stdout + done.stderr)
-        self.assert_answer(done, False, ["its limit for memory is reached"])
+        self.assert_answer(done, False, ["memory alarm blocks publishers"])
 
     def test_the_dry_run_of_an_upgrade_foresees_a_refusal(self):
         broker = self.brokers[-1]

@@ -8,6 +8,7 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import sys
@@ -363,7 +364,7 @@ class BrokerTests(Steps):
         for what in ("disk", "memory"):
             alarm = f"{{resource_limit, {what}, node()}}"
             broker.evaluate(f"rabbit_alarm:set_alarm({{{alarm}, []}})")
-            wait_for(alarm, lambda what=what: f"its limit for {what} is reached" in said.read_text())
+            wait_for(alarm, lambda what=what: f"{what} alarm blocks publishers" in said.read_text())
             broker.evaluate(f"rabbit_alarm:clear_alarm({alarm})")
 
     def checks_each_condition(self, cluster):
@@ -542,6 +543,35 @@ class BrokerTests(Steps):
             wait_for(sentence, lambda sentence=sentence: sentence.encode() in said.read_bytes()[before:])
 
 
+class AdviceTests(Steps):
+    """All tests share two brokers, and each test leaves them healthy."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(RabbitCluster(2))
+        cls.muster = cls.enterClassContext(Muster())
+        cls.first, cls.second = cls.cluster.brokers
+        cls.first.declare(["orders"], size=2)
+        for broker in cls.cluster.brokers:
+            cls.muster.beside(broker)
+        cls.muster.wait("mq", *(f"node/{broker.name}={wish}" for broker in cls.cluster.brokers for wish in ("member", "up")))
+        cls.muster.run("configure", "--cluster", "mq", *POLICY)
+
+    def setUp(self):
+        until("the second broker has no problem", lambda: f"{self.second.name}: " not in self.muster.status())
+
+    def finds(self, pattern):
+        return until(pattern, lambda: re.search(pattern, self.muster.status()))
+
+    def test_an_alarm_has_its_setting_its_figures_and_a_command_that_ends_it(self):
+        self.second.evaluate("[rabbit_disk_monitor:set_disk_free_limit(1000000000000000), vm_memory_monitor:set_vm_memory_high_watermark(0)]")
+        for cause, value in ((r"space \(\d+ MB\) is below disk_free_limit \(1000000000 MB\)", "1MB"),
+                             (r"use \([1-9]\d* MB\) is above vm_memory_high_watermark \(0 MB\)", "0.6")):
+            advice = self.finds(rf"blocks publishers on all brokers: .*{cause}.*`rabbitmqctl -n {self.second.name} (\w+) [A-Z]+`")
+            self.second.control(advice[1], value)
+        until("the alarms have ended", lambda: "blocks publishers" not in self.muster.status())
+
+
 class OptionTests(unittest.TestCase):
     def test_the_options_are_checked_before_anything_starts(self):
         with Muster() as muster:
@@ -572,4 +602,4 @@ class OptionTests(unittest.TestCase):
 if __name__ == "__main__":
     test_etcd.MUSTER = pathlib.Path(sys.argv.pop(1)).resolve()
     # The first story has all steps of ReleaseTests.
-    unittest.main(defaultTest=["BrokerTests", "OptionTests"])
+    unittest.main(defaultTest=["BrokerTests", "AdviceTests", "OptionTests"])

@@ -16,7 +16,7 @@ final class BrokerClient: Sendable {
         continuation: CheckedContinuation<Result<Changed, ErlangProblem>, Never>
     )
 
-    private let node: String
+    private let node: NodeID
     private let runtime: ErlangRuntime
     private let cookie: ErlangCookie
     private let waiting = Mutex<[Waiting]>([])
@@ -31,7 +31,7 @@ final class BrokerClient: Sendable {
     private static let checkLimit = Duration.seconds(15)
 
     init(_ node: NodeID, _ runtime: ErlangRuntime, cookie: ErlangCookie) {
-        self.node = node.text
+        self.node = node
         self.runtime = runtime
         self.cookie = cookie
     }
@@ -71,8 +71,7 @@ final class BrokerClient: Sendable {
     func command(calling expression: String) async throws(ErlangProblem) -> String {
         let answer = try await call("module", .list([]))
         let module = try Self.read { () throws(ErlangTerm.Mismatch) in try answer.string() }
-        let names = node.drop { $0 != "@" }.contains(where: ".:".contains) ? " --longnames" : ""
-        return "rabbitmqctl\(names) -n \(node) eval '\(module):\(expression).'"
+        return "\(node.rabbitmqctl) eval '\(module):\(expression).'"
     }
 
     /// A number that differs after each start of the broker.
@@ -255,7 +254,7 @@ final class BrokerClient: Sendable {
         if let last, ContinuousClock.now < last.end { throw last.problem }
         do throws(ErlangProblem) {
             let answer = try await runtime.call(
-                function, of: BrokerModule.text, input, on: node, cookie: cookie, limit: limit)
+                function, of: BrokerModule.text, input, on: node.text, cookie: cookie, limit: limit)
             refusal.withLock { $0 = nil }
             return answer
         } catch {

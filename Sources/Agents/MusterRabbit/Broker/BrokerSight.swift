@@ -18,8 +18,7 @@ package struct BrokerSight: Hashable, Sendable {
     /// The others that have another copy of RabbitMQ's metadata since a partition of the network.
     package var partitioned: [NodeID]
     package var records: DiskRecords
-    /// The resources that are used up: `memory`, `disk`.
-    package var alarms: [String]
+    var alarms: [ResourceAlarm] = []
     var defects: Set<Defect> = []
     package var queues: [Queue]
     /// Whether `rabbitmq-upgrade drain` has put the broker into maintenance.
@@ -110,10 +109,13 @@ extension BrokerSight {
         connected = try fields[5].nodes()
         partitioned = try fields[6].nodes()
         records = try DiskRecords(fields[7])
-        alarms = []
-        for alarm in try fields[8].elements() { alarms.append(try alarm.string()) }
-        defects = Set(alarms.compactMap(Defect.init))
-        alarms.removeAll { Defect(rawValue: $0) != nil }
+        for fault in try fields[8].elements() {
+            if case .tuple = fault {
+                alarms.append(try ResourceAlarm(fault))
+            } else if let defect = Defect(rawValue: try fault.string()) {
+                defects.insert(defect)
+            }
+        }
         queues = []
         for queue in try fields[9].elements() { queues.append(try Queue(queue)) }
         isInMaintenance = try fields[10].bool()

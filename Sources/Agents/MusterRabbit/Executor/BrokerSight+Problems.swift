@@ -10,11 +10,7 @@ extension BrokerSight {
         of own: NodeID, among roster: SortedMap<NodeID, MemberRecord>, after memory: QueueMemory
     ) -> [NodeProblem] {
         let restart = NodeProblem.adviceToRestart(own, in: roster[own]?.cluster)
-        var found: [NodeProblem] = alarms.map { alarm in
-            let code: NodeProblem.Code = alarm == "disk" ? .noSpace : .alarm
-            return NodeProblem(
-                code, "RabbitMQ accepts no messages: its limit for \(alarm) is reached")
-        }
+        var found = alarms.map { $0.problem(of: own) }
         if !partitioned.isEmpty, nodes.count - partitioned.count <= nodes.count / 2 {
             found.append(
                 NodeProblem(

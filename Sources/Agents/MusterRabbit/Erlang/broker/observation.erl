@@ -111,7 +111,22 @@ has_learners() ->
 partitions() -> case catch rabbit_node_monitor:partitions() of {'EXIT', _} -> []; L -> L end.
 
 alarms() ->
-  [What || {{resource_limit, What, _}, _} <- rabbit_alarm:get_local_alarms(2000)].
+  [alarm(What) || {{resource_limit, What, _}, _} <- rabbit_alarm:get_local_alarms(2000)].
+
+%% The resource, its measured bytes and its limit.
+alarm(disk) ->
+  {disk, bytes(fun rabbit_disk_monitor:get_disk_free/0),
+    bytes(fun rabbit_disk_monitor:get_disk_free_limit/0)};
+alarm(memory) ->
+  {memory, bytes(fun vm_memory_monitor:get_process_memory/0),
+    bytes(fun vm_memory_monitor:get_memory_limit/0)};
+alarm(Other) -> {iolist_to_binary(io_lib:format("~w", [Other])), undefined, undefined}.
+
+bytes(Measure) ->
+  case within(500, late, Measure) of
+    Bytes when is_integer(Bytes), Bytes >= 0, Bytes < 1 bsl 62 -> Bytes;
+    _ -> undefined
+  end.
 
 %% What RabbitMQ has no alarm for. `BrokerSight.Defect` has these words.
 defects(All) ->
