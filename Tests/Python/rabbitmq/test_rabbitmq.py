@@ -472,9 +472,6 @@ class BrokerTests(Steps):
         """A frozen broker is named. When it is lost, a queue without a majority is named, and all others get new members."""
         until("the queue has its members", lambda: len(muster.groups()["wide"].get("healthy", [])) == 4)
         victim.signal(signal.SIGSTOP)
-        # The agent starts another Erlang. That notices the freeze after five seconds, and a running call only after thirty.
-        for process in children(muster.agents[victim.name].pid):
-            os.kill(process, signal.SIGKILL)
         self.names(muster, f"the broker {victim.name} does not work")
         until("another broker leads the queue", lambda: muster.groups()["wide"].get("leader") not in (None, victim.name))
         member = f"{{element(1, amqqueue:get_pid({record('wide')})), node()}}"
@@ -570,6 +567,14 @@ class AdviceTests(Steps):
             advice = self.finds(rf"blocks publishers on all brokers: .*{cause}.*`rabbitmqctl -n {self.second.name} (\w+) [A-Z]+`")
             self.second.control(advice[1], value)
         until("the alarms have ended", lambda: "blocks publishers" not in self.muster.status())
+
+    def test_a_frozen_broker_is_named_long_before_its_connection_ends(self):
+        self.second.signal(signal.SIGSTOP)
+        self.addCleanup(self.second.signal, signal.SIGCONT)
+        begin = time.monotonic()
+        self.finds("does not work: it accepts connections and does not answer")
+        # Two calls that wait for their whole limit take 60 seconds.
+        self.assertLess(time.monotonic() - begin, 45)
 
 
 class OptionTests(unittest.TestCase):

@@ -10,11 +10,17 @@ internal import Synchronization
 /// - can encrypt the connection as the brokers do among themselves,
 /// - works with the Erlang that the broker needs in any case.
 package final class ErlangRuntime: Sendable {
+    /// The Erlang name of the broker on this machine.
+    private let own: String
     /// The machine in the name of the agent's Erlang.
     private let host: String
     private let port: UInt16?
     private let security: String?
     private let state = Mutex(State())
+
+    /// How long the broker on this machine may take for a trivial call before it counts as frozen.
+    /// Other brokers have no such limit, because their links may be slow.
+    private static let patienceMilliseconds: Int64 = 8000
 
     /// An Erlang connects with one version of IP. It is replaced when a broker needs the other one.
     private struct State {
@@ -27,6 +33,7 @@ package final class ErlangRuntime: Sendable {
     ///   - port: the port at which the brokers listen for other nodes; nil: `epmd` knows it.
     ///   - security: the file with the TLS options of connections between nodes; nil without TLS.
     package init(node: String, port: UInt16?, security: String?) {
+        own = node
         host = String(node.split(separator: "@").last ?? "localhost")
         self.port = port
         self.security = security
@@ -38,7 +45,8 @@ package final class ErlangRuntime: Sendable {
     ///
     /// - Parameters:
     ///   - module: the text of the module without its name.
-    ///   - limit: when the call ends without an answer. The broker may continue.
+    ///   - limit: when the call ends without an answer. It ends earlier if the broker on this
+    ///     machine is frozen. The broker may continue in both cases.
     package func call(
         _ function: String, of module: String, _ input: ErlangTerm, on node: String,
         cookie: String, limit: Duration
@@ -49,6 +57,7 @@ package final class ErlangRuntime: Sendable {
                 .tuple([
                     .integer(number), .atom(node), .atom(cookie), .text(module), .atom(function),
                     input, .integer(Int64(limit / .milliseconds(1))),
+                    node == own ? .integer(Self.patienceMilliseconds) : .atom("none"),
                 ])
             }.get()
             if answer != ErlangProgram.otherFamily { return answer }

@@ -60,10 +60,11 @@ end,
   {ok, [["inet6" ++ _]]} -> {inet6, inet};
   _ -> {inet, inet6}
 end,
+Frozen = {silent, <<"it accepts connections and does not answer">>},
 %% One epmd serves both versions of IP. A broker may begin to listen between two probes.
 Unreached = fun(Node, Waited) ->
   case Probe(Node, Own) of
-    open when Waited >= 3000 -> {silent, <<"it accepts connections and does not answer">>};
+    open when Waited >= 3000 -> Frozen;
     open -> {refused, <<"it refuses the connection">>};
     unlisted -> {absent, <<"epmd does not know it">>};
     Failure ->
@@ -73,11 +74,23 @@ Unreached = fun(Node, Waited) ->
       end
   end
 end,
-Handle = fun({_, Node, Cookie, Text, Function, Input, Limit}) ->
+%% A busy broker may need the whole limit of a call, but it answers a trivial one meanwhile. A frozen
+%% broker does not, and its connection stays open for a minute.
+Watch = fun Again(Node, Caller, Patience, Reply) ->
+  timer:sleep(1000),
+  case is_process_alive(Caller) andalso (catch erpc:call(Node, erlang, node, [], Patience)) of
+    Node -> Again(Node, Caller, Patience, Reply);
+    {'EXIT', {{erpc, timeout}, _}} -> exit(Caller, kill), Reply(Frozen);
+    _ -> ok
+  end
+end,
+Handle = fun({_, Node, Cookie, Text, Function, Input, Limit, Patience}, Reply) ->
   erlang:set_cookie(Node, Cookie),
   Begin = erlang:monotonic_time(millisecond),
   case net_kernel:connect_node(Node) of
     true ->
+      Caller = self(),
+      is_integer(Patience) andalso spawn(fun() -> Watch(Node, Caller, Patience, Reply) end),
       Module = list_to_atom("muster_" ++ integer_to_list(erlang:phash2(Text), 16)),
       case Call(Node, Module, Function, Input, Limit) of
         unknown ->
@@ -105,11 +118,11 @@ Serve = fun() ->
       {Pipe, eof} -> halt(0, [{flush, false}]);
       {Pipe, {data, Bytes}} ->
         Message = binary_to_term(Bytes),
+        Reply = fun(Answer) -> Me ! {answer, element(1, Message), Answer} end,
         spawn(fun() ->
-          Answer = try Handle(Message) catch _:Why ->
+          Reply(try Handle(Message, Reply) catch _:Why ->
             {failed, unicode:characters_to_binary(io_lib:format("~0tP", [Why, 40]))}
-          end,
-          Me ! {answer, element(1, Message), Answer}
+          end)
         end),
         Again();
       {answer, Number, Answer} ->
