@@ -286,7 +286,7 @@ class ConnectionTests(unittest.TestCase):
             muster.beside(broker, more=["--rabbitmq-tls", right])
             until("the queue is known", lambda: "orders" in muster.run("groups", "--cluster", "mq", check=False).stdout)
             said = muster.beside(broker, "other", more=["--rabbitmq-tls", wrong])
-            wait_for("the broker is not trusted", lambda: f"or --rabbitmq-tls, now {wrong}" in said.read_text())
+            wait_for("the broker is not trusted", lambda: f"check --rabbitmq-tls, now {wrong}" in said.read_text())
             self.assertNotIn("orders", muster.run("groups", "--cluster", "other", check=False).stdout)
 
     def options(self, folder, name):

@@ -97,7 +97,7 @@ class StopTests(unittest.TestCase):
         broker.signal(signal.SIGTERM)
         broker.process.wait(PATIENCE)
         try:
-            until("its agent says so", lambda: f"the broker {broker.name} does not run" in self.muster.status())
+            until("its agent says so", lambda: re.search(rf"{broker.name}[^:\n]*: the broker does not run", self.muster.status()))
             yield
         finally:
             broker.start()

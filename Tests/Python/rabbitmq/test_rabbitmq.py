@@ -271,7 +271,7 @@ class Steps(unittest.TestCase):
         for module, function in (("rabbit_quorum_queue", "add_member/5"), ("rabbit_runtime_parameters", "list_global/0")):
             broker.evaluate(f"""begin {{ok, _, Code}} = compile:forms([{{attribute, 1, module, {module}}}]),
                 element(1, code:load_binary({module}, "", Code)) end""")
-            sentence = f"this agent does not know the functions of RabbitMQ {version}, which lacks {module}:{function}\n"
+            sentence = f"this agent does not know the functions of RabbitMQ {version}, which lacks {module}:{function}; look for"
             wait_for(sentence, lambda sentence=sentence: sentence in said.read_text())
 
     def requests(self, muster, what, broker):
@@ -472,7 +472,7 @@ class BrokerTests(Steps):
         """A frozen broker is named. When it is lost, a queue without a majority is named, and all others get new members."""
         until("the queue has its members", lambda: len(muster.groups()["wide"].get("healthy", [])) == 4)
         victim.signal(signal.SIGSTOP)
-        self.names(muster, f"the broker {victim.name} does not work")
+        self.names(muster, f"{victim.name}: the broker does not work")
         until("another broker leads the queue", lambda: muster.groups()["wide"].get("leader") not in (None, victim.name))
         member = f"{{element(1, amqqueue:get_pid({record('wide')})), node()}}"
         other.evaluate(f"ra:stop_server(quorum_queues, {member})")
@@ -576,6 +576,32 @@ class AdviceTests(Steps):
         # Two calls that wait for their whole limit take 60 seconds.
         self.assertLess(time.monotonic() - begin, 45)
 
+    def test_after_stop_app_the_advice_begins_with_the_command(self):
+        self.second.control("stop_app")
+        self.addCleanup(self.second.control, "start_app")
+        self.finds(rf"{self.second.name}: RabbitMQ is stopped or still starting[^;]*; (for \S+ )?run `rabbitmqctl -n {self.second.name} start_app`")
+
+    def test_a_wrong_cookie_of_the_broker_is_told_from_one_of_its_agent(self):
+        broker, cookie, right = self.second, self.muster.folder / "cookie", self.cluster.cookie.read_text()
+
+        def restart(arguments):
+            broker.kill()
+            broker.arguments = arguments
+            broker.start()
+
+        cookie.write_text("wrong")
+        self.muster.ends(broker)
+        self.muster.beside(broker, cookie=cookie)
+        self.finds(f"refuses the agent's cookie, and so does {self.first.name}.*correct --rabbitmq-cookie")
+        cookie.write_text(right)
+        restart("-setcookie other")
+        self.finds(f"refuses the agent's cookie, which {self.first.name} accepts.*restart the broker with the cookie of the other brokers")
+        cookie.write_text("other")
+        self.finds(f"RabbitMQ does not start, and {self.first.name} refuses this broker's cookie.*the broker's log")
+        cookie.write_text(right)
+        restart("")
+        broker.until_started()
+
 
 class OptionTests(unittest.TestCase):
     def test_the_options_are_checked_before_anything_starts(self):
@@ -602,6 +628,7 @@ class OptionTests(unittest.TestCase):
             options.write_text("no term of Erlang")
             said = muster.beside(cluster.new_broker(), more=["--rabbitmq-tls", options])
             wait_for("the reason is shown", lambda: "bad_ssl_dist_optfile" in said.read_text())
+            self.assertIn(f"check --rabbitmq-tls, now {options}", said.read_text())
 
 
 if __name__ == "__main__":

@@ -23,6 +23,7 @@ final class BrokerClient: Sendable {
     /// The last refusal; nil if the last call was accepted.
     private let refusal = Mutex<Refusal?>(nil)
 
+    private static let stopped = "RabbitMQ is stopped or still starting, although its process runs"
     /// How long a change waits for others that come with it.
     private static let gathering = Duration.milliseconds(10)
     /// A frozen broker elsewhere delays some answers by seconds.
@@ -39,14 +40,14 @@ final class BrokerClient: Sendable {
     func look() async throws(ErlangProblem) -> BrokerSight {
         let answer = try await call(
             "observe", .integer(Int64(Self.limit / .milliseconds(1))))
-        if answer == .atom("stopped") { throw .starting("RabbitMQ is not started completely") }
+        if answer == .atom("stopped") { throw .starting(Self.stopped) }
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
     }
 
     /// Asks RabbitMQ's own check about the stop of this broker.
     func check() async throws(ErlangProblem) -> BrokerCheck {
         let answer = try await call("check", .integer(Int64(Self.checkLimit / .milliseconds(1))))
-        if answer == .atom("stopped") { throw .starting("RabbitMQ is not started completely") }
+        if answer == .atom("stopped") { throw .starting(Self.stopped) }
         if case .tuple(let fields) = answer, fields.count == 2, fields[0] == .atom("failed") {
             throw .failed(fields[1].sentence)
         }

@@ -84,7 +84,7 @@ package final class ErlangRuntime: Sendable {
 
     private func start(usesIPv6: Bool) throws(ErlangProblem) -> ErlangProcess {
         guard let program = Self.program() else {
-            throw .unusable("there is no program erl; install the Erlang that the broker uses")
+            throw .unusable("there is no program erl")
         }
         // A broker refuses a second connection with the same name. Problems that differ only in
         // digits count as the same.

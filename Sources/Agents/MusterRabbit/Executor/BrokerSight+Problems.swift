@@ -103,7 +103,7 @@ extension BrokerSight {
         roster.values.first { $0.node != own && reportsStartBlocker($0) }.map { other in
             NodeProblem(
                 .serverDown,
-                "the broker \(own) does not run, and cannot start while a half-declared stream exists",
+                "the broker does not run, and cannot start while a half-declared stream exists",
                 advice:
                     "that stream has no messages; to delete it, run `\(deletionOfStartBlocker)` on the machine of \(other.node)"
             )

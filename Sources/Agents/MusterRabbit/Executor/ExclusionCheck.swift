@@ -29,10 +29,10 @@ final class ExclusionCheck: Sendable {
     func reset() { isExcluded.store(false, ordering: .relaxed) }
 
     /// A broker that has only run alone is unknown to the cluster too, and can start. So the advice has a condition.
-    static func problem(of broker: NodeID, on disk: RabbitDisk) -> NodeProblem {
+    static func problem(on disk: RabbitDisk) -> NodeProblem {
         NodeProblem(
             .serverDown,
-            "the broker \(broker) does not run, and the other brokers do not have it in their cluster",
+            "the broker does not run, and the other brokers do not have it in their cluster",
             advice:
                 "start it; if its log then says inconsistent_cluster, stop it and move the folder \(disk.brokerFolder) "
                 + "to another place, so that Muster can start it as a new broker")

@@ -25,7 +25,7 @@ extension RabbitExecutor {
                 let new = try folder.renew()
                 renewed.withLock { $0 = new }
             } catch {
-                throw .unavailable(error.description)
+                throw Self.problemOfFiles(error)
             }
         }
         throw .replaced("the data of the broker was reset")
@@ -43,8 +43,16 @@ extension RabbitExecutor {
                 try folder.correct(mark, to: new)
             }
         } catch {
-            throw .unavailable(error.description)
+            throw Self.problemOfFiles(error)
         }
+    }
+
+    private static func problemOfFiles(_ error: LocalProblem) -> ExecutorProblem {
+        .blocked(
+            NodeProblem(
+                .unobserved, error.description,
+                advice: "check that the disk has space, and that the agent may read and write there"
+            ))
     }
 
     /// Notices that the folder of a stopped broker was emptied, while the agent's files stayed.
@@ -59,7 +67,9 @@ extension RabbitExecutor {
         do throws(LocalProblem) {
             found = try await BlockingThread.run(options.disk.strangers)
         } catch {
-            return NodeProblem(.other, "the folder of the broker cannot be read: \(error)")
+            return NodeProblem(
+                .other, "the folder of the broker cannot be read: \(error)",
+                advice: "check the disk, and run the agent as the user of the broker")
         }
         if found.isEmpty { return nil }
         return NodeProblem(

@@ -18,6 +18,7 @@ package final class RabbitExecutor: Executor {
     private let protection = Mutex(ProtectionMemory())
     private let deletions = Mutex(DeletionWatch())
     private let exclusion = ExclusionCheck()
+    private let cookies: CookieCheck
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
     let starting = Mutex<Task<CommandOutcome, Never>?>(nil)
@@ -35,6 +36,7 @@ package final class RabbitExecutor: Executor {
         self.options = options
         self.folder = folder
         self.hooks = hooks
+        cookies = CookieCheck(options: options)
         runtime = ErlangRuntime(
             node: options.node.text, port: options.port, security: options.security)
         client = BrokerClient(options.node, runtime, cookie: options.cookie)
@@ -56,6 +58,7 @@ package final class RabbitExecutor: Executor {
             return try await unseen(error)
         }
         exclusion.reset()
+        cookies.reset()
         try checkDisk(sight)
         try await noteData()
         let roster = try await roster()
@@ -168,7 +171,10 @@ package final class RabbitExecutor: Executor {
         do {
             return try await options.roster()
         } catch {
-            throw .unavailable("the members view of the log cannot be read: \(error)")
+            throw .blocked(
+                NodeProblem(
+                    .unobserved, "the members view of the log cannot be read: \(error)",
+                    advice: "check the agent's connection to Muster's log"))
         }
     }
 
@@ -212,49 +218,23 @@ package final class RabbitExecutor: Executor {
             guard let other = try? await otherBroker() else { return false }
             return other.sight.hasMajority(seenBy: other.node) && !other.sight.nodes.contains(own)
         }
-        return isExcluded ? ExclusionCheck.problem(of: own, on: options.disk) : nil
+        return isExcluded ? ExclusionCheck.problem(on: options.disk) : nil
     }
 
     /// The observation if the broker cannot be asked.
     private func unseen(
         _ failure: ErlangProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
-        let name = options.node
-        // Before the broker was seen, its name may be wrong.
-        let isKnown = folder.mark.engine != nil
+        let problem = UnseenBroker(
+            options: options, isKnown: folder.mark.engine != nil, cookies: cookies
+        ).problem(failure)
         switch failure {
-        case .starting(let why) where isKnown:
-            // Its process can outlast a failed start, and a service manager then sees nothing to start.
-            return try await lastKnown(
-                NodeProblem(
-                    .serverDown, "the broker \(name) does not run: \(why)",
-                    advice:
-                        "wait while it starts, or pauses during a partition; if it stays so, run "
-                        + "`rabbitmqctl -n \(name) start_app` on its machine; if that hangs too, its process needs a restart"
-                ))
-        case .absent(let why), .starting(let why):
-            // A broker that is being reset is noticed when it answers again.
-            if case .absent = failure { try await checkData() }
-            let problem = NodeProblem(
-                .serverDown, "the broker \(name) does not run: \(why)",
-                advice: isKnown
-                    ? "start it" : "start it, or correct --rabbitmq and --rabbitmq-port")
+        case .absent:
+            try await checkData()
             return try await lastKnown(problem)
-        case .refused(let why):
-            throw .blocked(
-                NodeProblem(
-                    .accessRefused, "the broker \(name) cannot be asked: \(why)",
-                    advice: "correct --rabbitmq-cookie, now \(options.cookie.path)"
-                        + (options.security.map { ", or --rabbitmq-tls, now \($0)" } ?? "")))
-        case .unusable(let why): throw .blocked(NodeProblem(.unobserved, why))
-        case .silent(let why):
-            throw .blocked(
-                NodeProblem(
-                    .serverSilent, "the broker \(name) does not work: \(why)",
-                    advice: isKnown ? "restart it" : "wait until it has started"))
-        case .failed(let why):
-            throw .blocked(
-                NodeProblem(.unobserved, "the broker \(name) cannot be observed: \(why)"))
+        // A broker that is being reset is noticed when it answers again.
+        case .starting: return try await lastKnown(problem)
+        case .refused, .unusable, .silent, .failed: throw .blocked(problem)
         }
     }
 }
