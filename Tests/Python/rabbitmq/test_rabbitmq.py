@@ -536,7 +536,7 @@ class BrokerTests(Steps):
         said = muster.folder / f"mq-{broker.name}.txt"
         before = said.stat().st_size
         broker.reset(is_alone, meanwhile)
-        for sentence in ["the data of the broker was reset"] + ["is in no cluster with", "this resets the broker"] * is_alone:
+        for sentence in ["the data of the broker was reset"] + ["runs alone, outside the cluster of", "the join deletes its users"] * is_alone:
             wait_for(sentence, lambda sentence=sentence: sentence.encode() in said.read_bytes()[before:])
 
 
@@ -601,6 +601,15 @@ class AdviceTests(Steps):
         cookie.write_text(right)
         restart("")
         broker.until_started()
+
+    def test_the_advice_for_a_new_broker_has_the_request_that_adds_it(self):
+        new = self.cluster.new_broker()
+        new.start()
+        self.addCleanup(new.kill)
+        new.until_started()
+        said = self.muster.beside(new)
+        self.addCleanup(self.muster.ends, new)
+        wait_for("the advice", lambda: re.search(f"the broker runs alone, outside the cluster of .*`muster add {new.name}", said.read_text()))
 
 
 class OptionTests(unittest.TestCase):

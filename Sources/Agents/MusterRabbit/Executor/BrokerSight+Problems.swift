@@ -47,7 +47,7 @@ extension BrokerSight {
         if nodes == [own], let other = roster.others(than: own).first,
             other.hasQueue || queues.isEmpty
         {
-            found.append(problemOfLoneBroker(own, apartFrom: other.node))
+            found.append(problemOfLoneBroker(own, apartFrom: other.node, in: other.cluster))
         }
         guard isInMaintenance else {
             let repair =
@@ -70,20 +70,23 @@ extension BrokerSight {
     var ownQueues: [QueueName] { classics.map(\.name) + queues.map(\.name) + streams.map(\.name) }
 
     /// A new broker accepts clients before it joins. The join would delete the queues that they declare there.
-    package func problemOfLoneBroker(_ own: NodeID, apartFrom other: NodeID) -> NodeProblem {
+    package func problemOfLoneBroker(
+        _ own: NodeID, apartFrom other: NodeID, in cluster: ClusterID?
+    ) -> NodeProblem {
+        let state = "runs alone, outside the cluster of \(other)"
+        let mount = "if its disk is not mounted, stop it and mount the disk; otherwise"
+        let join =
+            "it joins when Muster gives it a queue, which may need `\(CommandText("add", own.text, of: cluster))` first; "
+            + "the join deletes its users and settings"
+        if ownQueues.isEmpty {
+            return NodeProblem(.wrongServer, "the broker \(state)", advice: "\(mount) \(join)")
+        }
         let names = ownQueues.prefix(5).map(\.group.text).joined(separator: " ")
-        let obstacle = ownQueues.isEmpty ? "" : ", and has queues of its own, such as \(names)"
-        let preparation =
-            ownQueues.isEmpty
-            ? ""
-            : "keep publishers away from it, let consumers empty its queues, and delete each of them "
-                + "there with `rabbitmqctl delete_queue`; then "
         return NodeProblem(
-            .wrongServer, "the broker \(own) is in no cluster with \(other)\(obstacle)",
+            .wrongServer, "the broker \(own) \(state), and has queues of its own, such as \(names)",
             advice:
-                "if its disk is not mounted, stop the broker and mount it; otherwise \(preparation)"
-                + "the agent joins it when Muster places a queue there; this resets the broker, so its "
-                + "users and settings are deleted")
+                "\(mount) keep publishers away from it, let consumers empty its queues, and delete "
+                + "each of them there with `rabbitmqctl delete_queue`; then \(join)")
     }
 
     static let problemOfStartBlocker = NodeProblem(
