@@ -28,11 +28,15 @@ struct NewcomerData: PlannerComponent {
     /// Whether the node can join without a new copy of the data.
     ///
     /// If the engine has no learners, the node votes at once, so a margin is needed. The node must
-    /// not depend on the oldest tenth of the leader's log, which may be compacted soon.
+    /// not depend on the oldest tenth of the leader's log, which may be compacted soon. Only a
+    /// view that has the end of that log can show this margin.
     var needsNoSnapshot: Bool {
-        guard capabilities.learnersMax == 0, let index = lastLogIndex,
-            let view = observedGroup.latestLeaderReport?.view, let first = view.firstIndex
-        else { return canCatchUpFromLeaderLog }
+        guard capabilities.learnersMax == 0, let index = lastLogIndex else {
+            return canCatchUpFromLeaderLog
+        }
+        guard let view = observedGroup.latestLeaderReport?.view else { return false }
+        guard let first = view.firstIndex else { return true }
+        if view.commit.next < first { return false }
         let margin = view.commit.value.saturating(minus: first.value) / 10
         return index.next.value >= first.value + margin
     }
