@@ -19,7 +19,8 @@ package import MusterVerdicts
 /// Until it is accepted, the view is recorded with its node and changes nothing in the group.
 ///
 /// For example, n2 and n3 are lost, and an operator forces n1 to continue alone. The view of n1 is
-/// stray. No other leader reports for a lease, so Muster accepts the view.
+/// stray. No other leader reports for a lease, so Muster accepts the view. If n2 and n3 still had
+/// their disks and agents, only a request would accept it: the stray server itself may have ended their servers.
 package struct StrayViews: RuleComponent {
     package let situation: Situation
 
@@ -77,6 +78,7 @@ package struct StrayViews: RuleComponent {
             // they still have a leader.
             if situation.hasPassed(stray.since + policy.lease),
                 cluster.recordedGroupMayHaveEvolved(into: stray, reportedBy: node),
+                cluster.intactMajority(omittedFrom: stray).isEmpty,
                 group.selfReportedState(node) == .leader,
                 confirmedLeader(of: group, otherThan: node) == nil,
                 !followerReports.hasFollowerOmittedFrom(stray, of: node),

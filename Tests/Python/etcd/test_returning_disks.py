@@ -130,6 +130,8 @@ class ReturningDiskTests(unittest.TestCase):
             for server in self.etcd.servers:
                 server.kill()
             last.start(self.etcd.servers, "existing", "--force-new-cluster")
+            wait_for("status names the request", lambda: "muster adopt --identity-of e1" in str(self.findings()))
+            self.muster.run("adopt", "--identity-of", "e1")
             self.muster.wait("kv", *(f"node/{each.name}=removed" for each in lost), "group/etcd=healthy")
             wait_for("the recovery is one finding", lambda: [each["nodes"] for each in self.findings()] == [["e2", "e3"]])
             newcomer = self.etcd.new_server()

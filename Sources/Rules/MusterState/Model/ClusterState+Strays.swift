@@ -13,6 +13,23 @@ extension ClusterState {
         return old.hasAnyMemberAmongVoters(
             in: stray.configuration.members.map { $0.withDiskFilledIn(from: identity) })
     }
+
+    /// The voters that a forced recovery has left out, if they could still be the group: they are a majority, and
+    /// their agents run on their disks. They may have acknowledged writes that the view's server lacks. Otherwise empty.
+    package func intactMajority(omittedFrom stray: Stray) -> [NodeID] {
+        guard let group = groups[stray.group],
+            stray.configuration.members.allSatisfy({ group.has($0.node) })
+        else { return [] }
+        let intact = group.voters.filter { voter in
+            guard let nodeState = nodes[voter],
+                !stray.configuration.members.contains(where: { $0.node == voter })
+            else { return false }
+            return nodeState.liveness == .up && nodeState.regressed == nil
+                && group.has(voter, on: nodeState.identity.store)
+                && refusalIfForeignData(nodeState) == nil
+        }
+        return intact.count >= Proof.quorum(of: group.voters.count) ? intact : []
+    }
 }
 
 extension Stray {
