@@ -13,7 +13,8 @@ extension Refusal {
     ) { (place, node: NodeID, value: String) in
         value == MissingEvidence.Value.contactAge.rawValue
             ? "the leader of \(place) cannot tell whether it still reaches \(node), so only a request removes it"
-            : "the engine of \(place) cannot tell which members have caught up; change \(node) with its own tools"
+            : "the engine of \(place) cannot tell which members have caught up; change \(node) with its own tools. "
+                + "Check there first that the new voters have the leader's data, and remove a learner that does not catch up"
     }
 
     package static let protectedQuorum = RefusalReason(

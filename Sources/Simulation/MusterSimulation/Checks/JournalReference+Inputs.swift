@@ -42,7 +42,9 @@ extension JournalReference {
             if cause < from {
                 return Breach(.inputsInOrder, "\(position) is decided before an earlier input")
             }
-            from = cause
+            // At a takeover, the earlier manager's decision may arrive after the new one has passed the
+            // input without a decision. The new one may have passed later inputs on that earlier state too.
+            if !passedWithoutDecision.contains(position) { from = cause }
             return nil
         }
         if input.content.restsOnEvidence { return nil }
@@ -141,6 +143,7 @@ extension JournalReference {
                     saysNothing(input, on: states[$0])
                 }
                 if !isSilent { return fail(.checkpointsAreTrue, "it passes \(position)") }
+                passedWithoutDecision.insert(position)
             }
             settled[place] = end
         }

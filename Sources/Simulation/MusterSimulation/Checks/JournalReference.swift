@@ -18,6 +18,8 @@ struct JournalReference {
     private(set) var offsets: [Offset] = []
     /// The index of the first decision about each input.
     private(set) var decided: [Position: Int] = [:]
+    /// The inputs that a checkpoint has passed while they had no decision.
+    var passedWithoutDecision: Set<Position> = []
     /// `next` of each state, which is searched often.
     private(set) var passed = [SortedMap<TopicPartition, Offset>()]
     private(set) var commands: [CommandID: Command] = [:]

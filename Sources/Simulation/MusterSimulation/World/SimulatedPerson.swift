@@ -36,6 +36,9 @@ struct SimulatedPerson {
 
     }
 
+    /// A learner that lacks at most so many entries has caught up in the person's eyes.
+    private static let lagMax: UInt64 = 100
+
     /// The world with the effects of the person's actions.
     private(set) var world: World
 
@@ -258,7 +261,13 @@ struct SimulatedPerson {
                 refusal.text == MissingEvidence.Value.progress.rawValue
             else { continue }
             let isDemoted = state.seats[node, group]?.want == .demoted
-            let leaves = member.role == .voter && !isDemoted
+            var leaves = member.role == .voter && !isDemoted
+            let match = model.progress[node]?.match ?? 0
+            if member.role == .learner, !isDemoted, match + Self.lagMax < model.commit {
+                if startServers(of: node) { return true }
+                guard model.isOutOfReach(match) else { continue }
+                leaves = true
+            }
             member.role = isDemoted ? .learner : .voter
             let hasChanged = world.with(group) { changed, disks in
                 guard model.leader == node else {
