@@ -119,7 +119,7 @@ struct HoldingBackTests {
         try await expectHeldBack(scene, by: "floor", saying: words)
         let advice =
             "or start a new node, which can replace n4\n"
-            + "  to do   to remove n4 nevertheless, run `muster remove n4 --below-floor --reason"
+            + "  to do   if n4 does not return: to remove n4 nevertheless, run `muster remove n4 --below-floor --reason"
         let status = try await scene.muster("status").out
         #expect(status.contains(advice), "\(status)")
         let story = Chapter(try await scene.muster("why", "n4", "--all").out)

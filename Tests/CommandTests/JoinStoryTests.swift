@@ -246,15 +246,15 @@ struct JoinStoryTests {
             try await scene.say(
                 "commandFailed", of: command,
                 #","detail":"no space left","code":"rejected","retryable":false"#)
-            let why = "the agent rejected the command removeMember for n3"
+            let why = "the command to remove n3 was rejected"
             // The waiting command ends with the reason at once. The change stays, and is retried
             // later.
             let end = try await terminal.end()
             #expect(end.status == 6, "\(end.out)")
             #expect(
                 end.out.contains(
-                    "remove n3: accepted, and not done in the end (commandRejected): the agent "
-                        + "rejected the command removeMember for n3"), "\(end.out)")
+                    "remove n3: accepted, but failed (commandRejected): "
+                        + "the command to remove n3 was rejected"), "\(end.out)")
             #expect(
                 end.out.contains(#"the command is not repeated, "no space left""#), "\(end.out)")
             try await checkStalled(scene, why, id)
@@ -320,10 +320,10 @@ struct JoinStoryTests {
         #expect((removal["blocked"] as? [String: Any])?["sentence"] as? String == why)
         let page = try await scene.muster("node", "n3").out
         #expect(page.contains(/phase +stalled\n/) && page.contains(/next attempt +in\b/), "\(page)")
-        #expect(page.contains(/trouble +the agent rejected/), "\(page)")
+        #expect(page.contains(/trouble +the command to remove n3 was rejected/), "\(page)")
         #expect(page.contains(/g1 +remove +failed\b/), "\(page)")
         let past = try await scene.muster("at", "now", "--time-format", "iso").out
-        #expect(past.contains(/n3 +remove +- +request +lia +\S+ +stalled +the agent/), "\(past)")
+        #expect(past.contains(/n3 +remove +- +request +lia +\S+ +stalled +the command/), "\(past)")
         let chain = Chapter(try await scene.muster("why", id).out)
         #expect(
             try chain.decision("command removeMember").suffix(3) == [

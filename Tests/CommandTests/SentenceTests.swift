@@ -84,7 +84,7 @@ import Testing
     @Test func `the sentences are equal to those of the specification`() {
         expect(
             Refusal(.quorumNow, group: group, nodes: [nodes[1]], numbers: [1, 3, 2]),
-            "g1 has 1 healthy voter of 3 (n1), but every change needs 2")
+            "Muster can count on 1 of 3 voters of g1 (n1), but every change needs 2")
         expect(
             Refusal(.stale, group: group, numbers: [14_000, 5000]),
             "no leader of g1 has reported for 14 s (limit 5 s)")

@@ -63,7 +63,7 @@ struct AskingTests {
                         return
                     }
                     #expect(refusal.code == "commandRejected" && end.isFinal)
-                    #expect(refusal.sentence.contains("removeMember"))
+                    #expect(refusal.sentence.contains("remove n2"))
                     #expect(leader.names == ["n1", "n2"])
                 }
             }

@@ -61,6 +61,29 @@ import Testing
         #expect(!"\(lines)".contains("join"))
     }
 
+    @Test func `a new problem does not continue the story of an earlier one`() async throws {
+        let script =
+            "trouble n3 diskFull\nwait 20s\ntrouble n3 over\nwait 1m\ntrouble n3 serverDown\nwait 5s"
+        #expect(try await story(of: "n3", after: Self.three + script).count == 1)
+    }
+
+    @Test func `the story of a node leaves out the spreading of leaders`() async throws {
+        let script = Self.placed + "found g2 n1 n2 n3\nfound g3 n1 n2 n3\nwait 5m"
+        var stories = ""
+        for name in ["n2", "n3", "g1", "g2", "g3"] {
+            let told = "\(try await story(of: name, after: script))"
+            #expect(name.hasPrefix("g") || !told.contains("leadership"))
+            stories += told
+        }
+        #expect(stories.contains("hand the leadership"))
+    }
+
+    @Test func `a removal by hand of a silent node is not credited to Muster`() async throws {
+        let page = try await ScriptedLog.result(
+            "why", "n1", after: Self.placed + "silence n1\nwait 1m\nhand remove n1 g1\nwait 10m")
+        #expect(String(describing: page["summary"]).contains("not by Muster"))
+    }
+
     @Test func `a wait that has ended has its length, once for all groups`() async throws {
         let waits = try await story(of: "n4", after: Self.four).filter {
             $0["refusal"] == .text("notCaughtUp")

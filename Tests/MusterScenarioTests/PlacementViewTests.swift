@@ -102,7 +102,9 @@ import muster
 
     @Test func `balance says what it waits for`() throws {
         let script = many(4, "placement=observe")
-        #expect(try survey(script).notes.last?.hasSuffix("`muster place` starts the moves") == true)
+        #expect(
+            try survey(script).notes.last?.hasSuffix("`muster place` starts one round of moves")
+                == true)
         let notes = try survey(script + "silence n5\nwait 1m\npolicy placement=act").notes
         #expect(notes.last?.hasSuffix("these nodes are neither up nor removed: n5") == true)
     }

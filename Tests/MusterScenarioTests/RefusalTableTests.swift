@@ -305,7 +305,7 @@ import Testing
         ),
         (
             "approve past", proposed + "\nlag n3 9000\nlag n4 9000\nwait 5s",
-            "noProposal: there is no proposal 10 to approve: g1 has 2 healthy voters of 5 (n1 n2), but every change needs 3"
+            "noProposal: there is no proposal 10 to approve: Muster can count on 2 of 5 voters of g1 (n1 n2), but every change needs 3"
         ),
         (
             "approve first", proposed + "\nviews none\nwait 8s",

@@ -116,7 +116,7 @@ struct Answer {
     }
 
     /// Lists that later versions may extend, with the member that identifies an element.
-    private static let growing = ["/settings": "key", "/removals": "node"]
+    private static let growing = ["/settings": "key", "/removals": "node", "/findings": "code"]
 
     /// The elements of two lists that must be equal.
     private static func comparable(
@@ -126,6 +126,17 @@ struct Answer {
             let known = Set(earlier.map { "\(($0 as? [String: Any])?[name] ?? "")" })
             let same = value.filter { known.contains("\(($0 as? [String: Any])?[name] ?? "")") }
             return (same, earlier)
+        }
+        if place.hasSuffix("/actions") {
+            // Programs can use only the commands. A finding may get further ones.
+            func command(_ element: Any) -> String? {
+                (element as? [String: Any])?["command"] as? String
+            }
+            let known = Set(earlier.compactMap(command))
+            return (
+                value.filter { command($0).map(known.contains) ?? false },
+                earlier.filter { command($0) != nil }
+            )
         }
         if place == "/changes" {
             // The difference between two moments contains the same reasons against nodes.
@@ -187,8 +198,13 @@ struct Answer {
         where earlier.contains("/muster-released-"):
             if value.hasPrefix("…/"), earlier.hasSuffix(value.dropFirst()) { return }
             found.append("\(place) is \(value), was \(earlier)")
-        // A sentence about an earlier change.
-        case (is String, is String) where place.hasSuffix("/joins"): return
+        // Sentences about an earlier change, and about what blocks a removal.
+        case (is String, is String) where place.hasSuffix("/joins") || place.hasSuffix("/obstacle"):
+            return
+        // Release 13 and earlier began some outages when Muster had noticed them, which was too late.
+        case (let value as String, let earlier as String)
+        where place.hasPrefix("/findings/") && place.hasSuffix("/since") && value < earlier:
+            return
         case (let value as String, let earlier as String):
             if withoutSentence(value) == withoutSentence(earlier) { return }
             found.append("\(place) is \(value), was \(earlier)")

@@ -20,8 +20,8 @@ extension EtcdExecutor {
             return NodeProblem(
                 .serverSilent, group: options.group, text,
                 advice:
-                    "if a majority of the members runs, read this server's output and restart it; otherwise start "
-                    + "the others, because etcd answers nothing after its start until a majority runs"
+                    "read this server's output, and restart it. Only if no majority of the members runs, start "
+                    + "the others first: until then, a restarted etcd does not answer"
             )
         default: return NodeProblem(.other, group: options.group, text)
         }

@@ -1,5 +1,6 @@
 package import MusterModel
 package import MusterState
+package import MusterVerdicts
 
 // Conditions that both the searches for symptoms and the tables of nodes and groups need.
 
@@ -84,6 +85,11 @@ extension GroupHealth {
         if code == .stale || code == .noLeader { health.refusalIfReportIsUnusable = nil }
         return health
     }
+}
+
+extension Wait {
+    /// Whether a replica waits because no node can take it.
+    package var lacksNode: Bool { if case .noTarget = reason { true } else { false } }
 }
 
 extension NodeState {

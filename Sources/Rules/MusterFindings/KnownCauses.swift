@@ -17,7 +17,7 @@ internal import MusterVerdicts
 /// | foreign data                | data of the same foreign cluster on another node           |
 /// | any symptom of groups       | the deletion of all these groups                           |
 /// | a removal by other tools    | wrong data on its nodes                                    |
-/// | too few voters              | a fault of the next voter, or a removal by other tools     |
+/// | too few voters              | a fault of the next voter, or a removed node that waits    |
 /// | no spare voter              | too few voters in all its groups                           |
 /// | a fault that names no node  | faults of all its groups                                   |
 /// | a broken link               | an unplanned fault at either end, preferably a partition   |
@@ -64,7 +64,7 @@ struct KnownCauses {
         var findingByHeldNode = SortedMap<NodeID, Int>()
         var findingByDeletedGroup = SortedMap<GroupID, Int>()
         var findingByForeignCluster = SortedMap<String, Int>()
-        var findingOfExternalRemoval: Int?
+        var findingOfFormerMember: Int?
         var findingByTooSmallGroup = SortedMap<GroupID, Int>()
         var outages: [Cause] = []
     }
@@ -134,7 +134,8 @@ struct KnownCauses {
         guard let cluster = symptom.cluster else { return }
         clusters.update(cluster, default: ClusterCauses()) { recorded in
             switch symptom.condition {
-            case .node(_, .removedByOthers): recorded.findingOfExternalRemoval = index
+            case .node(_, .removedByOthers), .node(_, .needsRequestToRejoin):
+                recorded.findingOfFormerMember = index
             case .group(_, .tooFewVoters):
                 for group in symptom.groups { recorded.findingByTooSmallGroup[group] = index }
             default: break
@@ -187,10 +188,10 @@ struct KnownCauses {
                 recorded.causesByNode[$0]?.first(where: \.code.isAboutIdentityOrData)
             }
             finding = causes.count == symptom.nodes.count ? causes.first?.finding : nil
-        case .group(_, .tooFewVoters(_, _, _, let newVoter)):
+        case .group(_, .tooFewVoters(_, _, _, let newVoter, _)):
             finding =
                 newVoter.flatMap { recorded.causesByNode[$0]?.first?.finding }
-                ?? recorded.findingOfExternalRemoval
+                ?? recorded.findingOfFormerMember
         case .group(_, .noSpareVoter):
             let findings = symptom.groups.compactMap { recorded.findingByTooSmallGroup[$0] }
             finding = findings.count == symptom.groups.count ? findings.first : nil

@@ -58,6 +58,7 @@ struct Onset {
         case .unproved: firstReport(of: \.unprovedCopies)
         case .leaveWithNode(let node, _):
             state.changes[node]?.began ?? state.nodes[node]?.removal?.since
+        case .unavailable(let node, _): state.nodes[node]?.startOfOutage
         case .removedServerIsNeeded(let node): state.newestTombstone(of: node)?.at
         case .lastCopyOnEarlierDisk, .awaitUnstartedServer: nil
         }
@@ -98,8 +99,10 @@ struct Onset {
 
     private func time(of condition: WorkCondition) -> Timestamp? {
         switch condition {
-        case .removalBlocked(let node, _), .removalNeedsSuccessor(let node):
+        case .removalBlocked(let node, _), .removalNeedsSuccessor(let node),
+            .removalOfWorkingLeader(let node):
             state.nodes[node]?.removal?.since
+        case .removalGivenUp(_, let attempts): attempts.since
         case .stalled(let change, _, _), .oldPhase(let change, _),
             .outcomeUnknown(let change, _, _):
             change.began

@@ -16,6 +16,8 @@ package struct Symptom: Sendable {
     /// are known, only their faults can explain the symptom. For example, a replacement whose
     /// successor does not catch up is not explained by the old member being down.
     package private(set) var failingNodes: [NodeID] = []
+    /// The nodes whose servers take no part, although the journal has no report of their failure.
+    package internal(set) var stoppedServers: [NodeID] = []
     /// The affected groups. The condition describes the first one.
     package internal(set) var groups: [GroupID]
     /// When the symptom began; nil if that is not recorded.

@@ -1,5 +1,6 @@
 import MusterFindings
 import MusterModel
+import MusterState
 import MusterViews
 import Testing
 
@@ -46,6 +47,111 @@ import Testing
         #expect(
             scene.findings.allSatisfy { $0.severity != .outage }
                 && !scene.text.contains("does not answer"))
+    }
+
+    @Test
+    mutating func `the owner of a permit is warned when the group can no longer spare the node`()
+        throws
+    {
+        try scene.play(["\(IncidentScene.threeVoters)", .permitToStop("n1"), "wait 10s"])
+        #expect(scene.text.contains("`muster finish n1") && !scene.text.contains("not to use"))
+
+        try scene.play(["silence n3; wait 40s"])
+        let steps = scene.findings[0].lines.filter { $0.hasPrefix("to do:") }
+        #expect(steps.first?.contains("not to use the permit to stop n1") == true, "\(scene.text)")
+    }
+
+    @Test mutating func `a stream with one copy is unavailable while its server is down`() throws {
+        try scene.play(["\(IncidentScene.threeVoters)", .stream(on: "n3"), .stopServer(of: "n3")])
+        let unavailable = scene.findings[0].symptoms.filter { $0.code == .copiesMissing }
+        #expect(
+            scene.problems == ["serverDown n3"]
+                && unavailable.map(\.nodes) == [["n3"].map(NodeID.init(unchecked:))])
+    }
+
+    @Test mutating func `no removal is promised while a majority is lost`() throws {
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), "silence n3; wait 40s",
+        ])
+        #expect(!scene.text.contains("tries to remove"), "\(scene.text)")
+    }
+
+    @Test mutating func `a node that waits outside is offered for the replicas of a dead one`()
+        throws
+    {
+        try scene.play([
+            "\(IncidentScene.placed)", "policy join=listed; silence n3; wait 3m; up n4; wait 30s",
+        ])
+        #expect(scene.text.contains("`muster add n4`"), "\(scene.text)")
+
+        try scene.play([.followAdvice, "wait 2m"])
+        #expect(scene.problems == [])
+    }
+
+    @Test
+    mutating func `a group that lacks a replica asks for no node if the mode is the obstacle`()
+        throws
+    {
+        try scene.play([
+            "\(IncidentScene.placed)", "policy placement=observe; found g4 n1; wait 30s",
+        ])
+        #expect(
+            scene.text.contains("`muster place`") && !scene.text.contains("add a node"),
+            "\(scene.text)")
+    }
+
+    @Test mutating func `two nodes with the same problem each keep their own command`() throws {
+        try scene.play(["\(IncidentScene.fiveVoters)"])
+        for node in ["n4", "n5"] {
+            let problem = NodeProblem(.serverDown, "it is stopped", advice: "run `start \(node)`")
+            try scene.play([.report(problem, on: node)])
+        }
+        #expect(scene.text.contains("`start n4`") && scene.text.contains("`start n5`"))
+    }
+
+    @Test mutating func `a hanging server explains why no leader reports`() throws {
+        let hang = NodeProblem(.serverSilent, "it does not answer", advice: "restart it")
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .report(hang, on: "n3"), "views none; wait 40s",
+        ])
+        #expect(scene.problems == ["serverSilent n3"])
+    }
+
+    @Test mutating func `groups with other voters are not said to need the same ones`() throws {
+        try scene.play([
+            "cluster n1 n2 n3 n4; found g1 n1 n2 n4; found g2 n1 n3 n4; wait 22s",
+            "policy replicas=3 placement=observe", .stopServer(of: "n4"), "wait 20s",
+        ])
+        let lines = scene.findings[0].lines.joined()
+        #expect(lines.contains("one more failure stops") && !lines.contains("needs each of"))
+    }
+
+    @Test mutating func `only a request accepts a forced recovery beside an intact majority`()
+        throws
+    {
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n1"), .stopServer(of: "n2"),
+            "force n3; wait 1m",
+        ])
+        #expect(scene.world.state.groups[group]?.voters.count == 3)
+        #expect(scene.problems == ["separateGroup n3 n1 n2"], "\(scene.text)")
+
+        try scene.play([.followAdvice, "wait 10s"])
+        #expect(scene.world.state.groups[group]?.voters.count == 1)
+    }
+
+    @Test mutating func `stopped servers are an outage also without reports about their groups`()
+        throws
+    {
+        let stop = NodeProblem(.serverDown, "it does not run")
+        try scene.play([
+            "\(IncidentScene.threeVoters)", "views none", .report(stop, on: "n1", "n2", "n3"),
+        ])
+        var state = scene.world.state
+        state.at = scene.world.now
+        let findings = ClusterProblems(of: state, Evidence(), now: scene.world.now, isAlone: true)
+            .findings
+        #expect(findings.contains { $0.severity == .outage })
     }
 
     private func isConcerned(_ subject: CausalStory.Subject) -> Bool {

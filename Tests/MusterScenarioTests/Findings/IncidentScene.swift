@@ -1,8 +1,10 @@
 import MusterCore
 import MusterFindings
 import MusterModel
+import MusterState
 import MusterTesting
 import MusterViews
+import MusterWire
 import Testing
 
 /// A scripted cluster, with the findings that `muster status` has about it.
@@ -69,6 +71,20 @@ struct IncidentStep: ExpressibleByStringInterpolation {
     static func stopServer(of node: String) -> Self {
         let problem = NodeProblem(.serverDown, "its server does not run", advice: "start it")
         return Self { try $0.play(["server \(node) off", .report(problem, on: node)]) }
+    }
+
+    /// Somebody has a permit that lasts until the work is finished. The agents of scripts answer no questions about stops.
+    static func permitToStop(_ node: String) -> Self {
+        Self { scene in
+            let interval = Interval(
+                since: scene.world.now, until: scene.world.now + .seconds(3600),
+                principal: Principal(unchecked: "ann"), reason: "")
+            let permit = Permit(
+                id: RequestID(unchecked: "p1"), interval: interval, ending: .finished)
+            let grant = PermitGrant(permit, run: nil)
+            scene.runner.world.state.apply(
+                .node(.stopAllowed(NodeID(unchecked: node), grant: grant)), id: .zero)
+        }
     }
 
     /// Both ends report each broken link.

@@ -189,6 +189,25 @@ class BlameTests(BlameCase):
 
         wait_for("the recovery is accepted", is_accepted)
 
+    def test_a_server_that_was_forced_by_mistake_does_not_replace_the_majority(self):
+        others = [each for each in self.etcd.servers if each is not self.follower]
+        self.etcd.kill(self.follower)
+        post(self.leader.client, "kv/put", {"key": "a2V5", "value": "a2VwdA=="})
+        self.follower.start([self.follower], "existing", "--force-new-cluster")
+        wait_for("etcd ends the others", lambda: all(each.process.poll() is not None for each in others))
+        wait_for("it is one finding", lambda: [each[:2] for each in self.causes("outage", "problem")] == [("separateGroup", self.follower.name)]
+                 and "only then start the servers of" in self.output("status"))
+        # Another forced recovery would be accepted after one lease.
+        time.sleep(12)
+        self.assertEqual(self.muster.ask("groups")["groups"][0]["voters"], ["e1", "e2", "e3"])
+
+        self.etcd.kill(self.follower)
+        for server in others:
+            server.start(self.etcd.servers, "existing")
+        wait_for("the majority works again", self.leader.is_healthy)
+        self.assertEqual(post(self.leader.client, "kv/range", {"key": "a2V5"})["kvs"][0]["value"], "a2VwdA==")
+        wait_for("status says how the forced server returns", lambda: f"stop the server of {self.follower.name} and move" in self.output("status"))
+
     def test_a_voter_with_a_mistyped_address_explains_why_a_join_waits(self):
         spare = self.start_spare()
         # etcd refuses changes in the first five seconds of its connections.

@@ -70,10 +70,10 @@ final class CookieCheck: Sendable {
                     return .accepted(by: node)
                 } catch {
                     guard case .refused = error else { break }
-                    // Nothing cancels this task.
                     if isLast {
                         refusing.append(node)
                     } else {
+                        // Nothing cancels this task.
                         try? await Task.sleep(for: .seconds(1))
                     }
                 }

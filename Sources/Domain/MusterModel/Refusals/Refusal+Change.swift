@@ -90,14 +90,14 @@ extension Refusal {
         .attemptsUsedUp,
         .init("5.6", "the policy limits the number of attempts of a command", \Policy.attemptsMax)
     ) { (_, node: NodeID, attempts: UInt32, command: String) in
-        "the command \(command) for \(node) failed \(counted(attempts, "time"))"
+        "the command to \(deed(of: command, for: node)) failed \(counted(attempts, "time"))"
     }
 
     package static let commandRejected = RefusalReason(
         .commandRejected,
         .init("5.6", "a command that an agent rejects permanently is not repeated")
     ) { (_, node: NodeID, _: UInt32, command: String) in
-        "the agent rejected the command \(command) for \(node)"
+        "the command to \(deed(of: command, for: node)) was rejected"
     }
 
     package static let logCompactedDuringSync = RefusalReason(
@@ -173,5 +173,22 @@ extension Refusal {
     package static let otherLeader = RefusalReason(.otherLeader, .transfer) {
         (place, leader: NodeID, node: NodeID, term: Term) in
         "\(leader) became the leader of \(place) in term \(term), not \(node)"
+    }
+
+    /// What a command does, in words. A refusal records only the command's name.
+    private static func deed(of command: String, for node: NodeID) -> String {
+        switch command {
+        case "addMember": "add \(node)"
+        case "promoteMember": "make \(node) a voter"
+        case "demoteMember": "make \(node) a learner"
+        case "removeMember": "remove \(node)"
+        case "syncGroup": "copy the data to \(node)"
+        case "startMember": "start the server of \(node)"
+        case "stopMember": "stop the server of \(node)"
+        case "prepareNode": "clear the disk of \(node)"
+        case "updateAddress": "correct the address of \(node)"
+        case "transferLeadership": "transfer the leadership for \(node)"
+        default: "run \(command) for \(node)"
+        }
     }
 }

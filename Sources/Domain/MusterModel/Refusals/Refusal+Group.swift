@@ -17,7 +17,7 @@ extension Refusal {
 
     package static let quorumNow = RefusalReason(.quorumNow, .majority) {
         (place, healthy: [NodeID], count: Int, voters: Int, needed: UInt32) in
-        "\(place) has \(counted(count, "healthy voter")) of \(voters)\(among(healthy)), but every "
+        "Muster can count on \(count) of \(counted(voters, "voter")) of \(place)\(among(healthy)), but every "
             + "change needs \(needed)"
     }
 

@@ -27,7 +27,11 @@ struct ClusterWords {
         case .noNodeIsUp: Wording("no node is up", [.guess("start their agents")])
         case .noServer: Wording(Messages.firstServer(of: context.state))
         case .paused(let pause):
-            Wording("automation is paused \(SymptomWords.until(pause))", context.requests)
+            Wording(
+                "automation is paused \(SymptomWords.until(pause))", context.requests,
+                detail:
+                    "Muster begins no change by itself, but still carries out requests. Ask \(pause.principal.text) before you end the pause"
+            )
         case .proposals(let first, let others):
             Wording(
                 "proposed: \(Messages.asked(first.action))"

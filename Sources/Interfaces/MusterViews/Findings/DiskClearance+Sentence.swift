@@ -9,8 +9,8 @@ extension DiskClearance {
         func names(_ groups: [GroupID]) -> String { Messages.brief(groups.map(\.text)) }
         return switch self {
         case .mayBeEmptied:
-            "stop the server of \(node) and move its data away (only what the group replicates, "
-                + "such as etcd's folder \"member\"; not the partitions of a Kafka broker)" + rest
+            "stop the server of \(node) and move its data away (only the files of its Raft group, "
+                + "such as etcd's folder \"member\", and no other data on that disk)" + rest
         case .neededBy(let groups):
             "keep the data of \(node) for now, because \(names(groups)) would lose the majority "
                 + "without it; add voters there first"

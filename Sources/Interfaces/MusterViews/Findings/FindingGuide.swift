@@ -141,8 +141,8 @@ extension FindingCode {
         case .serverUnobserved:
             FindingGuide(
                 meaning:
-                    "An agent cannot question its server, for example because of a password or a "
-                    + "certificate.",
+                    "An agent cannot question its server, for example because of a password, or a "
+                    + "certificate is not valid.",
                 risk: "Muster can miss a failure of this server, and cannot change it",
                 action:
                     "Correct the setting that the finding names. The agent tries again by itself.")
@@ -221,7 +221,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "The engine or a hook reports a dangerous condition, such as a memory limit.",
-                risk: "the engine may refuse or lose writes",
+                risk: "the node does not do all of its work until that condition ends",
                 action: "Do what the finding says. It ends when the engine reports it no longer.")
         case .reportContradicted:
             FindingGuide(

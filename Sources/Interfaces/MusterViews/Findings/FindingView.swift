@@ -42,15 +42,21 @@ package struct FindingView: ResultObject {
     package var lines: [String] {
         var lines = ["now:    \(headline)  [\(cause.code.rawValue)]"]
         if let detail = finding.cause.wording.detail { lines.append("detail: \(detail)") }
+        lines += effects.map { "effect: \($0.wording.cause)" }
         if let risk { lines.append("risk:   \(risk)") }
         return lines + remedies.map { "to do:  \($0.instruction)" }
     }
 
     private var mayBeOlder: Bool { cause.since == nil && cause.firstSighting != nil }
 
+    private var isConfirmedOutage: Bool { cause.code == .nodesSilent && finding.severity == .loss }
+
     private var detail: String? {
         let parts = [
             finding.cause.wording.detail,
+            isConfirmedOutage
+                ? "reports of the servers show that this is a real outage, and not only a silence of the agents"
+                : nil,
             mayBeOlder ? "it may have begun before the time below" : nil,
         ]
         .compactMap(\.self)
@@ -59,9 +65,14 @@ package struct FindingView: ResultObject {
 
     private var problems: [Problem] { [finding.cause] + finding.effects }
 
-    /// The sentence of an inferred cause sums up the symptoms from which it was inferred.
+    /// The sentence of an inferred cause sums up the symptoms from which it was inferred. Likewise, a group
+    /// with too few voters is fragile, and one without a majority is not changed.
     private var effects: [Problem] {
-        let summedUp: [FindingCode] = cause.isInferred ? [.memberDown, .networkPartition] : []
+        var summedUp: [FindingCode] = cause.isInferred ? [.memberDown, .networkPartition] : []
+        if problems.contains(where: { $0.symptom.code == .tooFewVoters }) {
+            summedUp.append(.fragileGroup)
+        }
+        if isConfirmedOutage { summedUp.append(.removalsSuspended) }
         return finding.effects.filter { !summedUp.contains($0.symptom.code) }
     }
 
@@ -70,20 +81,32 @@ package struct FindingView: ResultObject {
         let ownNodes = Set(nodes)
         // Other nodes with the same restored data are accepted together with the first one.
         let effects = finding.effects.filter {
-            ($0.weight == .trouble || $0.symptom.code == .tooFewVoters)
+            ($0.weight == .trouble || $0.symptom.code == .tooFewVoters && cause.advice.isEmpty)
                 && !($0.symptom.code == .foreignData && !cause.advice.isEmpty)
         }
-        let ofEffects = effects.flatMap { effect in
+        var ofEffects = effects.flatMap { effect in
             // A forced recovery can lose writes, so the return of the other voters has to stand before it.
             let needsOtherNodes = effect.isLoss && !ownNodes.isSuperset(of: effect.symptom.nodes)
-            return effect.wording.steps.filter { needsOtherNodes || !$0.isGuess }
+            // An agent does not know that its node has the wrong data, so its advice may contradict that of the cause.
+            let isOverruled =
+                effect.symptom.reportedProblem != nil
+                && [.lastCopyMissing, .foreignData].contains(cause.code)
+            return effect.wording.steps.filter {
+                (needsOtherNodes || !$0.isGuess) && (!isOverruled || $0.command != nil)
+            }
+        }
+        switch cause.condition {
+        case .node(let node, .down): ofEffects = ofEffects.map { $0.unlessReturning(node) }
+        // The other servers would end again if they were started first.
+        case .node(_, .hasDisplacedMajority): ofEffects = []
+        default: break
         }
         // A lost majority repeats the report of each missing voter as a step.
         var seen = Set(problems.map(\.sentence))
         let steps = (finding.cause.wording.steps + ofEffects).filter {
             seen.insert($0.command ?? $0.instruction).inserted
         }
-        return steps.filter { !$0.isLastResort } + steps.filter(\.isLastResort)
+        return steps.sorted { $0.rank < $1.rank }
     }
 
     private var risk: String? {
@@ -91,10 +114,16 @@ package struct FindingView: ResultObject {
         case .loss: FindingCode.majorityLost.guide.risk
         case .writesRefused:
             "clients cannot write until the engine has space again and its alarm has ended"
-        case .trouble, .planned: cause.code.guide.risk
-        case .notice: nil
+        case .trouble, .planned: finding.cause.wording.risk ?? cause.code.guide.risk
+        case .notice: Self.codesOfNotices.contains(cause.code) ? cause.code.guide.risk : nil
         }
     }
+
+    /// The guides of other codes describe the risk of a problem, which a notice does not have.
+    private static let codesOfNotices: [FindingCode] = [
+        .held, .paused, .approvalWaits, .groupGone, .nodeAvoided, .nodeOutside, .tooFewVoters,
+        .fragileGroup, .noServer,
+    ]
 
     /// The last line of a finding in a terminal.
     private var label: String {
@@ -128,7 +157,7 @@ package struct FindingView: ResultObject {
         {
             $0.effects.map(Effect.init)
         },
-        .init("risk", "what is at risk; absent for most notices") { $0.risk },
+        .init("risk", "what is at risk; absent for some notices") { $0.risk },
         .init("actions", "what to do, the best first", title: "to do", path: "sentence") {
             $0.remedies
         },

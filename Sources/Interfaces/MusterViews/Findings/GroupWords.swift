@@ -3,6 +3,7 @@ internal import MusterCore
 internal import MusterFindings
 internal import MusterModel
 internal import MusterState
+internal import MusterVerdicts
 
 /// The sentences for the symptoms of a group.
 struct GroupWords {
@@ -42,19 +43,7 @@ struct GroupWords {
                         "check its data, then run",
                         CommandText(.adopt(node: recovered.first), of: context.named))
                 ])
-        case .healthUnknown(let silent, let idle):
-            Wording(
-                "it is not known whether group \(group) works, because "
-                    + (idle.isEmpty
-                        ? "the agent of its leader is not heard"
-                        : "no server reports that it leads"),
-                [
-                    .guess(
-                        silent.isEmpty
-                            ? "see what the agents of its voters report"
-                            : "start the agents of \(silent.spaced) again")
-                ]
-                    + context.serverChecks)
+        case .healthUnknown(let missingView, let silent): unknownHealth(missingView, silent)
         case .membersUnknown:
             Wording(
                 "the members of group \(group) are not known yet",
@@ -68,24 +57,70 @@ struct GroupWords {
         case .newLeader(let refusal): Wording("cannot be changed yet: \(refusal.sentence)")
         case .disputed(let refusal):
             Wording("cannot be changed: \(refusal.sentence)", [.newElection])
-        case .unhealthyVoters(let health, let withoutAgent): unhealthyVoters(health, withoutAgent)
+        case .unhealthyVoters(let health, let withoutAgent, let mustNotStop):
+            unhealthyVoters(health, withoutAgent, mustNotStop)
         case .noSpareVoter(let health):
-            Wording("is healthy, but one more failure \(Messages.oneMoreFailure(health))")
-        case .tooFewVoters(let count, let wanted, let isTargetSize, let newVoter):
+            Wording(
+                "is healthy, but one more failure \(nextFailure(health))",
+                ["if it has to survive a failure, give it three voters"])
+        case .tooFewVoters(let count, let wanted, let isTargetSize, let newVoter, let obstacle):
             Wording(
                 "is degraded: it has \(counted(count, "voter")) and \(isTargetSize ? "had" : "should have") \(wanted)"
                     + (newVoter.map { "; Muster is adding \($0) as a voter" } ?? ""),
-                newVoter == nil ? ["add a node"] : [],
+                newVoter == nil ? waysToMoreVoters(despite: obstacle) : [],
                 detail: count <= 2 ? "one more failure stops the group" : nil)
         case .evenSize(let count):
-            Wording("has \(Proof.evenSize(count) ?? counted(count, "voter"))")
+            Wording(
+                "has \(Proof.evenSize(count) ?? counted(count, "voter"))",
+                ["if that size is not temporary, add or remove one voter"])
         case .dependsOnZone(let zone, let inZone, let voters):
             Wording(
-                "would stop if zone \(zone) failed: it contains \(inZone.count) of the \(voters) voters (\(inZone.spaced))"
-            )
+                "would stop if zone \(zone) failed: it contains \(inZone.count) of the \(voters) voters (\(inZone.spaced))",
+                ["if it has to survive that, spread its voters over at least three zones"])
         case .weakerProofs(let missing): Wording("has weaker proofs: \(missing.sentence)")
         case .unlisted(let member): unlisted(by: member)
         }
+    }
+
+    private func unknownHealth(_ missingView: GroupCondition.MissingView, _ silent: [NodeID])
+        -> Wording
+    {
+        let unknown = "it is not known whether group \(group) works"
+        let cause =
+            switch missingView {
+            case .leaderWithoutAgent(let leader):
+                "Muster cannot check or change group \(group), because only the agent of its leader \(leader) can report its members"
+            case .silentAgents: "\(unknown), because the agent of its leader is not heard"
+            case .unobservedLeader: "\(unknown), because its leader does not let the agent in"
+            case .noLeader: "\(unknown), because no server reports that it leads"
+            }
+        let look = Remedy.guess(
+            "an election may be under way; if this stays, see what the agents of its voters report in "
+                + "`\(CommandText("nodes", of: context.named))`")
+        let step = silent.isEmpty ? look : .guess("start the agents of \(silent.spaced) again")
+        return Wording(cause, [step] + context.serverChecks)
+    }
+
+    private func waysToMoreVoters(despite obstacle: Wait?) -> [Remedy] {
+        let addition = context.requests.isEmpty ? ["add a node"] : context.requests
+        guard let obstacle else { return addition }
+        let reason = WaitWords(context.state, at: context.snapshot.now, named: context.named)
+            .sentence(obstacle, in: group)
+        if case .mode = obstacle.reason {
+            let list = CommandText("placement", of: context.named)
+            return [
+                "Muster adds no replica by itself, because \(reason). That request works in every mode, and `\(list)` lists the groups that it would change"
+            ]
+        }
+        return obstacle.lacksNode
+            ? addition.map { $0.prefixed(by: "if this stays so (\(reason))") }
+            : ["Muster does not add a replica now, because \(reason)"]
+    }
+
+    /// The voters that a group needs are named only if all groups of the symptom have the same ones.
+    private func nextFailure(_ health: GroupHealth) -> String {
+        health.toleratedFailures == 0 && !context.areGroupsAlike
+            ? "stops the group" : Messages.oneMoreFailure(health)
     }
 
     /// Why each node of the symptom does not take part; nil if no report shows that.
@@ -150,7 +185,19 @@ struct GroupWords {
         return ways + (stopped.isEmpty ? [] : [.guess("start \(stopped.spaced) again")])
     }
 
-    private func unhealthyVoters(_ health: GroupHealth, _ withoutAgent: NodeID?) -> Wording {
+    private func unhealthyVoters(
+        _ health: GroupHealth, _ withoutAgent: NodeID?, _ mustNotStop: [NodeID]
+    ) -> Wording {
+        let warnings = mustNotStop.map { node -> Remedy in
+            let permits = context.state.nodes[node]?.permits?.all ?? []
+            let owners = Set(permits.map(\.interval.principal.text)).sorted()
+            return
+                "tell \(Messages.brief(owners)) not to use the permit to stop \(node) now, because \(group) would lose its majority"
+        }
+        let starts = context.symptom.stoppedServers.map {
+            Remedy.guess("read the last output of the stopped server of \($0), and start it")
+        }
+        let isEachStopped = context.symptom.stoppedServers == context.symptom.nodes
         // An override has a price, which the dry run explains.
         let dryRun = withoutAgent.map {
             Remedy(
@@ -159,8 +206,9 @@ struct GroupWords {
         }
         return Wording(
             "has \(health.healthy.count) of \(health.voters.count) voters healthy (unhealthy: \(context.symptom.nodes.spaced)); "
-                + "one more failure \(Messages.oneMoreFailure(health))",
-            context.serverChecks + checksOfLag + context.requests + [dryRun].compactMap(\.self),
+                + "one more failure \(nextFailure(health))",
+            warnings.map(\.asUrgent) + (isEachStopped ? starts : context.serverChecks) + checksOfLag
+                + context.requests + [dryRun].compactMap(\.self),
             detail: troubles)
     }
 

@@ -9,24 +9,21 @@ struct NodeWords {
     let context: SymptomWords
     let node: NodeID
 
+    private static let rejoining =
+        "a removed node that you add begins anew: Muster clears its old data, starts its server, and lets it copy the data of the others"
+
     private var symptom: Symptom { context.symptom }
     private var requests: [Remedy] { context.requests }
     private var firstGroup: String { symptom.groups.first?.text ?? "" }
 
     func wording(_ condition: NodeCondition) -> Wording {
         switch condition {
-        case .down(let liveness, let outlook):
-            Wording(
-                "member \(node) is \(liveness.rawValue): its agent is silent, and no leader reports contact "
-                    + "with its server" + Self.words(outlook),
-                unlessPlanned(
-                    .guess(
-                        "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
-                    )), detail: detailOfDownMember)
+        case .down(let liveness, let outlook): down(liveness, outlook)
         case .agentSilent(let leader):
             Wording(
                 "the agent of \(node) is silent, but its server works: "
-                    + (leader.map { "the leader \($0) reaches it" } ?? "other members follow it"),
+                    + (leader.map { "the leader \($0) reaches it" }
+                        ?? "it leads, and other members follow it"),
                 unlessPlanned(
                     .guess(
                         "start or restart its agent, and check that the agent reaches Muster's log")
@@ -72,6 +69,8 @@ struct NodeWords {
                 ["restart that agent if it is the right one, or stop it"])
         case .leadsSeparateGroup(let stray, let acceptance, let disk):
             wording(stray, acceptance, disk)
+        case .hasDisplacedMajority(let stray, let voters):
+            displacement(of: voters.spaced, by: stray)
         case .removedMembersRunAgain(let stray): removedMembers(in: stray.group)
         case .foreignData(let refusal, let isMember, let disk):
             foreignData(refusal, isMember: isMember, disk)
@@ -105,17 +104,56 @@ struct NodeWords {
                     .guess("if somebody else uses its credential, revoke it"),
                 ])
         case .leadsUnrecordedGroups: unrecordedGroups
-        case .needsRequestToRejoin(let refusal):
-            Wording("\(node) is up, but is no member: \(refusal.sentence)", requests)
+        case .needsRequestToRejoin(let refusal, let isNeeded):
+            Wording(
+                "\(node) is up, but is no member: \(refusal.sentence)",
+                isNeeded
+                    ? requests
+                    : [
+                        "if you do not need \(node), stop its agent: the groups have enough voters without it"
+                    ]
+                        + requests.map { $0.prefixed(by: "otherwise") },
+                detail: Self.rejoining)
         case .removedByOthers:
             Wording(
                 "\(symptom.nodes.spaced) \(symptom.nodes.count == 1 ? "was" : "were") removed outside of Muster, and Muster accepts that",
-                requests
-            )
+                requests.map { $0.prefixed(by: "if that was a mistake") }
+                    + (requests.isEmpty ? [] : ["otherwise, start a new node in its place"]),
+                detail: requests.isEmpty ? nil : Self.rejoining)
         case .held(let hold): held(hold)
-        case .permitted(let permit):
-            Wording("node \(node) is held: " + PermitWords(of: node).standing(permit))
+        case .permitted(let permit): permitted(permit)
         }
+    }
+
+    private func down(_ liveness: NodeState.Liveness, _ outlook: NodeCondition.Outlook) -> Wording {
+        var wording = Wording(
+            "member \(node) is \(liveness.rawValue): its agent is silent, and no leader reports contact "
+                + "with its server" + Self.words(outlook),
+            unlessPlanned(
+                .guess(
+                    "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
+                )), detail: detailOfDownMember)
+        if context.state.groups(of: node).isEmpty {
+            wording.risk =
+                "it is in no group that Muster changes, but other data on it is unavailable"
+        }
+        return wording
+    }
+
+    private func permitted(_ permit: Permit) -> Wording {
+        let (words, owner) = (PermitWords(of: node), permit.interval.principal.text)
+        let finish = Remedy(
+            "when the work on \(node) is done, \(owner) runs",
+            words.finish(permit, of: context.named))
+        let release = Remedy(
+            "if \(owner) will not stop \(node) any more, run",
+            words.release(permit, of: context.named))
+        return Wording(
+            "node \(node) is held: " + words.standing(permit),
+            (permit.ending == .finished && permit.finish == nil ? [finish] : []) + [release],
+            detail:
+                "\(owner) may stop \(node) at any moment. So Muster does not count on it, even while its server runs, and may refuse other stops and changes"
+        )
     }
 
     private var detailOfDownMember: String {
@@ -124,7 +162,10 @@ struct NodeWords {
         guard let change = context.state.changes[node],
             change.kind.isRemoval || change.kind == .replace
         else {
-            return "\(cause). If it returns with its disk before it is removed, it stays a member"
+            return
+                "\(cause). If it returns with its disk before it is removed, it stays a member. "
+                + "Muster removes it only if enough voters remain, or if another node takes its place. "
+                + "If it is gone for good, `\(CommandText("remove", node.text, options: ["--dry-run"], of: context.named))` shows what is possible now"
         }
         let returning =
             context.state.isPlaced && change.reason == .silence
@@ -199,17 +240,27 @@ struct NodeWords {
         }
         steps +=
             problem.addressChange == nil
-            ? requests.map { $0.prefixed(by: "only if the server cannot return with its replicas") }
+            ? requests.map {
+                $0.prefixed(by: "only if the server cannot start again with its data")
+            }
             : requests
-        return Wording(
-            "\(reporters.spaced): \(problem.text)", steps,
-            detail: detail(of: problem))
+        var wording = Wording(
+            "\(reporters.spaced): \(problem.text)", steps, detail: detail(of: problem))
+        if problem.code == .certificateInvalid {
+            wording.risk =
+                "whoever checks this certificate cannot connect, be it Muster's agent or another server"
+        }
+        if !symptom.stoppedServers.isEmpty {
+            wording.detail = "the other members have no contact with this server either"
+            wording.risk = FindingCode.serverDown.guide.risk
+        }
+        return wording
     }
 
     private func detail(of problem: NodeProblem) -> String? {
         if problem.code == .accessRefused {
             return
-                "this is the login with which Muster's agent questions the server, not that of its clients. It is set in the "
+                "Muster's agent questions the server with a login of its own, so clients need not be affected. That login is set in the "
                 + "options of the agent on that machine, or in its hooks; restart the agent after a change"
         }
         guard !requests.isEmpty, problem.addressChange == nil else { return nil }
@@ -240,6 +291,20 @@ struct NodeWords {
             requests + ["if that group is a mistake, \(repair)"],
             detail: "that server was probably started as a new cluster, or was recovered by force"
                 + originalOf(stray.group))
+    }
+
+    private func displacement(of voters: String, by stray: Stray) -> Wording {
+        Wording(
+            "the server of \(node) was forced to go on without \(voters), although they are a majority of \(stray.group) and still have their disks",
+            [
+                "if that was a mistake, take a backup from \(node) in case clients have written there, stop its server, and only then start the servers of \(voters)"
+            ]
+                + requests.map {
+                    $0.prefixed(by: "only if you give up the writes that \(node) has not received")
+                },
+            detail:
+                "a server may end when the forced one tells it that it was removed. \(voters) can have acknowledged writes that \(node) lacks, so Muster waits for your decision"
+        )
     }
 
     private func removedMembers(in group: GroupID) -> Wording {
@@ -284,7 +349,7 @@ struct NodeWords {
             ? "These servers were probably restored from a backup, or set up anew"
             : "Its server was probably started as a new cluster, or restored from a backup alone"
         let detail =
-            "the cluster id on \(alike.spaced) is \"\(refusal.text)\", and Muster expects \"\(context.state.engine?.cluster ?? "")\". "
+            "the cluster id on \(alike.spaced) is \(Self.quoted(clusterID: refusal.text)), and Muster expects \(Self.quoted(clusterID: context.state.engine?.cluster ?? "")). "
             + "\(origin), which gives another id or a higher epoch. "
             + "Such a server may serve clients, but Muster does not manage it"
         if !requests.isEmpty {
@@ -299,8 +364,14 @@ struct NodeWords {
             cause,
             [
                 "its server belongs to the wrong cluster: if its earlier data directory still exists, start the server with that",
-                "otherwise, if no other cluster needs this server, \(disk.sentence(of: node, then: ", and do not start it as a new cluster: Muster then treats it as a member that has lost its disk, which joins again with the data of the others"))",
+                "otherwise, if no other cluster needs this server, \(disk.sentence(of: node, then: ", and leave the server stopped: Muster then treats \(node) as a member that has lost its disk, and starts the server when it joins again"))",
             ], detail: detail)
+    }
+
+    /// An id of 64 bits is stored as a decimal number, but the logs of servers usually have it in hexadecimal.
+    private static func quoted(clusterID id: String) -> String {
+        guard let number = UInt64(id), number > UInt32.max else { return "\"\(id)\"" }
+        return "\"\(id)\" (hexadecimal \(String(number, radix: 16)))"
     }
 
     private func emptyDisk(in group: GroupID, _ role: Role) -> Wording {

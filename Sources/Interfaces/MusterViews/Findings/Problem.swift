@@ -55,6 +55,9 @@ package struct Problem: Sendable {
         {
             return .step(refusal.nodes.first ?? change.node, since: change.began)
         }
+        if case .work(.removalGivenUp(let node, let attempts)) = symptom.condition {
+            return .step(node, since: attempts.since)
+        }
         guard case .work(.stuck(let work)) = symptom.condition else { return nil }
         return switch (work.kind, work.workItem) {
         case (.repeats, let workItem): workItem.group.map(Failing.moves)

@@ -45,6 +45,8 @@ struct ProtectedGroupWords {
                 detail: isUnstable
                     ? "\(node) has lost contact too often, so it can get a replica only after it has stayed up for a while"
                     : nil)
+        case .unavailable(let node, let groups):
+            Wording("clients cannot use \(subject(groups)) while the server of \(node) is down")
         case .leaveWithNode(let node, let groups): Wording("\(node): \(Messages.leaving(groups))")
         }
     }

@@ -15,6 +15,12 @@ struct SymptomWords {
     /// The requests that help.
     var requests: [Remedy] { Remedy.requests(symptom.advice, in: named) }
 
+    /// Whether all groups of the symptom have the same voters, so that the details of the first fit the others.
+    var areGroupsAlike: Bool {
+        let voters = symptom.groups.first.flatMap { state.groups[$0]?.voters }
+        return symptom.groups.dropFirst().allSatisfy { state.groups[$0]?.voters == voters }
+    }
+
     /// The step for the servers that somebody should look at; empty if there are none.
     var serverChecks: [Remedy] {
         Remedy.checkingServers(

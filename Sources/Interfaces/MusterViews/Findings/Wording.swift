@@ -8,6 +8,8 @@ struct Wording: Sendable {
     var steps: [Remedy]
     /// More about the symptom, for a finding of which it is the cause; nil if there is nothing to add.
     var detail: String?
+    /// What is at risk, if the risk of the symptom's code does not fit.
+    var risk: String?
 
     init(_ cause: String, _ steps: [Remedy] = [], detail: String? = nil) {
         self.detail = detail
@@ -18,7 +20,11 @@ struct Wording: Sendable {
     static let newNode =
         "A new node is a machine with an empty data directory on which Muster's agent runs under a new name"
 
-    var sentence: String { ([cause] + steps.map(\.sentence)).joined(separator: "; ") }
+    /// A step that can lose writes keeps its warning.
+    var sentence: String {
+        let steps = steps.map { $0.rank == .lastResort ? $0.instruction : $0.sentence }
+        return ([cause] + steps).joined(separator: "; ")
+    }
 }
 
 /// One thing that an operator can do: a command of Muster, or work on a machine.
@@ -29,14 +35,27 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     /// Whether it helps only as long as the cause of its symptom is unknown.
     private(set) var isGuess = false
 
-    /// Whether it can lose writes, so that every other step comes first.
-    private(set) var isLastResort = false
+    private(set) var rank = Rank.ordinary
+
+    /// The order of the steps in a finding.
+    enum Rank: Comparable, Sendable {
+        /// It prevents an outage.
+        case urgent
+        case ordinary
+        /// It can lose writes.
+        case lastResort
+    }
 
     /// Where or when to do it; nil if the sentence says that.
     private var circumstance: String?
 
+    /// What an override in the command gives up; nil if it has none that needs an explanation.
+    private var price: String?
+
     /// The sentence for a line of its own, where it does not follow its cause.
-    var instruction: String { circumstance.map { "\($0): \(sentence)" } ?? sentence }
+    var instruction: String {
+        (circumstance.map { "\($0): \(sentence)" } ?? sentence) + (price.map { "; \($0)" } ?? "")
+    }
 
     init(stringLiteral sentence: String) { self.sentence = sentence }
 
@@ -49,10 +68,15 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
     /// - Parameter cluster: the cluster that the commands have to name; nil: none.
     static func requests(_ advice: [Advice], in cluster: ClusterID?) -> [Remedy] {
         advice.map {
-            Remedy(
+            var remedy = Remedy(
                 "to \($0.purpose), run",
                 CommandText(
                     $0.action, overrides: $0.overrides, riskedGroups: $0.riskedGroups, of: cluster))
+            if $0.overrides.contains(.belowFloor) {
+                remedy.price =
+                    "that leaves fewer voters than the policy wants, so prefer any other step"
+            }
+            return remedy
         }
     }
 
@@ -72,9 +96,20 @@ struct Remedy: Sendable, ExpressibleByStringInterpolation {
         return remedy
     }
 
+    /// The same request as the alternative to a node's return. Other steps stay as they are.
+    func unlessReturning(_ node: NodeID) -> Remedy {
+        command == nil || circumstance != nil ? self : prefixed(by: "if \(node) does not return")
+    }
+
+    var asUrgent: Remedy {
+        var remedy = self
+        remedy.rank = .urgent
+        return remedy
+    }
+
     var asLastResort: Remedy {
         var remedy = prefixed(by: "only as a last resort, because it can lose writes")
-        remedy.isLastResort = true
+        remedy.rank = .lastResort
         return remedy
     }
 

@@ -19,6 +19,10 @@ struct WorkWords {
             Wording(
                 "the removal of \(node) will need a new node that replaces it, because too few voters would be left"
             )
+        case .removalOfWorkingLeader(let node):
+            Wording("Muster does not remove \(node), because its server works")
+        case .removalGivenUp(let node, let attempts):
+            givenUp(Messages.noun(attempts.aim.kind ?? .remove), of: node, times: attempts.count)
         case .leaveBlocked(let node, let refusal):
             blockedLeave(of: node, by: refusal)
         case .stalled(let change, let refusal, let attempts):
@@ -50,7 +54,18 @@ struct WorkWords {
 
     private func blocked(_ subject: String, by refusal: Refusal) -> Wording {
         let wording = Wording(refusal, state, context.symptom.advice, in: context.named)
-        return Wording("\(subject): \(wording.cause)", wording.steps)
+        let endsOfHolds = Messages.heldVoters(behind: refusal, state).prefix(1).map { node in
+            Remedy(
+                "Muster's change goes on when \(node) is no longer held; for the ways to end that hold, see",
+                CommandText.why(node, in: state, of: context.named))
+        }
+        return Wording("\(subject): \(wording.cause)", wording.steps + endsOfHolds)
+    }
+
+    private func givenUp(_ change: String, of node: NodeID, times: UInt32) -> Wording {
+        Wording(
+            "the \(change) of \(node) has failed \(counted(times, "time"))",
+            ["correct the error of the \(change); Muster then tries the \(change) again by itself"])
     }
 
     private func blockedLeave(of node: NodeID, by refusal: Refusal) -> Wording {
@@ -70,6 +85,8 @@ struct WorkWords {
         case (.fails, .seat):
             [.guess("correct the error that the agent reports; Muster then tries again by itself")]
                 + context.serverChecks
+        case (.needsPerson, .replicas) where context.symptom.advice.contains(where: \.isAddition):
+            []
         case (.needsPerson, .replicas)
         where context.symptom.advice.contains { $0.overrides.contains(.belowFloor) }:
             ["start a new node, which can take the replicas"]
@@ -149,6 +166,10 @@ struct WorkWords {
         }
     }
 
+}
+
+extension Advice {
+    fileprivate var isAddition: Bool { if case .add = action { true } else { false } }
 }
 
 extension Wording {

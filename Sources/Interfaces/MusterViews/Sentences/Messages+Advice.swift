@@ -37,7 +37,8 @@ extension Messages {
         }
         let request = CommandText(.replace(node: node, with: node), of: state.id)
         return "start it with the disk of its member if that still exists"
-            + (evidence == nil ? ", or let `\(request)` clear this disk" : "")
+            + (evidence == nil && !known.missesLastCopies
+                ? ", or let `\(request)` clear this disk" : "")
     }
 
     /// What happens to the data that a removed node still has, if the request adds it again.
@@ -48,8 +49,9 @@ extension Messages {
         let end =
             removal.reason == .external
             ? "you delete it" : "the node votes again or the space is needed"
-        return "\(node.text) has data from before its removal: an agent of etcd moves it aside and "
-            + "keeps it until \(end); other agents run the program prepareNode"
+        return
+            "\(node.text) has data from before its removal, and joins with the data of the others. Its agent "
+            + "moves the old data aside until \(end), or has the hook prepareNode clear it"
     }
 
     /// What to know before a request removes a node: the warnings of its agent, and what the

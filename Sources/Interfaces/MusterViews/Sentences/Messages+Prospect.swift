@@ -2,11 +2,12 @@ package import MusterCore
 package import MusterModel
 
 extension Messages {
-    /// What automation will do, and when: `n3 will be removed at … unless it returns`.
+    /// What automation will do, and when: `n3 is silent; unless it returns, Muster tries to remove it …`.
     package static func sentence(_ prospect: UpcomingChange) -> String {
         let node = prospect.node.text
         if let due = prospect.due {
-            return "\(node) is silent and will be removed at \(moment(due)) unless it returns"
+            return
+                "\(node) is silent; unless it returns, Muster tries to remove it from \(moment(due)) on"
         }
         return switch prospect.rule {
         case .join: "\(node) joins immediately"

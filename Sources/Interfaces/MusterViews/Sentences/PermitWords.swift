@@ -62,6 +62,11 @@ package struct PermitWords {
             + " ends \(ending(of: permit)), or at \(Messages.moment(permit.interval.until))"
     }
 
+    /// The command with which the owner says that the work is done.
+    func finish(_ permit: Permit, of cluster: ClusterID?) -> CommandText {
+        command("finish", permit, of: cluster)
+    }
+
     /// The command with which anybody ends the permit.
     package func release(_ permit: Permit, of cluster: ClusterID? = nil) -> CommandText {
         command("release", permit, of: cluster)
@@ -93,13 +98,18 @@ package struct PermitWords {
 }
 
 extension Messages {
+    /// The voters that a refusal for lack of a majority has not counted, because they are held.
+    static func heldVoters(behind refusal: Refusal, _ state: ClusterState) -> [NodeID] {
+        guard [.quorumAfter, .quorumNow, .protectedQuorum].contains(refusal.code) else { return [] }
+        return state.nodes.filter { node, known in
+            known.hold != nil && refusal.group.map { state.isVoter(node, in: $0) } != false
+        }.map(\.key)
+    }
+
     /// The holds and permits that keep other voters of the group from counting; nil if there are none.
     static func holds(behind refusal: Refusal, _ state: ClusterState) -> String? {
-        guard [.quorumAfter, .quorumNow, .protectedQuorum].contains(refusal.code) else {
-            return nil
-        }
-        let permits = state.nodes.flatMap { node, known -> [String] in
-            guard refusal.group.map({ state.isVoter(node, in: $0) }) ?? true else { return [] }
+        let permits = heldVoters(behind: refusal, state).flatMap { node -> [String] in
+            guard let known = state.nodes[node] else { return [] }
             let hold = known.ordinaryHold.map {
                 "\($0.principal.text) holds it until \(moment($0.until))"
                     + ($0.reason.isEmpty ? "" : " (\($0.reason))")

@@ -117,7 +117,7 @@ package struct WaitWords {
         guard rule == .placement else { return mode }
         guard let open = state.proposals.first(where: { $0.rule == rule && $0.withheld == nil })
         else {
-            return "\(mode); `\(CommandText(.place, of: named))` starts the moves"
+            return "\(mode); `\(CommandText(.place, of: named))` starts one round of moves"
         }
         return
             "the moves wait for an approval; `\(CommandText(.approve(open.id), of: named))` starts them"

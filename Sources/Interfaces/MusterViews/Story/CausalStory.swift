@@ -27,14 +27,14 @@ package struct CausalStory {
         case group(GroupID)
 
         /// Whether the cause or an effect of the finding lies on the subject, or holds up its change.
-        /// A lost majority concerns all members.
+        /// A lost majority and too few voters concern all members.
         package func isConcerned(by finding: FindingView, in state: ClusterState) -> Bool {
             finding.symptoms.contains { symptom in
                 switch self {
                 case .node(let node):
                     symptom.nodes.contains(node)
                         || symptom.workItems.contains { Self.node(of: $0) == node }
-                        || symptom.severity == .loss
+                        || (symptom.severity == .loss || symptom.code == .tooFewVoters)
                             && symptom.groups.contains { state.groups[$0]?.has(node) == true }
                 case .group(let group):
                     symptom.groups.contains(group) || symptom.reportedProblem?.group == group
@@ -54,6 +54,8 @@ package struct CausalStory {
 
     /// Oldest first.
     package let lines: [CausalLine]
+    /// Whether everything that the lines tell has ended.
+    private let isAtRest: Bool
 
     /// - Parameter entries: decisions of the cluster, oldest first. They may have gaps.
     package init(of subject: Subject, in state: ClusterState, from entries: [HistoryEntry]) {
@@ -73,6 +75,13 @@ package struct CausalStory {
             episode.add(happenings, of: entry)
         }
         lines = episode.lines(endingIn: state)
+        isAtRest = episode.open.isEmpty
+    }
+
+    /// Whether the story had ended before all these findings began, so that it explains none of them.
+    package func hasEnded(before findings: [FindingView]) -> Bool {
+        guard isAtRest, let end = lines.last?.at, !findings.isEmpty else { return false }
+        return findings.allSatisfy { $0.cause.since.map { $0 > end } ?? false }
     }
 
     /// The lines for a terminal. Each day has a heading, so that the lines need only the time of day.

@@ -5,6 +5,8 @@ internal import MusterModel
 struct Episode {
     /// After this time, what automation does is no longer taken as a sequel of earlier events.
     private static let quietTime = Duration.seconds(600)
+    /// After this time, a new problem is no longer taken as a result of earlier events.
+    private static let troubleDelayMax = Duration.seconds(30)
     /// Shorter waits of a step are mechanics.
     private static let waitMin = Duration.seconds(1)
     /// A longer episode loses its middle: the beginning has the cause, and the end the state.
@@ -25,6 +27,8 @@ struct Episode {
         var count = 0
         /// How long each work has waited; empty if the line is no wait.
         var waited: [Happening.Work: Duration] = [:]
+        /// Whether the decision that ended one of these waits was not read.
+        var hasUnreadEnd = false
 
         /// Whether it tells a part of some work. Such lines of several groups are interleaved.
         var isDetail: Bool { !groups.isEmpty || !waited.isEmpty }
@@ -38,8 +42,10 @@ struct Episode {
         }
         for happening in happenings {
             switch happening {
-            case .origin, .sequel: continue
-            case .opens(let matter): open.insert(matter)
+            case .origin, .sequel, .trouble: continue
+            case .opens(let matter):
+                if case .move = matter { abandonWaits(of: matter) }
+                open.insert(matter)
             case .closes(let matter):
                 open.remove(matter)
                 for work in waiting.keys where work.matter == matter { endWait(of: work, at: now) }
@@ -70,6 +76,7 @@ struct Episode {
         switch happening {
         case .origin: true
         case .sequel: !drafts.reversed().contains { now - $0.latest <= Self.quietTime }
+        case .trouble: !drafts.reversed().contains { now - $0.latest <= Self.troubleDelayMax }
         case .opens, .closes, .tells, .waits, .continues: false
         }
     }
@@ -113,6 +120,14 @@ struct Episode {
         drafts[wait.draft].waited[work, default: .zero] += now - wait.since
     }
 
+    /// A group has one move at a time. So if a move begins, the waits of the earlier move have ended.
+    private mutating func abandonWaits(of matter: Happening.Matter) {
+        for (work, wait) in waiting where work.matter == matter {
+            drafts[wait.draft].hasUnreadEnd = true
+            waiting[work] = nil
+        }
+    }
+
     private func line(_ index: Int, _ present: ClusterState) -> CausalLine? {
         let draft = drafts[index]
         var at = draft.at
@@ -124,7 +139,7 @@ struct Episode {
             at = wait.since
             end = wait.reason
             middle = " has been waiting since then"
-        } else if !unended.isEmpty {
+        } else if !unended.isEmpty || draft.hasUnreadEnd {
             // The decision that ended it was not read.
             middle = " waited"
         } else if let longest = draft.waited.values.max() {

@@ -6,6 +6,8 @@ enum Happening {
     case origin
     /// Something that may follow from earlier events. It begins an episode only after a quiet time.
     case sequel
+    /// A problem that an agent reports. It follows only from what has happened just before.
+    case trouble
     case opens(Matter)
     /// The waits of the matter end with it.
     case closes(Matter)

@@ -97,7 +97,14 @@ struct Narrator {
         case .rejected(let id, let refusal, _):
             let request = scope.waitingRequests[id] ?? scope.request(behind: decision)
             let wish = request.map { " to " + Messages.asked($0.action) } ?? ""
-            return [.says("the request of \(person)\(wish) was refused", refusal)]
+            let refused = "the request of \(person)\(wish) was refused"
+            if case .replace(let node, let successor)? = request?.action, node == successor,
+                refusal.code == .alreadyMember
+            {
+                let reason = ": its agent had reported no failure of its server or its disk yet"
+                return [.tells(.init(start: refused, end: reason, refusal: refusal.code))]
+            }
+            return [.says(refused, refusal)]
         case .accepted, .completed, .waits, .waitEnded: return []
         }
     }
@@ -111,7 +118,7 @@ struct Narrator {
         case .withheld(_, let node, let action, let refusal, _):
             [
                 .continues(.init(matter: .removalDelay(node), node: node)),
-                .says("Muster did not \(Messages.asked(action))", refusal),
+                Self.withheld(action, refusal),
             ]
         case .proposed(_, let node, let action, _):
             [
@@ -121,5 +128,15 @@ struct Narrator {
         case .ended(_, _, nil): [.says("\(person) approved the proposal")]
         case .ended(_, _, let refusal?): [.says("the proposal was withdrawn", refusal)]
         }
+    }
+
+    private static func withheld(_ action: Request.Action, _ refusal: Refusal) -> Happening {
+        var deed = Messages.asked(action)
+        if case .replace(let node, let successor) = action, node == successor {
+            deed = "replace the disk of \(node)"
+        }
+        guard refusal.code == .observing else { return .says("Muster did not \(deed)", refusal) }
+        let sentence = "Muster did not \(deed), because its policy leaves that to a person"
+        return .tells(.init(start: sentence, refusal: refusal.code))
     }
 }

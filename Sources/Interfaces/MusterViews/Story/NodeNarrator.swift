@@ -49,7 +49,8 @@ struct NodeNarrator {
                 node, grant.permit.interval, "got a permit to stop \(node)", permit: grant.permit.id
             )
         case .permitChanged(_, _, let why): why == .finished || why == .extended ? [verbatim] : []
-        case .wentAway(let node): [.says("Muster saw that the server of \(node) had been stopped")]
+        case .wentAway(let node):
+            [.says("Muster noted that the permitted stop of \(node) had taken place")]
         case .released(let node, let why, let permit): released(node, why, permit)
         case .joined(let node):
             settled(node) + [.closes(.outside(node)), .says("\(node) finished joining")]
@@ -136,15 +137,21 @@ struct NodeNarrator {
 
     private func reported(_ problems: [NodeProblem], by node: NodeID) -> [Happening] {
         if isGone(node) { return [.closes(.problem(node))] }
-        if let worst = problems.present.first(where: \.code.isTrouble) {
+        // Each outage of another server breaks a link, so only a link that is still broken is told.
+        let lasting = context.scope.present.nodes[node]?.problems ?? []
+        let brokenLink = problems.first {
+            !$0.unreached.isEmpty && lasting.contains($0)
+        }
+        if let worst = problems.present.first(where: \.code.isTrouble) ?? brokenLink {
             return [
-                .sequel, .opens(.problem(node)),
+                .trouble, .opens(.problem(node)),
                 .says("the agent of \(node) reported: \(worst.text)"),
             ]
         }
         guard context.open.contains(.problem(node)) else { return [] }
         return [
-            .closes(.problem(node)), .says("the agent of \(node) reported that problem no more"),
+            .closes(.problem(node)),
+            .says("the agent of \(node) reported that this problem had ended"),
         ]
     }
 

@@ -26,7 +26,10 @@ package struct NodeSummary {
             return recordedState
         }
         let work = finding.cause.code == .changeStuck ? nil : change
-        let parts: [String?] = ["\(name) is \(roles)", finding.headline, work, hold, drain]
+        let cause = finding.cause.reportedProblem.map { "its agent reports: \($0.text)" }
+        let parts: [String?] = [
+            "\(name) is \(roles)", cause ?? finding.headline, work, hold, drain,
+        ]
         return parts.compactMap { $0 }.joined(separator: "; ")
     }
 
@@ -72,7 +75,8 @@ package struct NodeSummary {
 
     private var removal: String? {
         if let blocked = view.removal?.blocked {
-            return "its removal is blocked: \(blocked.sentence)"
+            let holds = Messages.holds(behind: blocked, state).map { "; " + $0 } ?? ""
+            return "its removal is blocked: \(blocked.sentence)" + holds
         }
         if view.removal?.phase == .observed { return "the policy does not let Muster remove it" }
         if view.removal?.phase == .proposed { return "its removal waits for an approval" }

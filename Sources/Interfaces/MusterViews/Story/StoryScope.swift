@@ -12,6 +12,12 @@ struct StoryScope {
     private(set) var moves: [GroupID: Move] = [:]
     /// The nodes that were removed, and have not been heard starting or returning since.
     private(set) var gone: Set<NodeID> = []
+    /// The removed nodes whose running change only stops their server.
+    private(set) var nodesToStop: Set<NodeID> = []
+    /// What an agent said about the last failed command for each node.
+    private(set) var lastFailures: [NodeID: String] = [:]
+    /// The groups whose leadership moves only to spread the leaders. That says nothing about a node.
+    private var groupsBeingBalanced: Set<GroupID> = []
     /// The requests whose answer comes in a later decision.
     private(set) var waitingRequests: [RequestID: Request] = [:]
     /// Whether no decision is missing so far.
@@ -20,6 +26,7 @@ struct StoryScope {
     /// empties them.
     private(set) var members: [GroupID: [Member]] = [:]
     private(set) var absences: [NodeID: Absence] = [:]
+    private(set) var held: Set<NodeID> = []
     private var last = SequenceNumber(0)
     private let inputs = InputReader()
 
@@ -37,18 +44,37 @@ struct StoryScope {
             isComplete = false
             members = [:]
             absences = [:]
+            held = []
         }
         last = entry.sequence
         for case .change(.started(let change, _)) in entry.decision.events
         where hasPart(in: change, startedBy: entry.decision) {
             changes[change.node] = change
+            if Self.onlyStopsServer(change, entry.decision) {
+                nodesToStop.insert(change.node)
+            } else {
+                nodesToStop.remove(change.node)
+            }
+        }
+        for case .command(.failed(_, let node, _, _, _)) in entry.decision.events {
+            lastFailures[node] = agentWords(behind: entry.decision).map {
+                $0.split(whereSeparator: \.isNewline).joined(separator: "; ").cut(toBytes: 300)
+            }
+        }
+    }
+
+    private static func onlyStopsServer(_ change: Change, _ decision: Decision) -> Bool {
+        guard change.kind == .remove, change.reason == .policy else { return false }
+        return !decision.events.contains { event in
+            guard case .seats(.wanted(let seats, change.node)) = event else { return false }
+            return seats.contains { $0.group != nil }
         }
     }
 
     func includes(_ event: Event, of decision: Decision) -> Bool {
         if case .change = event, let node = event.subject.node, changes[node] != nil { return true }
         return switch subject {
-        case .node(let node): concerns(node, event, decision)
+        case .node(let node): !onlyBalancesLeaders(event) && concerns(node, event, decision)
         case .group(let group): concerns(group, event)
         }
     }
@@ -60,7 +86,13 @@ struct StoryScope {
         case .move(.started(let group, let move, _)):
             let isOwn = subject == .group(group) || isAboutSubject(move.change)
             moves[group] = isOwn ? move : nil
-        case .move(.ended(let group, _)): moves[group] = nil
+            groupsBeingBalanced.remove(group)
+            if move.balancesLeaders { groupsBeingBalanced.insert(group) }
+        case .move(.ended(let group, _)):
+            moves[group] = nil
+            groupsBeingBalanced.remove(group)
+        case .node(.held(let node, _)), .node(.stopAllowed(let node, _, _)): held.insert(node)
+        case .node(.released(let node, _, _)): held.remove(node)
         case .request(.waits(let waiting)): waitingRequests[waiting.request.id] = waiting.request
         case .change(.ended(let node, _)): changes[node] = nil
         case .node(.joined(let node)):
@@ -106,6 +138,17 @@ struct StoryScope {
     private func input(of decision: Decision) -> InputMessage? {
         guard case .input(let position, _, let event) = decision.cause else { return nil }
         return try? inputs.read(position.partition.topic, causeEvent: event).message
+    }
+
+    /// A failure of such a move is told, because Muster may avoid the node afterwards.
+    private func onlyBalancesLeaders(_ event: Event) -> Bool {
+        switch event {
+        case .move(.started(_, let move, _)): move.balancesLeaders
+        case .move(.ended(let group, let refusal)):
+            groupsBeingBalanced.contains(group) && (refusal?.code ?? .superseded) == .superseded
+        case .step, .command: event.subject.group.map(groupsBeingBalanced.contains) ?? false
+        default: false
+        }
     }
 
     private func isAboutSubject(_ change: Change) -> Bool {
@@ -163,4 +206,8 @@ struct StoryScope {
         let members = present.groups[group]?.configuration?.members ?? []
         return present.nodes[node]?.liveness == .down || !members.contains { $0.node == node }
     }
+}
+
+extension Move {
+    fileprivate var balancesLeaders: Bool { oldNode == nil && newNode == nil && why.isBalance }
 }

@@ -14,7 +14,7 @@ struct WorkNarrator {
             let isTold = context.decision.events.contains {
                 if case .node(.down(node, _, _)) = $0 { true } else { false }
             }
-            let sentence = "a removal delay began for \(node), until \(Messages.moment(due))"
+            let sentence = "the removal of \(node) was planned for \(Messages.moment(due))"
             return [.opens(work.matter)] + (isTold ? [] : [.says(sentence)])
         case .rescheduled(_, let due, let why):
             let sentence = "the removal of \(node) was put off until \(Messages.moment(due))"
@@ -36,7 +36,7 @@ struct WorkNarrator {
             // Its steps wait no longer, but the change stays.
             [
                 .closes(.change(node)), .opens(.change(node)),
-                .says("\(changeName(node)) stalled", refusal),
+                .says("\(changeName(node)) stalled", withAgentWords(refusal, of: node)),
             ]
         case .superseded(let node, let kind):
             [
@@ -47,8 +47,8 @@ struct WorkNarrator {
             [
                 .closes(.change(node)),
                 .says(
-                    changeName(node) + (refusal == nil ? " was complete" : " was given up"), refusal
-                ),
+                    changeName(node) + (refusal == nil ? " was complete" : " was given up"),
+                    refusal.map { withAgentWords($0, of: node) }),
             ]
         }
     }
@@ -86,7 +86,11 @@ struct WorkNarrator {
 
     func happenings(_ event: CommandEvent) -> [Happening] {
         switch event {
-        case .issued(let command, _): return [.continues(work(of: command.node, in: command.group))]
+        case .issued(let command, _):
+            let goesOn = Happening.continues(work(of: command.node, in: command.group))
+            guard case .prepareNode = command.action else { return [goesOn] }
+            // The node's start on its new disk is recorded before the end of this step.
+            return [goesOn, .says("Muster began to clear the disk of \(command.node)")]
         case .failed(_, let node, let group, let failure, _) where failure.retryable:
             let reason =
                 " to try a step again: "
@@ -109,7 +113,7 @@ struct WorkNarrator {
     // MARK: Beginnings
 
     private func started(_ change: Change, _ proofs: [Proof]) -> [Happening] {
-        let name = Messages.name(change)
+        let name = name(of: change)
         let isAsked = context.decision.principal != nil
         var found: [Happening] = [isAsked ? .origin : .sequel, .opens(.change(change.node))]
         if change.kind.isRemoval || change.kind == .replace {
@@ -166,7 +170,20 @@ struct WorkNarrator {
     // MARK: Waits and results
 
     private func changeName(_ node: NodeID) -> String {
-        scope.change(of: node).map(Messages.name) ?? "the change of \(node)"
+        scope.change(of: node).map(name) ?? "the change of \(node)"
+    }
+
+    private func name(of change: Change) -> String {
+        scope.nodesToStop.contains(change.node)
+            ? "the stop of the server of \(change.node)" : Messages.name(change)
+    }
+
+    /// The refusal of a change has only the name of the failed command. The reason came with the agent's report.
+    private func withAgentWords(_ refusal: Refusal, of node: NodeID) -> Refusal {
+        guard [.commandRejected, .attemptsUsedUp].contains(refusal.code) else { return refusal }
+        var explained = refusal
+        explained.said = refusal.said ?? scope.lastFailures[refusal.nodes.first ?? node]
+        return explained
     }
 
     private func workName(_ node: NodeID, _ group: GroupID?) -> String {
@@ -201,14 +218,13 @@ struct WorkNarrator {
         let others = (group.flatMap { scope.members[$0] } ?? []).map(\.node).filter { $0 != node }
         return others.compactMap { other in
             scope.absences[other].map { "; \(other) was \($0.rawValue)" }
+                ?? (scope.held.contains(other) ? "; \(other) was held for maintenance" : nil)
         }.joined()
     }
 
     /// A step is also done if it is no longer wanted. So the known members must not contradict its result.
     private func result(of step: Step.Name, _ node: NodeID, _ group: GroupID?) -> [Happening] {
-        guard let group else {
-            return step == .clear ? [.says("the disk of \(node) was cleared")] : []
-        }
+        guard let group else { return [] }
         let members = scope.members[group]
         let role = members?.first { $0.node == node }?.role
         let result: (words: String, isSeen: Bool)? =

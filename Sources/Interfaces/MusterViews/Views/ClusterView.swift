@@ -141,7 +141,7 @@ package struct ClusterHealth: ResultObject {
             .init(
                 "activity", "whether Muster acts or only observes, for people", title: "muster",
                 minor: 1
-            ) { $0.isManaged ? activity($0.state.policy) : "no manager" }, at: 3)
+            ) { $0.activity }, at: 3)
         members[1] = .init(
             "mode", "standalone: the cluster has no policy, so Muster issues no commands", .wide,
             labels: ClusterView.Mode.labels
@@ -192,7 +192,7 @@ package struct ClusterHealth: ResultObject {
             switch symptom.condition {
             case .node(_, .down): isUnknown ? [] : symptom.nodes
             case .group(_, .tooFewRunning): symptom.nodes
-            default: []
+            default: symptom.stoppedServers
             }
         }
         let nodes = Set(found + state.nodes.keys.filter { state.isServerDown(on: $0) })
@@ -217,8 +217,10 @@ package struct ClusterHealth: ResultObject {
         return degraded.isEmpty ? .well : .degraded
     }
 
-    private static func activity(_ policy: Policy?) -> String {
-        guard let policy else { return "observes (no policy)" }
+    private var activity: String {
+        guard isManaged else { return "no manager" }
+        guard let policy = state.policy else { return "observes (no policy)" }
+        if problems.contains(where: { $0.symptom.code == .paused }) { return "paused" }
         let modes = Set(
             Rule.allCases.filter { $0 != .placement || policy.replicas > 0 }.map(policy.mode))
         if modes.contains(.act) { return modes.count == 1 ? "acts" : "acts in part" }

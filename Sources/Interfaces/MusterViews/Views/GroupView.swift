@@ -40,6 +40,9 @@ package struct GroupView: ResultObject {
         return health
     }
 
+    /// Without a leader's report, no voter counts as healthy. That does not mean that the group has failed.
+    private var isUnknown: Bool { known?.condition == .unknown }
+
     package static let form = ResultForm<GroupView>([
         .init("cluster", "the cluster's name", .wide) { $0.state.id },
         .init("group", "the group's name") { $0.id },
@@ -82,11 +85,16 @@ package struct GroupView: ResultObject {
         .init(
             "workingSpare",
             "the same for the working voters; negative: so many more are needed for a majority",
-            title: "spare",
-            tones: ["0": .warning]
+            .hidden
         ) { $0.working?.toleratedFailures },
+        .init(
+            "spareLabel", "the same for people; absent: no leader reports", title: "spare",
+            tones: ["0": .warning]
+        ) { $0.isUnknown ? nil : $0.working?.toleratedFailures },
         .init("oneMoreFailure", "the effect of one more failure", .wide) {
-            $0.working.map(Messages.oneMoreFailure)
+            $0.isUnknown
+                ? "has an unknown effect, because no leader reports"
+                : $0.working.map(Messages.oneMoreFailure)
         },
         .init("observed", "the time of the newest observation by a leader", .wide) {
             $0.health?.lastReportTime

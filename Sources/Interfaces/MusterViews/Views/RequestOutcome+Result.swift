@@ -37,7 +37,7 @@ extension RequestOutcome {
             "\(what): accepted and still under way; `\(wait)` waits for its end"
         case .completed: "\(what): done" + (isIdle ? already : took)
         case .rejected: "\(what): refused\(why)" + (isDry ? "; nothing was changed" : "")
-        case .failed: "\(what): accepted, and not done in the end\(why)"
+        case .failed: "\(what): accepted, but failed\(why)"
         }
     }
 
@@ -144,7 +144,7 @@ extension RequestOutcome {
     private var instead: String? {
         let help = Messages.help(advice, as: claimedOwner, in: namesCluster ? cluster : nil)
         let outlook =
-            lostGroup.map { "\($0) has lost its majority; `muster status` says what to do" }
+            lastingObstacle.map { "\($0); `muster status` says what to do" }
             ?? "this usually ends within seconds, and a request would wait for that"
         let first =
             isDry && awaited != nil

@@ -33,8 +33,8 @@ package struct RequestOutcome: ResultObject {
     package var refusal: Refusal?
     /// What the request lacked, if it has had to wait for evidence; in a dry run, if it would.
     package var awaited: Refusal?
-    /// The group of the refusal, if it has no majority. No report ends the refusal then.
-    var lostGroup: GroupID?
+    /// Why no report will soon end the refusal, such as a lost majority; nil if one may.
+    var lastingObstacle: String?
     var proofs: [Proof] = []
     var events: [Event] = []
     /// The evidence about the node of the request.
@@ -136,14 +136,21 @@ package struct RequestOutcome: ResultObject {
                 switch refusal.code {
                 case .noLeader where state.hasNoServer: Messages.firstServer(of: state)
                 case .unknownNode: Messages.nearNode(refusal, state)
+                case .alreadyMember
+                where request.action.node.map { .replace(node: $0, with: $0) } == request.action:
+                    "a node replaces itself only after its agent has reported a stopped server or a lost disk, which takes some seconds"
                 default: Messages.background(refusal, state)
                 }
         }
         guard let evidence else { return }
-        if let group = refusal?.group, state.groups[group] != nil,
-            state.inspection(evidence: evidence, at: moment).health(of: group).condition == .lost
-        {
-            lostGroup = group
+        if let group = refusal?.group, state.groups[group] != nil {
+            let health = state.inspection(evidence: evidence, at: moment).health(of: group)
+            let isUnheard = health.lastReportTime.map { moment - $0 > state.lease } ?? true
+            if health.condition == .lost {
+                lastingObstacle = "\(group) has lost its majority"
+            } else if health.condition == .unknown, isUnheard {
+                lastingObstacle = "no leader of \(group) reports"
+            }
         }
         if let refusal, word == .rejected {
             var asked = Advice(request.action, overrides: request.overrides, to: "")

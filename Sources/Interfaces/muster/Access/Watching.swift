@@ -92,6 +92,7 @@ extension Query {
         else { return nil }
         return Problem(
             .noManager, "no manager has reported since \(Messages.moment(last))",
-            steps: ["start one with `muster manager`, or read the output of the one that runs"])
+            steps: ["start one with `muster manager`, or read the output of the one that runs"],
+            since: last)
     }
 }

@@ -71,7 +71,7 @@ private struct PastCluster: ResultObject {
             "groups", "the groups, by name",
             .table(
                 "groups", empty: "no groups",
-                without: ["working", "workingSpare", "observed", "unusable.code"])
+                without: ["working", "workingSpare", "spareLabel", "observed", "unusable.code"])
         ) { GroupView.all($0.snapshot) },
         .init("changes", "the changes in progress, by node", .table("changes")) {
             $0.state.nodeChangeViews

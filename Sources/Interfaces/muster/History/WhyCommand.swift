@@ -165,6 +165,8 @@ private struct WhyPage: ResultObject {
     private func fate(of node: NodeID, unlessRemoved condition: String) -> String {
         let entries = chain.decisions.map(\.entry)
         let fate = WhyRemoved(node: node, state: state, entries: entries).sentence ?? condition
+        // The sentence of this finding names the copies already.
+        if condition != headline, findings?.first?.cause.code == .lastCopyMissing { return fate }
         return ([fate] + (state.nodes[node].map(CopyWords.history) ?? [])).joined(separator: "; ")
     }
 
@@ -180,6 +182,9 @@ private struct WhyPage: ResultObject {
             return lines + [
                 "", "now:    Muster sees no problem with \(subject.name) that needs a person",
             ]
+        }
+        if episode.hasEnded(before: findings) {
+            lines += ["", "what follows began later, and has no decision of its own"]
         }
         return lines + findings.flatMap { [""] + $0.lines }
     }
@@ -337,94 +342,5 @@ enum WhySubject {
         case .decision(let sequence): sequence.description
         case .command(_, let id): id
         }
-    }
-}
-
-/// The first line of `why` for a removed node: when it was removed, by whom, and why.
-struct WhyRemoved {
-    let node: NodeID
-    let state: ClusterState
-    /// Decisions about the node, oldest first.
-    let entries: [HistoryEntry]
-
-    /// Nil for a node that is a member, is joining, or was never removed.
-    var sentence: String? {
-        // Remaining steps of a removal, such as stopping the server, do not change the answer.
-        let isComing = state.changes[node].map { !$0.kind.isRemoval } ?? false
-        if state.isMember(node) || isComing { return nil }
-        let stores = state.tombstones.filter { $0.value.node == node }
-        guard let last = stores.max(by: { $0.value.at < $1.value.at })?.value else { return nil }
-        let isUp = state.nodes[node]?.liveness == .up
-        return "\(node.text) was removed at \(Messages.moment(departure(before: last.at))) "
-            + reason(last)
-            + (isUp ? "; its agent still runs" : "")
-    }
-
-    /// When the node left its last group. Its change may have ended much later.
-    private func departure(before end: Timestamp) -> Timestamp {
-        let begin = changes.last { $0.entry.decision.at <= end }?.entry.decision.at ?? end
-        let left = entries.last { entry in
-            (begin...end).contains(entry.decision.at)
-                && entry.decision.events.contains {
-                    if case .step(.done(node, _, .remove, _)) = $0 { true } else { false }
-                }
-        }
-        return left?.decision.at ?? end
-    }
-
-    private func reason(_ tombstone: Tombstone) -> String {
-        let by = request(before: tombstone.at).map { request in
-            "by \(request.principal.text)"
-                + (request.reason.isEmpty ? "" : ": \"\(request.reason)\"")
-        }
-        switch tombstone.reason {
-        case .request: return by ?? "by a request"
-        case .leave:
-            let reason = last { event -> String? in
-                if case .node(.leaveAnnounced(node, let reason)) = event { reason } else { nil }
-            }
-            return "because it asked to be removed"
-                + (reason?.unlessEmpty.map { ": \"\($0)\"" } ?? "")
-        case .silence:
-            let heard = last { event -> Timestamp? in
-                if case .node(.down(node, let heard, _)) = event { heard } else { nil }
-            }
-            return (by ?? "by Muster") + ", because it was silent"
-                + (heard.map { ", last heard at \(Messages.moment($0))" } ?? "")
-        case .replaced:
-            let change = changes.last { $0.change.kind == .replace }?.change
-            let cause =
-                change?.reason == .silence ? "it was silent; it was replaced" : "it was replaced"
-            return (by ?? "by Muster") + ", because \(cause)"
-                + (change?.newcomer.map { " by \($0.node.text)" } ?? "")
-        case .external: return "in the engine itself, not by Muster"
-        }
-    }
-
-    private func last<Value>(_ value: (Event) -> Value?) -> Value? {
-        entries.reversed().lazy.flatMap { $0.decision.events.reversed() }.compactMap(value).first
-    }
-
-    private var changes: [(entry: HistoryEntry, change: Change)] {
-        entries.flatMap { entry in
-            entry.decision.events.compactMap { event in
-                guard case .change(.started(let change, _)) = event, change.node == node,
-                    change.kind.isRemoval || change.kind == .replace
-                else { return nil }
-                return (entry, change)
-            }
-        }
-    }
-
-    /// The request that the removal answered; nil if nobody requested it.
-    private func request(before moment: Timestamp) -> Request? {
-        guard let change = changes.last(where: { $0.entry.decision.at <= moment }),
-            change.change.principal != nil,
-            case .input(let position, _, let event) = change.entry.decision.cause,
-            // Unreadable only if a later version wrote it.
-            let incoming = try? InputReader().read(position.partition.topic, causeEvent: event),
-            case .request(let request) = incoming.message.content
-        else { return nil }
-        return request
     }
 }

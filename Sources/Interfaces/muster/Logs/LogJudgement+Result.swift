@@ -26,7 +26,8 @@ extension Problem {
             finding.code, finding.cause,
             steps: finding.steps
                 + (isSetting ? ["`muster topics check` lists what to change"] : []),
-            weight: finding.weight == .warning || !finding.concerns(partition) ? .notice : .trouble)
+            weight: finding.weight == .warning || !finding.concerns(partition) ? .notice : .trouble,
+            since: finding.since)
     }
 }
 

@@ -147,7 +147,7 @@ struct LogChecks {
         if isFull {
             return Finding(
                 aspect: .managers, weight: .problem,
-                cause: known + "; while the disk is full, one may run nevertheless")
+                cause: known + "; while the disk is full, one may run nevertheless", since: last)
         }
         return Finding(
             aspect: .managers, weight: .problem,
@@ -156,7 +156,7 @@ struct LogChecks {
             steps: [
                 "start one with `muster manager`, or read the output of the one that runs",
                 "`muster doctor --write` tests whether the log, which is Muster's own database, accepts writes",
-            ])
+            ], since: last)
     }
 
     private func sentenceAboutUnownedPartitions(_ partitions: [Int32], group: String) -> String {

@@ -26,6 +26,8 @@ package struct LogJudgement: Sendable {
         package var topic: Topic?
         /// The affected partitions of the journal; nil if all are affected.
         package var partitions: [Int32]?
+        /// When it began; nil if the log does not show that.
+        package var since: Timestamp?
 
         package var sentence: String { ([cause] + steps).joined(separator: "; ") }
 

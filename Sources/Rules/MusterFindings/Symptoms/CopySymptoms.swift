@@ -19,6 +19,8 @@ package enum CopyCondition: Sendable {
     case lastCopyOnEarlierDisk(Refusal, hasRunOnNewDisk: Bool)
     /// - Parameter isUnstable: whether the node gets no replica because it has lost contact too often.
     case awaitUnstartedServer(NodeID, [ProtectedGroups], isUnstable: Bool)
+    /// These groups cannot work without the node, and its server is down.
+    case unavailable(NodeID, [ProtectedGroups])
     /// These groups will lose a copy, because the node is being removed.
     case leaveWithNode(NodeID, [ProtectedGroups])
 }
@@ -43,7 +45,7 @@ struct CopySymptoms {
         let symptomsOfNodes = state.nodes.values.flatMap {
             [
                 symptomOfMissingLastCopies(of: $0), symptomOfUnstartedServer(of: $0),
-                symptomOfCopiesLostByRemoval(of: $0),
+                symptomOfUnavailableGroups(on: $0), symptomOfCopiesLostByRemoval(of: $0),
             ]
         }
         let engineGroups = EngineGroupHealth.all(in: state)
@@ -144,6 +146,21 @@ struct CopySymptoms {
             since: nodeState.started
         )
         .advising(requests.filter(examined.wouldBeAccepted))
+    }
+
+    /// The cause has its own symptom, so this one is only a notice.
+    private func symptomOfUnavailableGroups(on nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        let isMachineDown = nodeState.liveness == .down && !examined.isServerInContact(node)
+        guard isMachineDown || state.isServerDown(on: node), state.isMember(node),
+            !nodeState.missesLastCopies, !nodeState.blank || nodeState.inventory != nil
+        else { return nil }
+        let groups = state.protectedGroups(on: node).filter {
+            !$0.belongsToEngine && !$0.canSpareMember
+        }
+        return groups.isEmpty
+            ? nil
+            : Symptom(.copiesMissing, .copies(.unavailable(node, groups)), .notice, nodes: [node])
     }
 
     private func symptomOfCopiesLostByRemoval(of nodeState: NodeState) -> Symptom? {

@@ -1,9 +1,10 @@
 internal import MusterCore
 package import MusterModel
 package import MusterState
+package import MusterVerdicts
 
 /// What can be the matter with a group that Muster manages.
-package enum GroupCondition: Equatable, Sendable {
+package enum GroupCondition: Sendable {
     /// Too few voters run.
     case tooFewRunning(running: [NodeID], away: [AbsentVoter])
     /// Enough voters run, but they elect no leader.
@@ -11,25 +12,37 @@ package enum GroupCondition: Equatable, Sendable {
     /// These voters had lost entries and have caught up. The other voters are no majority, so
     /// acknowledged writes may be lost.
     case mayHaveLostWrites(recovered: [NodeID])
-    /// - Parameters:
-    ///   - silent: the voters whose agents have to be started.
-    ///   - idle: the voters whose agents see no running server.
-    case healthUnknown(silent: [NodeID], idle: [NodeID])
+    /// - Parameter silent: the voters whose agents have to be started.
+    case healthUnknown(MissingView, silent: [NodeID])
     case membersUnknown
     case noKnownLeader
     case unchangeable(Refusal)
     case newLeader(Refusal)
     case disputed(Refusal)
-    /// - Parameter withoutAgent: an unhealthy voter that has no agent, if a request to remove it
-    ///   would be refused now. Automation never removes such a voter.
-    case unhealthyVoters(GroupHealth, withoutAgent: NodeID?)
+    /// - Parameters:
+    ///   - withoutAgent: an unhealthy voter that has no agent, if a request to remove it
+    ///     would be refused now. Automation never removes such a voter.
+    ///   - mustNotStop: the working voters with a permit, if the group can no longer spare them.
+    case unhealthyVoters(GroupHealth, withoutAgent: NodeID?, mustNotStop: [NodeID])
     case noSpareVoter(GroupHealth)
-    case tooFewVoters(has: Int, wanted: Int, isTargetSize: Bool, newVoter: NodeID?)
+    /// - Parameter obstacle: why placement adds no replica; nil without placement, or if it adds one.
+    case tooFewVoters(has: Int, wanted: Int, isTargetSize: Bool, newVoter: NodeID?, obstacle: Wait?)
     case evenSize(Int)
     case dependsOnZone(String, inZone: [NodeID], voters: Int)
     case weakerProofs(MissingEvidence)
     /// No member's agent lists the group any more. `by` is one of these members.
     case unlisted(by: NodeIdentity)
+
+    /// Why no leader's view shows whether a group works.
+    package enum MissingView: Equatable, Sendable {
+        /// Other members follow this leader, but its agent is silent.
+        case leaderWithoutAgent(NodeID)
+        case silentAgents
+        /// The leader's agent runs, but reports that it cannot question its server.
+        case unobservedLeader
+        /// All agents are heard, and none of their servers leads.
+        case noLeader
+    }
 
     /// Why a voter does not run. Starting its server helps only in the case `stopped`.
     package enum AbsentVoter: Equatable, Sendable {
@@ -66,7 +79,27 @@ struct GroupSymptoms {
                 symptomOfMissingEvidence(of: id),
             ]
         }
-        return Self.mergedAcrossGroups(all.compactMap(\.self))
+        return Self.mergedAcrossGroups(all.compactMap(\.self)).map(completed)
+    }
+
+    /// Adds what is too expensive to find for each of many groups.
+    private func completed(_ symptom: Symptom) -> Symptom {
+        var symptom = symptom
+        switch symptom.condition {
+        case .group(_, .unhealthyVoters):
+            symptom.stoppedServers = symptom.nodes.filter(isStoppedInAllGroups)
+        case .group(_, .tooFewVoters(_, _, _, nil, let obstacle))
+        where obstacle?.lacksNode ?? true:
+            symptom.advice = examined.additionOfWaitingNode
+        default: break
+        }
+        return symptom
+    }
+
+    private func isStoppedInAllGroups(_ node: NodeID) -> Bool {
+        state.groups(of: node).allSatisfy {
+            examined.evidence.groups[$0]?.members[node]?.own?.state == .stopped
+        }
     }
 
     private func symptom(
@@ -106,12 +139,27 @@ struct GroupSymptoms {
         let isSilenceExplained = silent.contains {
             state.nodes[$0]?.problems.contains(where: \.code.isTrouble) == true
         }
-        let suspects = votersToBlame(amongSilent: silent, of: voters) + idle
+        // A failed server causes elections, and can delay the reports of the others.
+        let failed = silent.isEmpty ? voters.filter(state.isServerDown) : []
+        let suspects =
+            failed.isEmpty ? votersToBlame(amongSilent: silent, of: voters) + idle : failed
+        let missingView: GroupCondition.MissingView =
+            if state.groups[id]?.leader.map(cannotQuestionServer) == true {
+                .unobservedLeader
+            } else if let leader = silent.first(where: examined.inspection.isFollowed) {
+                .leaderWithoutAgent(leader)
+            } else {
+                silent.isEmpty ? .noLeader : .silentAgents
+            }
         return symptom(
             .leaderUnknown, id,
-            .healthUnknown(silent: isSilenceExplained ? [] : silent, idle: idle),
+            .healthUnknown(missingView, silent: isSilenceExplained ? [] : silent),
             nodes: suspects.isEmpty ? voters : suspects, since: health.lastReportTime
         ).asking(for: down.map(Handwork.startAgent) + idle.map(Handwork.checkServer))
+    }
+
+    private func cannotQuestionServer(_ node: NodeID) -> Bool {
+        state.nodes[node]?.problems.contains { $0.code == .accessRefused } == true
     }
 
     /// The silent voters to name as the reason why a group's health is unknown. If all agents of
@@ -155,9 +203,14 @@ struct GroupSymptoms {
                 Advice(.remove(node: $0), to: "remove \($0.text) if its server is gone for good")
             }
             .filter(examined.wouldBeAccepted)
+        let permitted = health.healthy.filter { node in
+            (state.nodes[node]?.permits?.all ?? []).contains { examined.now < $0.interval.until }
+        }
+        let condition = GroupCondition.unhealthyVoters(
+            health, withoutAgent: removal.isEmpty ? withoutAgent : nil,
+            mustNotStop: permitted.count > health.toleratedFailures ? permitted : [])
         return symptom(
-            .voterUnhealthy, id,
-            .unhealthyVoters(health, withoutAgent: removal.isEmpty ? withoutAgent : nil),
+            .voterUnhealthy, id, condition,
             health.toleratedFailures < 0 ? .loss : examined.severity(ofOutageOf: unhealthy),
             nodes: unhealthy
         ).advising(removal).asking(for: unhealthy.map(Handwork.checkServer))
@@ -200,8 +253,10 @@ struct GroupSymptoms {
             state.seats.of(id).first { $0.want == .voter && state.isInProgress($0) }?.node
             ?? replacement?.joiningNode.node
         let condition = GroupCondition.tooFewVoters(
-            has: count, wanted: wanted, isTargetSize: wanted == Int(group.desired),
-            newVoter: newVoter)
+            has: count, wanted: wanted,
+            isTargetSize: !state.isPlaced && wanted == Int(group.desired), newVoter: newVoter,
+            obstacle: state.isPlaced && newVoter == nil
+                ? examined.verdicts[.replicas(id)].wait : nil)
         return symptom(.tooFewVoters, id, condition, .notice)
     }
 
@@ -274,15 +329,17 @@ struct GroupSymptoms {
         case .tooFewRunning: "stopped \(nodes)"
         case .noElection: "no election \(nodes)"
         case .mayHaveLostWrites: "lost writes \(nodes)"
-        case .healthUnknown(let silent, let idle): "unknown \(silent) \(idle)"
+        case .healthUnknown(.noLeader, _): "no view \(nodes)"
+        case .healthUnknown(let missingView, let silent): "unknown \(missingView) \(silent)"
         case .membersUnknown: "no members"
         case .noKnownLeader: "no leader"
         case .unchangeable(let refusal), .newLeader(let refusal), .disputed(let refusal):
             refusal.code.rawValue
-        case .unhealthyVoters(let health, _): "unhealthy \(health.voters.count) \(nodes)"
+        case .unhealthyVoters(let health, _, let mustNotStop):
+            "unhealthy \(health.voters.count) \(nodes) \(mustNotStop)"
         case .noSpareVoter(let health): "no spare \(health.voters.count)"
-        case .tooFewVoters(let count, let wanted, _, let newVoter):
-            "few \(count) \(wanted) \(newVoter != nil)"
+        case .tooFewVoters(let count, let wanted, _, let newVoter, let obstacle):
+            "few \(count) \(wanted) \(newVoter != nil) \(obstacle?.lacksNode == true)"
         case .evenSize(let count): "even \(count)"
         case .dependsOnZone(let zone, _, _): "zone \(zone)"
         case .weakerProofs(let missing): missing.sentence

@@ -54,6 +54,8 @@ struct InferredCauses {
 
     private var symptomOfPartition: Symptom? {
         var brokenLinks = BrokenLinks()
+        // A leader notices the loss of a voter well before an agent reports the broken link.
+        var lossesOfContact: [Timestamp?] = []
         for node in state.nodes.keys {
             for other in examined.unreachedMembers(of: node) {
                 brokenLinks.add(between: node, other)
@@ -68,6 +70,8 @@ struct InferredCauses {
                     && examined.evidence.groups[group]?.members[voter]?.own?.state == .leader
                 if isDeposed || examined.inspection.isCutOff(voter, in: group) {
                     brokenLinks.add(voter, cutOffFrom: leader)
+                    lossesOfContact.append(
+                        examined.evidence.groups[group]?.members[voter]?.outOfContactSince)
                 }
             }
         }
@@ -80,7 +84,7 @@ struct InferredCauses {
         return Symptom(
             .networkPartition, .inferred(.partition(links: links)),
             examined.severity(ofOutageOf: nodes),
-            nodes: nodes, since: reports.compactMap(\.since).min())
+            nodes: nodes, since: (reports.map(\.since) + lossesOfContact).compactMap(\.self).min())
     }
 
     /// The nodes that have lost their data, except those for which `NodeSymptoms` already tells the

@@ -28,6 +28,8 @@ package enum NodeCondition: Sendable {
     /// as down on another disk.
     case agentOnOtherDisk(StoreID)
     case leadsSeparateGroup(Stray, acceptance: ConditionForAcceptingStrayView, DiskClearance)
+    /// The node was forced to go on alone, and these voters have no leader now. They still have their data.
+    case hasDisplacedMajority(Stray, voters: [NodeID])
     /// The symptom's nodes were removed, but their servers have elected a leader among themselves.
     case removedMembersRunAgain(Stray)
     case foreignData(Refusal, isMember: Bool, DiskClearance)
@@ -39,7 +41,8 @@ package enum NodeCondition: Sendable {
 
     case overruled
     case leadsUnrecordedGroups
-    case needsRequestToRejoin(Refusal)
+    /// - Parameter isNeeded: whether a group has too few voters.
+    case needsRequestToRejoin(Refusal, isNeeded: Bool)
     case removedByOthers
     case held(Interval)
     case permitted(Permit)
@@ -49,7 +52,7 @@ package enum NodeCondition: Sendable {
         case removal(at: Timestamp)
         case removalCancelled
         case onlyByRequest
-        /// No removal is scheduled yet, or another symptom says what blocks the removal.
+        /// No removal is scheduled yet, or another symptom says what prevents the removal.
         case open
     }
 
@@ -105,7 +108,10 @@ struct NodeSymptoms {
     private func removalOutlook(of nodeState: NodeState) -> NodeCondition.Outlook {
         if nodeState.staysByRequest { return .removalCancelled }
         if state.policy?.removesSilentNodes != true { return .onlyByRequest }
-        guard state.refusalIfRemovalsAreSuspended == nil,
+        let hasLostGroup = state.groups(of: nodeState.identity.node).contains {
+            examined.health[$0]?.condition == .lost
+        }
+        guard state.refusalIfRemovalsAreSuspended == nil, !hasLostGroup,
             let wait = examined.verdicts[.removal(nodeState.identity.node)].wait,
             case .removalDelay = wait.reason, case .time(let due) = wait.until
         else { return .open }
@@ -210,6 +216,7 @@ struct NodeSymptoms {
     private func symptomsOfSeparateGroups(of nodeState: NodeState) -> [Symptom] {
         let node = nodeState.identity.node
         return nodeState.strays.map { stray in
+            if let symptom = symptomOfDisplacedMajority(by: node, stray) { return symptom }
             let clearance = DiskClearance(of: node, in: state, examined.evidence)
             let acceptance: NodeCondition.ConditionForAcceptingStrayView =
                 if !state.recordedGroupMayHaveEvolved(into: stray, reportedBy: node) {
@@ -237,6 +244,19 @@ struct NodeSymptoms {
             .asking(for: clearance.allowsEmptying ? [.emptyDisk(node)] : [])
             .blocking([], by: stray.refusal(of: node))
         }
+    }
+
+    /// Nil once the earlier voters work again, because the separate group is then the only problem.
+    private func symptomOfDisplacedMajority(by node: NodeID, _ stray: Stray) -> Symptom? {
+        let voters = state.intactMajority(omittedFrom: stray)
+        guard !voters.isEmpty, state.recordedGroupMayHaveEvolved(into: stray, reportedBy: node),
+            examined.health[stray.group]?.condition != .works
+        else { return nil }
+        return Symptom(
+            .separateGroup, .node(node, .hasDisplacedMajority(stray, voters: voters)),
+            nodes: [node] + voters, since: stray.since
+        )
+        .advising(examined.advice(on: .stray(node))).blocking([], by: stray.refusal(of: node))
     }
 
     private func symptomOfWrongData(of nodeState: NodeState) -> Symptom? {
@@ -308,7 +328,8 @@ struct NodeSymptoms {
         guard state.needsRequestToRejoin(node), let refusal = state.refusalStillInEffect(of: node),
             case let advice = examined.advice(on: .node(node)), !advice.isEmpty
         else { return nil }
-        return Symptom(.nodeOutside, of: node, .needsRequestToRejoin(refusal), .notice)
+        let condition = NodeCondition.needsRequestToRejoin(refusal, isNeeded: areVotersMissing)
+        return Symptom(.nodeOutside, of: node, condition, .notice)
             .advising(advice).blocking([], by: refusal)
     }
 
@@ -333,10 +354,12 @@ struct NodeSymptoms {
         return symptoms.map { $0.advising(additionIfVotersAreMissing(of: $0.nodes)) }
     }
 
+    private var areVotersMissing: Bool {
+        state.groups.contains { $0.value.voters.count < state.votersWanted(in: $0.key) }
+    }
+
     private func additionIfVotersAreMissing(of removed: [NodeID]) -> [Advice] {
-        guard
-            state.groups.contains(where: { $0.value.voters.count < state.votersWanted(in: $0.key) })
-        else { return [] }
+        guard areVotersMissing else { return [] }
         return removed.filter { state.nodes[$0]?.liveness == .up && state.changes[$0] == nil }
             .map {
                 Advice(

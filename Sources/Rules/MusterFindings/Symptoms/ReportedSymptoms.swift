@@ -92,14 +92,23 @@ struct ReportedSymptoms {
             case .nodeWarning: .notice
             default: .trouble
             }
-        let symptom = Symptom(
+        var symptom = Symptom(
             code, .node(nodes[0], .reported(problem)), severity, nodes: nodes, since: problem.since)
+        if problem.code == .accessRefused {
+            symptom.stoppedServers = nodes.filter(isMissedByLeader)
+        }
         let mayNeedRequest =
             problem.addressChange != nil || code == .serverDown
             || code == .serverSilent && state.allocation.movesReplicasIndividually
         guard mayNeedRequest, severity == .trouble else { return symptom }
         return symptom.advising(
             nodes.lazy.map { examined.advice(on: .server($0)) }.first { !$0.isEmpty } ?? [])
+    }
+
+    /// Whether one of the node's groups works, and no member has contact with the node's server.
+    private func isMissedByLeader(_ node: NodeID) -> Bool {
+        !examined.isServerInContact(node)
+            && state.groups(of: node).contains { examined.health[$0]?.condition == .works }
     }
 
     /// Whether a warning is about a group in which the node's voter is stopped, although its server runs. The
@@ -157,7 +166,8 @@ struct ReportedSymptoms {
     ///
     /// The key normally ignores digits in the text, because measured values differ between nodes.
     /// It keeps the digits of free text, and of text with a URL or the node's name: they may be part of a
-    /// path or address that applies only to that node. An outage of a held node gets a different key
+    /// path or address that applies only to that node. The advice always has to be equal, because it may have a
+    /// command for one node. An outage of a held node gets a different key
     /// than an unplanned outage, so that the operator is not told to start the held server.
     private func mergeKey(of problem: NodeProblem, on node: NodeID) -> String {
         let isFreeText = problem.code == .other || problem.code == .alarm || problem.followsRemoval
@@ -165,12 +175,10 @@ struct ReportedSymptoms {
         let isPlanned =
             [.serverDown, .serverSilent, .unobserved].contains(problem.code)
             && state.isHeld(node, at: examined.now)
-        let flags = [
-            problem.preventsStart, problem.followsRemoval, problem.advice.isEmpty, isPlanned,
-        ]
+        let flags = [problem.preventsStart, problem.followsRemoval, isPlanned]
         let parts: [String] = [
             problem.code.rawValue, problem.group?.text ?? "", problem.addressChange?.rawValue ?? "",
-            mustMatchExactly ? problem.sentence : problem.text.filter { !$0.isNumber },
+            mustMatchExactly ? problem.text : problem.text.filter { !$0.isNumber }, problem.advice,
         ]
         return (parts + flags.map(\.description) + problem.unreached.map(\.text)).joined(
             separator: "\n")

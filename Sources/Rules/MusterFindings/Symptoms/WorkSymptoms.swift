@@ -8,6 +8,10 @@ package enum WorkCondition: Sendable {
     case removalBlocked(NodeID, Refusal)
     /// The removal delay of a silent node still runs, but its groups could not spare it afterwards.
     case removalNeedsSuccessor(NodeID)
+    /// The agent of a leader is silent. Others follow its server, so there is nothing to remove.
+    case removalOfWorkingLeader(NodeID)
+    /// Automation has begun to remove or replace a silent node, has failed, and waits to begin again.
+    case removalGivenUp(NodeID, AttemptSeries)
     /// The node has asked to leave, but its removal is refused.
     case leaveBlocked(NodeID, Refusal)
     /// - Parameter attempts: set if the change has begun unusually often.
@@ -59,16 +63,44 @@ struct WorkSymptoms {
     private func symptomOfBlockedRemoval(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
         guard let refusal = examined.verdicts.refusalBlockingRemoval(of: node) else {
-            return symptomIfRemovalNeedsSuccessor(of: node)
+            return symptomIfLeaderStillWorks(nodeState) ?? symptomIfRemovalWasGivenUp(of: nodeState)
+                ?? symptomIfRemovalNeedsSuccessor(of: node)
         }
+        let isWorkingLeader =
+            [.noLeader, .stale].contains(refusal.code) && examined.inspection.isFollowed(node)
+        let condition: WorkCondition =
+            isWorkingLeader ? .removalOfWorkingLeader(node) : .removalBlocked(node, refusal)
         let symptom =
             nodeState.removal == nil
             ? Symptom(.removalBlocked, .work(.leaveBlocked(node, refusal)), nodes: [node])
             : Symptom(
-                .removalBlocked, .work(.removalBlocked(node, refusal)),
-                examined.severity(ofOutageOf: [node]), nodes: [node])
+                .removalBlocked, .work(condition), examined.severity(ofOutageOf: [node]),
+                nodes: [node])
         return symptom.advising(examined.advice(on: .removal(node))).blocking(
             [.removal(node), .change(node)], by: refusal)
+    }
+
+    /// The delay of a leader's removal runs although its server works, because only a leader's agent reports contacts.
+    private func symptomIfLeaderStillWorks(_ nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard nodeState.removal != nil, examined.inspection.isFollowed(node) else { return nil }
+        return Symptom(
+            .removalBlocked, .work(.removalOfWorkingLeader(node)), .notice, nodes: [node]
+        )
+        .blocking([.removal(node)], by: nil)
+    }
+
+    /// A failed attempt leaves no change behind, only a new removal delay and the count of attempts.
+    private func symptomIfRemovalWasGivenUp(of nodeState: NodeState) -> Symptom? {
+        let node = nodeState.identity.node
+        guard case .removalDelay? = examined.verdicts[.removal(node)].wait?.reason,
+            nodeState.liveness == .down, let attempts = nodeState.repetition,
+            attempts.aim.kind?.removesMember == true, attempts.last > nodeState.livenessSince
+        else { return nil }
+        return Symptom(
+            .changeStuck, .work(.removalGivenUp(node, attempts)),
+            examined.severity(ofOutageOf: [node]), nodes: [node]
+        ).blocking([.removal(node)], by: nil)
     }
 
     private func symptomIfRemovalNeedsSuccessor(of node: NodeID) -> Symptom? {
@@ -127,12 +159,14 @@ struct WorkSymptoms {
         if case .dispute = work.workItem {
             (code, handwork) = (.reportContradicted, groups.map(Handwork.restartLeader))
         }
+        let addition = work.wait?.lacksNode == true ? examined.additionOfWaitingNode : []
         return Symptom(
             code, .work(.stuck(work)), isRebalancing(work) ? .notice : .trouble,
             nodes: (servers + affectedNodes(of: work) + awaitedNodes(of: work)).distinct,
             groups: groups,
             since: startTime(of: work)
-        ).advising(examined.advice(on: .stuckItem(work.workItem))).asking(for: handwork)
+        ).advising(addition + examined.advice(on: .stuckItem(work.workItem)))
+            .asking(for: handwork)
             .blocking(similarWork.map(\.workItem), by: work.wait?.refusal)
             .failing(on: (servers + [failingTarget(of: work)].compactMap(\.self)).distinct)
     }
