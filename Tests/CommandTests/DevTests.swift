@@ -93,12 +93,14 @@ struct DevTests {
         let nodes = try await muster("nodes", "-o", "json")
         #expect(nodes.err.contains("snapshot"), "\(nodes.err)")
         let at = try await muster("at", "now", "-o", "json").json()
-        // Findings need heartbeats, which the journal does not have.
-        let recorded = try #require(try nodes.json()["nodes"] as? [[String: Any]]).map {
-            $0.filter { $0.key != "finding" }
+        // These members follow from findings. Those need heartbeats, which the journal does not have.
+        let ofFindings = ["finding", "statusLabel", "removalLabel", "reason", "reasonLabel"]
+        func recorded(in page: [String: Any]) throws -> NSArray {
+            let rows = try #require(page["nodes"] as? [[String: Any]])
+            return NSArray(array: rows.map { $0.filter { !ofFindings.contains($0.key) } })
         }
         #expect(
-            NSArray(array: recorded) == at["nodes"] as? NSArray,
+            try recorded(in: nodes.json()) == recorded(in: at),
             "the snapshot differs from the journal")
         let removed = try await muster("wait", "--for", "node/n4=removed", "--timeout", "1s")
         #expect(removed.status == 0, "\(removed.out)")
