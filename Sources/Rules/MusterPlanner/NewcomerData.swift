@@ -29,14 +29,14 @@ struct NewcomerData: PlannerComponent {
     ///
     /// If the engine has no learners, the node votes at once, so a margin is needed. The node must
     /// not depend on the oldest tenth of the leader's log, which may be compacted soon. Only a
-    /// view that has the end of that log can show this margin.
+    /// view that has both ends of that log can show this margin.
     var needsNoSnapshot: Bool {
         guard capabilities.learnersMax == 0, let index = lastLogIndex else {
             return canCatchUpFromLeaderLog
         }
-        guard let view = observedGroup.latestLeaderReport?.view else { return false }
-        guard let first = view.firstIndex else { return true }
-        if view.commit.next < first { return false }
+        guard let view = observedGroup.latestLeaderReport?.view, let first = view.firstIndex,
+            view.commit.next >= first
+        else { return false }
         let margin = view.commit.value.saturating(minus: first.value) / 10
         return index.next.value >= first.value + margin
     }
