@@ -65,6 +65,18 @@ extension Executor {
     /// An executor whose servers can always start.
     package func problemsAtStart(after seen: NodeObservation) async -> [NodeProblem] { [] }
 
+    /// The result of a check that the node's server has not answered in time.
+    ///
+    /// One missing answer does not show that the server is down, and a slow server still votes. So the server
+    /// is observed once more. If it hangs, its restart is the cure, and the check must not stand in the way.
+    package func resultOfUnansweredCheck(_ silence: String) async -> EngineCheck {
+        // A server that cannot be observed has failed to answer twice.
+        guard let seen = try? await observe(), seen.showsWorkingServer else {
+            return .unavailable(silence)
+        }
+        return .refused("the server works, but did not answer the engine's check in time")
+    }
+
     /// Carries out a command. A group is changed only if its leader's live view matches the command
     /// (membership rule 4.9), and a server goes only if the engine agrees (rule 4.11).
     package func carryOut(

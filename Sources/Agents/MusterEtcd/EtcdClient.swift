@@ -27,6 +27,12 @@ package final class EtcdClient: Sendable {
         case garbled(String)
         /// The answer is not from the node's own server. The effect is unknown.
         case wrongServer(String, advice: String)
+
+        /// Whether the server has not answered within the time limit.
+        var isTimeout: Bool {
+            guard case .garbled(let reason) = self else { return false }
+            return reason.hasSuffix("it does not answer in time")
+        }
     }
 
     /// - Parameters:

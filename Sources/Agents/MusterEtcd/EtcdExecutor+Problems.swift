@@ -16,7 +16,7 @@ extension EtcdExecutor {
             return NodeProblem(
                 .certificateInvalid, group: options.group, text,
                 advice: "renew the certificate, or correct --tls-authority")
-        case .garbled(let reason) where reason.hasSuffix("it does not answer in time"):
+        case .garbled where failure.isTimeout:
             return NodeProblem(
                 .serverSilent, group: options.group, text,
                 advice:
@@ -99,7 +99,7 @@ extension EtcdExecutor {
             return last.problems(beside: seen)
         }
         // Without metrics nothing is known of the disk.
-        let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
+        let metrics = try? await self.metrics()
         let speed = metrics.flatMap { EtcdDiskSpeed(metrics: $0) }
         var problems = hooks?.missing(Self.programs) ?? []
         problems += await certificateProblems()

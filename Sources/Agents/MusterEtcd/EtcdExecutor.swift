@@ -76,12 +76,16 @@ package final class EtcdExecutor: Executor {
         return seen
     }
 
+    /// The metrics of the node's server, in the text format of Prometheus.
+    func metrics() async throws(EtcdClient.Problem) -> String {
+        try await client.text(options.metrics ?? options.endpoint, "/metrics")
+    }
+
     /// Adds what only the server's metrics show. Without them, a restart is noticed only if the server is
     /// seen stopped.
     private func addMetrics(to seen: inout NodeObservation, of view: EtcdView) async {
         let boot = EtcdStart.Boot.now
-        guard let metrics = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
-        else { return }
+        guard let metrics = try? await metrics() else { return }
         if boot == .now { seen.serverStart = await serverStart(metrics, boot) }
         guard let connections = EtcdConnections(metrics: metrics) else { return }
         seen.reached = view.others.filter(connections.includes).map(view.node(of:))
@@ -336,12 +340,12 @@ package final class EtcdExecutor: Executor {
         let (isOwn, isPending) = try await listAgain(&view)
         // A URL may lead to several members. Only the leader's own list is valid.
         if !isOwn { isConfirmed = false }
-        let (metrics, moment) = (try await client.text(options.metrics ?? url, "/metrics"), now)
+        let (metrics, moment) = (try await metrics(), now)
         state.withLock { $0.contacts.look(metrics, now: moment) }
         let others = view.members.filter { $0.id != view.own.member }
         let answers = await statuses(of: others)
         var ages = await ages(of: others, answers, view.own, isStrict: isStrict, at: moment)
-        view.problems += unanswered(others, ages)
+        view.problems += unanswered(others, ages) + view.problemsOfUnstartedMembers
         // A member without a contact counts in no majority.
         for member in await vote.uncounted(among: others.filter { !$0.isLearner }.map(\.id)) {
             ages[member] = nil

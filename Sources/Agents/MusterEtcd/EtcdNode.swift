@@ -109,9 +109,26 @@ package final class EtcdNode: Executor {
 
     /// As `Executor` has it.
     package func check(_ outage: PlannedOutage) async -> EngineCheck {
-        // The observations report a server that does not belong to the node.
-        guard (try? await prove()) != nil else { return .notOffered }
-        return await etcd.check(outage)
+        do throws(EtcdClient.Problem) {
+            // A server that does not run takes no part in a majority, and changes no members.
+            guard try await prove() != nil, let view = try await etcd.look(isStrict: false) else {
+                return .notOffered
+            }
+            return await EtcdOutageCheck(outage: outage, view: view, etcd: etcd).result()
+        } catch {
+            return await result(ofFailedCheck: outage, error)
+        }
+    }
+
+    private func result(ofFailedCheck outage: PlannedOutage, _ error: EtcdClient.Problem) async
+        -> EngineCheck
+    {
+        // The commands that stop or clear a server ask the other members, and refuse while it is one of them.
+        if let work = outage.work, work.command.action != .removeMember { return .notOffered }
+        if outage.isRestart, error.isTimeout {
+            return await resultOfUnansweredCheck("etcd does not answer in time")
+        }
+        return .refused("etcd at \(etcd.options.endpoint) cannot be asked: \(error)")
     }
 
     // MARK: The proof

@@ -54,6 +54,20 @@ struct EtcdView: Sendable {
         Self.seats(members, bindings).first { $0.member.id == member.id }?.node ?? member.nameByID
     }
 
+    /// A problem for each member that somebody else than Muster has added, and whose server has never run.
+    /// Only etcd's list has its address.
+    var problemsOfUnstartedMembers: [NodeProblem] {
+        others.filter { $0.name.isEmpty && bindings[$0.id] == nil }.prefix(4).map { member in
+            NodeProblem(
+                .other, group: report.group,
+                "\(node(of: member)) was added to etcd with the peer URL \(member.peers.joined(separator: ", ")), "
+                    + "but no server has ever started as that member",
+                advice:
+                    "if that URL is right, start etcd there with an empty data directory, and then its agent"
+            )
+        }
+    }
+
     /// The member that belongs to a node and a store.
     enum Found {
         case member(EtcdMember)

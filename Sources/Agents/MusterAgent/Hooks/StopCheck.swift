@@ -93,8 +93,7 @@ struct StopCheck {
         }
         // A server that hangs has to be stopped, once it has left its groups.
         guard let seen else { return !outage.isRestart }
-        if seen.groups.isEmpty { return seen.serverStart == nil }
-        return seen.groups.allSatisfy { $0.state == .stopped || $0.state == .candidate }
+        return !seen.showsWorkingServer
     }
 
     private func isOutOfContact(_ command: Command, in view: LeaderView) -> Bool {

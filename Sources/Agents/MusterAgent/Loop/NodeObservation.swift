@@ -62,6 +62,12 @@ package struct NodeObservation: Hashable, Sendable {
         self.problems = problems
     }
 
+    /// Whether the node's server runs, and is not cut off from all of its groups.
+    var showsWorkingServer: Bool {
+        if groups.isEmpty { return serverStart != nil }
+        return groups.contains { $0.state != .stopped && $0.state != .candidate }
+    }
+
     var groupsLedWithoutView: [GroupID] {
         groups.filter { $0.state == .leader && $0.view == nil }.map(\.group)
     }

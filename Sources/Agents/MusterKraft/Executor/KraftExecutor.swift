@@ -55,11 +55,14 @@ package final class KraftExecutor: Executor {
     package func check(_ outage: PlannedOutage) async -> EngineCheck {
         // The observation reports a disk that cannot be read.
         guard outage.isRestart, let disk = try? disk() else { return .notOffered }
+        let silence = "the controller at \(options.controller) does not answer"
         let sight: KraftSight
         do throws(KafkaProblem) {
             sight = try await look(disk)
-        } catch .absent, .silent {
-            return .unavailable("the controller at \(options.controller) does not answer")
+        } catch .absent {
+            return .unavailable(silence)
+        } catch .silent {
+            return await resultOfUnansweredCheck(silence)
         } catch {
             return .refused("the controller cannot be asked: \(error)")
         }

@@ -48,8 +48,7 @@ extension RabbitExecutor {
             return switch error {
             case .absent(let why), .starting(let why):
                 .unavailable("the broker does not run: \(why)")
-            // A broker that works answers also if the check hangs. One that hangs itself needs a restart.
-            case .silent(let why): .unavailable("the broker does not work: \(why)")
+            case .silent(let why): await resultOfUnansweredCheck("the broker does not work: \(why)")
             case .refused(let why), .unusable(let why), .failed(let why):
                 .refused("RabbitMQ's check has no result: \(why)")
             }
