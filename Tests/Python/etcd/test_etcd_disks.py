@@ -139,6 +139,18 @@ class DiskTests(unittest.TestCase):
             shutil.rmtree(server.folder / "member")
             self.wait_for_new_member(etcd, muster, server, before)
 
+    def test_no_stop_relies_on_a_running_server_whose_files_are_gone(self):
+        etcd = Machines(3, names_folder_above=False)
+        with self.managed(etcd) as (muster, server):
+            before = self.member_id(etcd, server.name)
+            other = next(each for each in etcd.servers if each not in (server, etcd.leader()))
+            (server.folder / "member").rename(server.folder.parent / "moved")
+            wait_for("its agent reports it", lambda: "dataCorrupt" in muster.run("status", check=False).stdout)
+            self.assertIsNone(server.process.poll())
+            self.assertEqual(muster.run("hold", other.name, "--cluster", "kv", "--until-back", "--dry-run", check=False).returncode, 6)
+            etcd.kill(server)
+            self.wait_for_new_member(etcd, muster, server, before)
+
     def test_etcd_was_started_on_the_emptied_disk_before_its_agent(self):
         etcd = Machines(3, names_folder_above=False)
         with self.managed(etcd) as (muster, server):

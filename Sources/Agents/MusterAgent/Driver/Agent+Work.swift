@@ -200,7 +200,7 @@ extension Agent {
             }
             let atStart = await startCheck.problems(of: executor, after: seen)
             seen.problems = atStart + seen.problems.filter { !atStart.contains($0.preventingStart) }
-            let complete = await BlockingThread.run { [folder, mark, seen] in
+            let complete = await BlockingThread.run { [folder, dataWatch, mark, seen] in
                 var seen = seen
                 seen.store = mark.identity.store
                 seen.printedCluster = seen.engine.map { folder.printed(cluster: $0.cluster) }
@@ -209,6 +209,9 @@ extension Agent {
                     seen.isBasedOnDiskFiles && mark.hasData
                     && (try? NodeFolder.serverData(folder.path, mark, folder.disk))?.isLost == true
                 folder.tidy(&seen, of: mark)
+                if let problem = dataWatch.problem(of: seen, in: folder) {
+                    seen.problems.append(problem)
+                }
                 if let problem = DiskSpace(of: folder.path)?.problem(in: folder.path) {
                     seen.problems.append(problem)
                 }

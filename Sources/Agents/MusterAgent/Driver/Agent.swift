@@ -24,6 +24,7 @@ public struct Agent: Sendable {
     let onReady: @Sendable () -> Void
     let witness: (any AgentWitness)?
     let startCheck = StartCheck()
+    let dataWatch = DataWatch()
     private let closesLog: Bool
     private let leaves: Bool
 
