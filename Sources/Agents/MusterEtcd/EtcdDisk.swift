@@ -138,7 +138,7 @@ package struct EtcdDisk: Sendable {
 
 extension NodeFolder.Mark {
     /// The etcd member that the store is bound to; nil if there is none.
-    fileprivate var owner: EtcdLog.Owner? {
+    var owner: EtcdLog.Owner? {
         guard let cluster = engine.flatMap({ UInt64($0) }),
             let member = member.flatMap({ UInt64($0, radix: 16) })
         else { return nil }

@@ -43,20 +43,18 @@ extension EtcdExecutor {
         isStrict: Bool, at moment: Duration
     ) async -> [UInt64: Duration] {
         let (contacts, answered) = state.withLock { ($0.contacts, $0.answered) }
-        var (ages, mute): ([UInt64: Duration], [EtcdMember]) = ([:], [])
+        var (ages, unsure): ([UInt64: Duration], [EtcdMember]) = ([:], [])
         for member in members {
             guard let age = contacts.age(of: member.hex, now: moment) else { continue }
-            if !isStrict {
-                ages[member.id] = age
-            } else if let answer = answers[member.id] {
-                let isFollowing = answer.leader == own.member && answer.term == own.term
-                if isFollowing { ages[member.id] = age }
-            } else if !answered.contains(member.id) {
-                mute.append(member)
-            }
+            let answer = answers[member.id]
+            let isFollowing = answer?.leader == own.member && answer?.term == own.term
+            if isFollowing || !isStrict { ages[member.id] = age }
+            // An age is at least the time between two observations, and a member that hangs makes them slow.
+            if isFollowing, age > Self.usualAgeMax { unsure.append(member) }
+            // Raft may reach a member whose HTTP address is unknown.
+            if isStrict, answer == nil, !answered.contains(member.id) { unsure.append(member) }
         }
-        // Raft may reach a member whose HTTP address is unknown.
-        for id in await heard(mute) { ages[id] = .zero }
+        for id in await heard(unsure) { ages[id] = .zero }
         return ages
     }
 
@@ -67,8 +65,7 @@ extension EtcdExecutor {
         let end = now + Self.heartbeatMax
         while found.count < members.count, now < end, !Task.isCancelled {
             // Without metrics no contact is known.
-            guard let text = try? await client.text(options.metrics ?? options.endpoint, "/metrics")
-            else { break }
+            guard let text = try? await metrics() else { break }
             let moment = now
             contacts.look(text, now: moment)
             for member in members where contacts.age(of: member.hex, now: moment) != nil {
@@ -79,6 +76,9 @@ extension EtcdExecutor {
         }
         return found
     }
+
+    /// Longer than the usual interval of observations.
+    private static let usualAgeMax = Duration.seconds(3)
 
     /// Longer than the usual interval of a leader's heartbeats.
     private static let heartbeatMax = Duration.seconds(1)

@@ -8,6 +8,9 @@ extension EtcdExecutor {
     /// The observation if no server listens: an empty disk, or a stopped member.
     func observeStopped() async throws(ExecutorProblem) -> NodeObservation {
         var seen = try await observe()
+        if seen.member == nil, let problem = await problemOfServerAtOtherURL() {
+            return lastKnown(nil, problem)
+        }
         if !seen.blank, await isUseless() {
             seen = NodeObservation(blank: true)
             seen.remarks = [
@@ -20,6 +23,19 @@ extension EtcdExecutor {
         }
         seen.isBasedOnDiskFiles = true
         return seen
+    }
+
+    /// A running server locks its log, so the disk shows it even if nothing listens at the URL.
+    private func problemOfServerAtOtherURL() async -> NodeProblem? {
+        guard let owner = folder.mark.owner else { return nil }
+        let data = await BlockingThread.run { [folder] in EtcdData(in: folder.path) }
+        guard data.runningOwners.contains(owner) else { return nil }
+        return NodeProblem(
+            .unobserved, group: options.group,
+            "etcd runs on this node's data, but does not listen at \(options.endpoint)",
+            advice:
+                "if its --listen-client-urls have changed, correct --etcd of this agent, or change them back; "
+                + "otherwise etcd is just stopping")
     }
 
     private func problemOfReaddedMember() async -> NodeProblem? {

@@ -16,7 +16,7 @@ import unittest
 import stoppable
 import test_etcd
 from agents import Members, post
-from patience import PATIENCE, wait_for
+from patience import PATIENCE, free_ports, wait_for
 from test_agents import Muster
 
 TIMES = ["--heartbeat-interval", "1s", "--lease", "6s", "--stabilization", "1s", "--trust-delay", "1s"]
@@ -109,6 +109,15 @@ class BlameTests(BlameCase):
 
         wait_for("its agent reports it again", is_reported)
 
+    def test_a_server_at_another_client_port_is_not_called_stopped(self):
+        self.etcd.kill(self.follower)
+        self.follower.client = f"http://127.0.0.1:{free_ports(1)[0]}"
+        self.follower.start(self.etcd.servers, "existing")
+        wait_for("its agent finds it on the disk", lambda: self.causes("problem") == [("serverUnobserved", self.follower.name)])
+        status = self.output("status")
+        self.assertIn("correct --etcd", status)
+        self.assertNotIn("muster replace", status)
+
     def test_a_refused_login_is_one_problem_and_a_missing_role_is_a_notice(self):
         for words in ("user add root:secret", "user grant-role root root", "user add watcher:secret", "role add keys",
                       "role grant-permission keys --prefix readwrite muster/", "user grant-role watcher keys", "auth enable"):
@@ -156,6 +165,19 @@ class BlameTests(BlameCase):
         self.assertEqual(self.causes("outage", "problem"), [("changeStuck", "e4")], self.output("status"))
         hook.write_text(working)
         wait_for("it votes", lambda: self.etcd.voters().get("e4"))
+
+    def test_slow_observations_do_not_make_a_working_majority_look_lost(self):
+        """The observations are further apart than the lease, as on a busy machine with a member that hangs."""
+        self.muster.run("configure", "--cluster", "kv", "--observation-age-max", "30s")
+        self.muster.kill_agent(self.leader.name)
+        self.muster.beside(self.etcd, self.leader, "--observe-every", "7s")
+        self.muster.wait("kv", "group/etcd=healthy")
+        self.follower.process.send_signal(signal.SIGSTOP)
+        wait_for("the hanging server is reported", lambda: ("serverSilent", self.follower.name) in self.causes("outage", "problem"))
+        end = time.monotonic() + 16
+        while time.monotonic() < end:
+            self.assertEqual(self.causes("outage"), [])
+            time.sleep(1)
 
     def test_a_dead_and_a_hanging_server_are_no_partition(self):
         self.etcd.kill(self.follower)
@@ -207,19 +229,22 @@ class BlameTests(BlameCase):
         wait_for("the majority works again", self.leader.is_healthy)
         self.assertEqual(post(self.leader.client, "kv/range", {"key": "a2V5"})["kvs"][0]["value"], "a2VwdA==")
         wait_for("status says how the forced server returns", lambda: f"stop the server of {self.follower.name} and move" in self.output("status"))
+        wait_for("nobody is told to start the forced server", lambda: "leave it stopped" in self.output("status"))
+        self.assertNotIn(f"for {self.follower.name}: start", self.output("status"))
 
     def test_a_voter_with_a_mistyped_address_explains_why_a_join_waits(self):
         spare = self.start_spare()
         # etcd refuses changes in the first five seconds of its connections.
         time.sleep(6)
-        added = post(self.leader.client, "cluster/member/add", {"peerURLs": [self.etcd.new_server().peer]})["member"]["ID"]
+        peer = self.etcd.new_server().peer
+        added = post(self.leader.client, "cluster/member/add", {"peerURLs": [peer]})["member"]["ID"]
         name = f"member-{int(added):x}"
-        wait_for("it is the only finding", lambda: self.causes("problem", "notice") == [("voterUnhealthy", name)])
-        self.assertIn("check its address", self.output("status"))
+        wait_for("it is the only finding", lambda: self.causes("problem", "notice") == [("serverDown", name)])
+        self.assertIn(peer, self.output("status"))
         self.assertIn("e4 cannot join yet", self.output("add", spare.name, "--dry-run"))
         self.muster.run("add", spare.name, "--no-wait")
         wait_for("the story names the voter", lambda: f"muster remove {name}" in self.output("why", spare.name))
-        self.assertEqual(self.causes("problem", "notice"), [("voterUnhealthy", name)])
+        self.assertEqual(self.causes("problem", "notice"), [("serverDown", name)])
         self.muster.run("remove", name)
         wait_for("it votes", lambda: self.etcd.voters().get(spare.name))
 

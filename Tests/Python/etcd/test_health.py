@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import socket
 import subprocess
 import sys
 import tempfile
@@ -160,6 +161,11 @@ class SecureEtcd(EtcdCluster):
         return self
 
 
+def is_listening(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
 @contextlib.contextmanager
 def world(cluster: EtcdCluster | None = None, *more: str) -> Iterator[World]:
     with cluster or EtcdCluster(3) as etcd, tempfile.TemporaryDirectory(prefix="muster-health-") as folder:
@@ -169,6 +175,7 @@ def world(cluster: EtcdCluster | None = None, *more: str) -> Iterator[World]:
             it.start("manager", "manager", "--partitions", "1")
             wait_for("the log has a journal", lambda: it.run("managers").returncode == 0)
             it.start("serve", "serve", "--listen", f"127.0.0.1:{it.port}")
+            wait_for("the console listens", lambda: is_listening(it.port))
             for server in etcd.servers:
                 it.agent(server)
             wait_for("all members are known", lambda: it.run(
