@@ -271,7 +271,8 @@ struct BrokerTests {
                 cookie: "secret",
                 limit: .seconds(60))
             let problem = try BrokerSight(answer).problemOfLoneBroker(
-                NodeID(unchecked: FakeBroker.node), apartFrom: NodeID(unchecked: "r2@a"), in: nil)
+                NodeID(unchecked: FakeBroker.node), apartFrom: NodeID(unchecked: "r2@a"), in: nil,
+                isAdmitted: false)
             #expect(problem.text.contains("jobs") == hasQueue)
             #expect(problem.advice.contains("delete_queue") == hasQueue)
             #expect(problem.advice.contains("`muster add \(FakeBroker.node)"))

@@ -72,7 +72,8 @@ struct FakeBroker {
 
     private static func modules(isStarted: Bool, queues: String) -> [String: String] {
         [
-            "rabbit": "is_booted() -> \(isStarted). is_running() -> is_booted().",
+            "rabbit":
+                "is_booted() -> \(isStarted). is_running() -> is_booted(). is_booting() -> false.",
             "rabbit_quorum_queue": "list_with_minimum_quorum() -> [].",
             "rabbit_runtime_parameters": "list_global() -> [].",
             "rabbit_mnesia": #"cluster_nodes(all) -> [node()]. dir() -> "."."#,

@@ -3,7 +3,9 @@ package import MusterModel
 extension NodeProblem {
     /// The advice to restart a server that still votes. Without a permit, that could cost a majority.
     package static func adviceToRestart(_ node: NodeID, in cluster: ClusterID?) -> String {
-        let permit = CommandText("hold", node.text, options: ["--until-back"], of: cluster)
-        return "restart it when `\(permit)` has permitted that"
+        let permit = CommandText(
+            "hold", node.text, options: ["--until-back", "--wait"], of: cluster)
+        return
+            "ask for a permit with `\(permit)`, and restart its server if that command succeeds"
     }
 }

@@ -16,6 +16,6 @@ extension DiskSpace {
         return NodeProblem(
             .diskFull,
             "only \(free >> 20) of \(total >> 20) MB are free on the file system of \(folder)",
-            advice: "free some space, before the node's server stops")
+            advice: "free some space on that file system")
     }
 }

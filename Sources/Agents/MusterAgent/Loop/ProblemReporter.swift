@@ -72,11 +72,14 @@ package struct ProblemReporter: Sendable {
             if entry.lastSeenAt == now { return false }
             if entry.problem.preventsStart { return true }
             // If only the text of a trouble or the kind of a failure has changed, the node must not look healthy until the new one counts.
+            // A failed server that cannot be observed now has not shown that it works either.
             let awaitsSuccessor =
                 entry.problem.code.isTrouble && now - entry.lastSeenAt < Self.debounceDelay * 3
                 && recent.contains {
                     $0.code == entry.problem.code && $0.group == entry.problem.group
-                        || $0.code.meansServerFailure && entry.problem.code.meansServerFailure
+                        || entry.problem.code.meansServerFailure
+                            && ($0.code.meansServerFailure
+                                || [.unobserved, .accessRefused].contains($0.code))
                 }
             return now - entry.lastSeenAt >= Self.debounceDelay && !awaitsSuccessor
         }

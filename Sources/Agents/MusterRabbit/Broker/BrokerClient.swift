@@ -41,6 +41,7 @@ final class BrokerClient: Sendable {
         let answer = try await call(
             "observe", .integer(Int64(Self.limit / .milliseconds(1))))
         if answer == .atom("stopped") { throw .starting(Self.stopped) }
+        if answer == .atom("booting") { throw .unfinishedStart }
         return try Self.read { () throws(ErlangTerm.Mismatch) in try BrokerSight(answer) }
     }
 

@@ -13,6 +13,9 @@ package enum ErlangProblem: Error, Hashable, Sendable {
     case silent(String)
     /// The function ended with an error, so the effect is unknown.
     case failed(String)
+
+    /// RabbitMQ has begun its start, and has not ended it.
+    static let unfinishedStart = starting("RabbitMQ is still starting")
 }
 
 extension ErlangProblem: CustomStringConvertible {

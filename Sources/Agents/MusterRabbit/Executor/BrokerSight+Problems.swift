@@ -15,8 +15,9 @@ extension BrokerSight {
             found.append(
                 NodeProblem(
                     .alarm,
-                    "a partition of the network has cut the broker off from RabbitMQ's cluster",
-                    advice: restart))
+                    "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
+                        + "that state when the network works again, and the two sides keep separate metadata",
+                    advice: "once the network works, \(restart)"))
         }
         // A broker with an alarm gets no replicas, so only the first one reports what concerns all.
         if defects.contains(.startBlocker),
@@ -47,7 +48,10 @@ extension BrokerSight {
         if nodes == [own], let other = roster.others(than: own).first,
             other.hasQueue || queues.isEmpty
         {
-            found.append(problemOfLoneBroker(own, apartFrom: other.node, in: other.cluster))
+            found.append(
+                problemOfLoneBroker(
+                    own, apartFrom: other.node, in: other.cluster,
+                    isAdmitted: roster[own]?.membership == .member))
         }
         guard isInMaintenance else {
             let repair =
@@ -62,7 +66,9 @@ extension BrokerSight {
                 .alarm,
                 "the broker is in maintenance after `rabbitmq-upgrade drain`, so it takes no leaders "
                     + "and no replicas",
-                advice: "when the work is done, run `rabbitmq-upgrade revive` on its machine")
+                advice:
+                    "when the work is done, run `\(own.command("rabbitmq-upgrade")) revive` on its machine"
+            )
         ]
     }
 
@@ -70,14 +76,20 @@ extension BrokerSight {
     var ownQueues: [QueueName] { classics.map(\.name) + queues.map(\.name) + streams.map(\.name) }
 
     /// A new broker accepts clients before it joins. The join would delete the queues that they declare there.
+    ///
+    /// - Parameter isAdmitted: whether Muster may give the broker replicas.
     package func problemOfLoneBroker(
-        _ own: NodeID, apartFrom other: NodeID, in cluster: ClusterID?
+        _ own: NodeID, apartFrom other: NodeID, in cluster: ClusterID?, isAdmitted: Bool
     ) -> NodeProblem {
         let state = "runs alone, outside the cluster of \(other)"
-        let mount = "if its disk is not mounted, stop it and mount the disk; otherwise"
+        let mount =
+            "if it was in that cluster before, stop it and check that its disk is mounted; if it is new,"
+        let step =
+            isAdmitted
+            ? "see what its first replica waits for in `\(CommandText("placement", of: cluster))`"
+            : "run `\(CommandText("add", own.text, of: cluster))` to use it"
         let join =
-            "it joins when Muster gives it a queue, which may need `\(CommandText("add", own.text, of: cluster))` first; "
-            + "the join deletes its users and settings"
+            "\(step). Muster joins it to the cluster when it gets its first replica, and that deletes its own users and settings"
         if ownQueues.isEmpty {
             return NodeProblem(.wrongServer, "the broker \(state)", advice: "\(mount) \(join)")
         }

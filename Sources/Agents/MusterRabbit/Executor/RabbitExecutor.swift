@@ -225,8 +225,11 @@ package final class RabbitExecutor: Executor {
     private func unseen(
         _ failure: ErlangProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
+        // Without the log, the general advice is still right.
+        let others = failure == .unfinishedStart ? try? await roster() : nil
         let problem = UnseenBroker(
-            options: options, isKnown: folder.mark.engine != nil, cookies: cookies
+            options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
+            roster: others ?? SortedMap()
         ).problem(failure)
         switch failure {
         case .absent:

@@ -1,4 +1,5 @@
 internal import MusterModel
+internal import MusterWire
 
 /// Explains why the agent's own broker cannot be observed, and what helps.
 ///
@@ -8,16 +9,21 @@ struct UnseenBroker {
     /// Whether the broker was seen before. Until then, its name may be wrong.
     let isKnown: Bool
     let cookies: CookieCheck
+    /// The nodes that Muster has now; empty if they are not known.
+    let roster: SortedMap<NodeID, MemberRecord>
 
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
         case .absent(let why):
             NodeProblem(
-                .serverDown, "the broker does not run: \(why)",
+                .serverDown, "\(Self.absence): \(why)",
                 advice: isKnown
                     ? "start it; if it ends again, its log says why"
                     : "start it, or correct --rabbitmq and --rabbitmq-port")
-        case .starting(let why): problemOfStoppedApplication(why)
+        case .starting(let why):
+            problemOfRefusedStart
+                ?? (failure == .unfinishedStart
+                    ? problemOfUnfinishedStart(why) : problemOfStop(why))
         case .refused(let why): problemOfRefusal(why)
         case .unusable(let why):
             NodeProblem(
@@ -37,22 +43,52 @@ struct UnseenBroker {
         }
     }
 
+    private static let absence = "the broker does not run"
+
     private var alsoTLS: String {
         options.security.map { "; also check --rabbitmq-tls, now \($0)" } ?? ""
     }
 
-    /// The process can outlast a failed start, and a service manager then sees nothing to start.
-    private func problemOfStoppedApplication(_ why: String) -> NodeProblem {
+    private var problemOfRefusedStart: NodeProblem? {
         // The next observation reports a cookie that cannot be read.
-        if case .refused(let other)? = (try? options.cookie.read()).map(cookies.lastAnswer) {
-            return NodeProblem(
-                .serverDown, "RabbitMQ does not start, and \(other) refuses this broker's cookie",
-                advice:
-                    "restart the broker with the cookie of the other brokers, and put that cookie "
-                    + "into \(options.cookie.path) for its agent; if they have the same cookie, "
-                    + "look for the cause in the broker's log\(alsoTLS)")
+        guard case .refused(let other)? = (try? options.cookie.read()).map(cookies.lastAnswer)
+        else {
+            return nil
         }
         return NodeProblem(
+            .serverDown, "RabbitMQ does not start, and \(other) refuses this broker's cookie",
+            advice:
+                "put the cookie of the other brokers into \(options.cookie.path), which the agent reads, and "
+                + "restart the broker with that cookie; if they have the same cookie, "
+                + "look for the cause in the broker's log\(alsoTLS)")
+    }
+
+    /// While no broker works, one that starts waits for those that have stopped after it, or for a majority.
+    private func problemOfUnfinishedStart(_ why: String) -> NodeProblem {
+        let others = roster.values.filter { $0.node != options.node && $0.membership == .member }
+        let absent = others.filter { record in
+            record.liveness != .up || record.problems.contains { $0.text.hasPrefix(Self.absence) }
+        }
+        let isAnyWorking = others.contains { record in
+            record.liveness == .up && !record.problems.contains(where: \.code.meansServerFailure)
+        }
+        if absent.isEmpty || isAnyWorking {
+            return NodeProblem(
+                .serverDown, why,
+                advice: "wait; if the start does not end, the broker's log says what it waits for")
+        }
+        return NodeProblem(
+            .serverDown,
+            "\(why), and probably waits for \(absent.prefix(8).map(\.node.text).joined(separator: " "))",
+            advice:
+                "leave the brokers that wait running, and start them again if they give up. "
+                + "Do not use `force_boot` while the missing brokers can return, because they may have newer data"
+        )
+    }
+
+    /// The process can outlast a failed start, and a service manager then sees nothing to start.
+    private func problemOfStop(_ why: String) -> NodeProblem {
+        NodeProblem(
             .serverDown, why,
             advice:
                 "run `\(options.node.rabbitmqctl) start_app` on its machine, unless RabbitMQ is "

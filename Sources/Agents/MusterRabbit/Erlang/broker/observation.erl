@@ -12,7 +12,11 @@
 %% pile up, and none would end in time.
 observe(Limit) ->
   {ok, End} = timer:kill_after(Limit + 1000),
-  Sight = case rabbit:is_booted() of true -> sight(); false -> stopped end,
+  Sight = case {rabbit:is_booted(), rabbit:is_booting()} of
+    {true, _} -> sight();
+    {false, true} -> booting;
+    {false, false} -> stopped
+  end,
   timer:cancel(End),
   Sight.
 
