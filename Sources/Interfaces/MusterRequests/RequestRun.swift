@@ -245,7 +245,7 @@ package struct RequestRun: Sendable {
         }
         if let change = change(follower, outcome) {
             outcome.steps = GroupStep.all(of: change)
-        } else if outcome.word == .accepted, let node,
+        } else if outcome.word == .accepted, let node, takesReplicasAway,
             let state = follower.state(of: outcome.cluster)
         {
             outcome.steps = state.moves(from: node).flatMap(GroupStep.all(of:))
@@ -294,6 +294,13 @@ package struct RequestRun: Sendable {
 
     /// The node that the request concerns; nil: the cluster.
     private var node: NodeID? { request.action.node }
+
+    private var takesReplicasAway: Bool {
+        switch request.action {
+        case .drain, .remove, .replace: true
+        default: false
+        }
+    }
 
     /// Whether a decision answers the request or follows from it.
     private func concerns(_ decision: Decision) -> Bool {

@@ -21,24 +21,8 @@ struct ExaminedCluster {
         inspection = state.inspection(evidence: evidence, at: healthTime)
         adviceIndex = AdviceIndex(state.problemAdvice(evidence: evidence, at: now, verdicts))
         for group in state.groups.keys {
-            _ = health.append(
-                group, Self.countingStoppedServers(inspection.health(of: group), state))
+            _ = health.append(group, inspection.health(of: group))
         }
-    }
-
-    /// Some agents report nothing about the groups of a stopped server, but only the stop itself.
-    private static func countingStoppedServers(_ health: GroupHealth, _ state: ClusterState)
-        -> GroupHealth
-    {
-        guard health.condition == .unknown, !health.voters.isEmpty else { return health }
-        let stopped = health.voters.count { voter in
-            guard let node = state.nodes[voter], node.liveness == .up else { return false }
-            return !health.runningVoters.contains(voter)
-                && node.problems.contains { $0.code == .serverDown }
-        }
-        var health = health
-        if health.voters.count - stopped < health.majoritySize { health.condition = .lost }
-        return health
     }
 
     func advice(on subject: ProblemAdvice.Subject) -> [Advice] {
@@ -49,15 +33,19 @@ struct ExaminedCluster {
         state.requestOrRemedies(for: request, evidence: evidence, at: healthTime) == [request]
     }
 
-    /// The request that adds one of the nodes which wait outside the cluster; empty if none would be accepted.
-    var additionOfWaitingNode: [Advice] {
-        let waiting = state.nodes.filter { node, nodeState in
+    /// The running nodes that have never been members, and that no change concerns.
+    var waitingNodes: [NodeID] {
+        state.nodes.filter { node, nodeState in
             nodeState.liveness == .up && !state.isMember(node) && state.changes[node] == nil
                 && state.newestTombstone(of: node) == nil
-        }
-        let requests = waiting.lazy.map { node, nodeState in
+        }.map(\.key)
+    }
+
+    /// The request that adds one of the waiting nodes; empty if none would be accepted.
+    var additionOfWaitingNode: [Advice] {
+        let requests = waitingNodes.lazy.map { [state] node in
             Advice(
-                .add(node: node, role: nodeState.role, groups: .all, wipe: nil),
+                .add(node: node, role: state.nodes[node]?.role ?? .voter, groups: .all, wipe: nil),
                 to: "use the waiting node \(node.text)")
         }
         return requests.first(where: wouldBeAccepted).map { [$0] } ?? []

@@ -92,9 +92,10 @@ package struct Finding<Item> {
 extension Symptom {
     /// A sort key that puts causes before their effects. Within one code, an inferred cause comes first.
     /// Symptoms with few nodes come next, because together they can explain a symptom with more nodes.
+    /// Servers that wait for others come last.
     fileprivate var causalOrder: (ofCode: Int, withinCode: Int) {
         let position = FindingCode.allCases.firstIndex(of: code) ?? 0
         if isInferred { return (position, -1) }
-        return (position, nodes.isEmpty ? .max : nodes.count)
+        return (position, nodes.isEmpty || !awaitedNodes.isEmpty ? .max : nodes.count)
     }
 }

@@ -19,6 +19,7 @@ internal import MusterVerdicts
 /// | a removal by other tools    | wrong data on its nodes                                    |
 /// | too few voters              | a fault of the next voter, or a removed node that waits    |
 /// | no spare voter              | too few voters in all its groups                           |
+/// | a server that waits         | an unplanned fault of a node that it waits for             |
 /// | a fault that names no node  | faults of all its groups                                   |
 /// | a broken link               | an unplanned fault at either end, preferably a partition   |
 /// | any other fault             | faults of all its nodes                                    |
@@ -189,9 +190,9 @@ struct KnownCauses {
             }
             finding = causes.count == symptom.nodes.count ? causes.first?.finding : nil
         case .group(_, .tooFewVoters(_, _, _, let newVoter, _)):
-            finding =
-                newVoter.flatMap { recorded.causesByNode[$0]?.first?.finding }
-                ?? recorded.findingOfFormerMember
+            let nextVoters = newVoter.map { [$0] } ?? symptom.awaitedNodes
+            let faults = nextVoters.compactMap { recorded.causesByNode[$0]?.first }
+            finding = faults.first?.finding ?? recorded.findingOfFormerMember
         case .group(_, .noSpareVoter):
             let findings = symptom.groups.compactMap { recorded.findingByTooSmallGroup[$0] }
             finding = findings.count == symptom.groups.count ? findings.first : nil
@@ -204,6 +205,8 @@ struct KnownCauses {
         -> Explanation
     {
         switch symptom.code.causalRole {
+        case .fault where symptom.code == .serverDown && !symptom.awaitedNodes.isEmpty:
+            explanation(ofWaitingServer: symptom, recorded)
         case .fault where symptom.nodes.isEmpty: explanation(ofGroupFault: symptom, recorded)
         case .fault where !symptom.unreachedNodes.isEmpty:
             explanation(ofBrokenLink: symptom, recorded)
@@ -211,6 +214,13 @@ struct KnownCauses {
         case .blockedWork: explanation(ofBlockedWork: symptom, recorded)
         case .outageOfManagers, .hold, .deletion, .independent: .attributing(symptom, to: nil)
         }
+    }
+
+    private static func explanation(ofWaitingServer symptom: Symptom, _ recorded: ClusterCauses)
+        -> Explanation
+    {
+        let causes = symptom.awaitedNodes.flatMap { recorded.causesByNode[$0] ?? [] }
+        return .attributing(symptom, to: causes.first { !$0.isPlanned }?.finding)
     }
 
     private static func explanation(ofGroupFault symptom: Symptom, _ recorded: ClusterCauses)

@@ -16,6 +16,9 @@ package struct Symptom: Sendable {
     /// are known, only their faults can explain the symptom. For example, a replacement whose
     /// successor does not catch up is not explained by the old member being down.
     package private(set) var failingNodes: [NodeID] = []
+    /// The faulty nodes whose repair would end the symptom, although it does not lie on them. For example, a
+    /// server may wait for another one before it starts.
+    var awaitedNodes: [NodeID] = []
     /// The nodes whose servers take no part, although the journal has no report of their failure.
     package internal(set) var stoppedServers: [NodeID] = []
     /// The affected groups. The condition describes the first one.

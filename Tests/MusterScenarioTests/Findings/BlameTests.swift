@@ -18,6 +18,51 @@ import Testing
         #expect(isConcerned(.node(NodeID(unchecked: "n1"))))
     }
 
+    @Test mutating func `servers that wait for a stopped one are its effect`() throws {
+        let waiting = NodeProblem(.serverDown, "it is still starting, and probably waits for n3")
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .stopServer(of: "n1"), .stopServer(of: "n2"),
+            .stopServer(of: "n3"), .report(waiting, on: "n1", "n2"), "wait 40s",
+        ])
+        #expect(scene.problems == ["serverDown n3"], "\(scene.text)")
+        #expect(scene.findings[0].severity == .outage)
+        #expect(!scene.text.contains("start n1"))
+    }
+
+    @Test mutating func `a voter whose agent watches the wrong server still works`() throws {
+        let mistake = NodeProblem(.wrongServer, "it is not of this node", advice: "correct it")
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .report(mistake, on: "n2"),
+            "silence n2; contact n2; wait 2m",
+        ])
+        #expect(scene.problems == ["wrongServer n2"])
+        #expect(!scene.findings[0].symptoms.contains { $0.code == .voterUnhealthy })
+        #expect(!scene.findings[0].lines.contains { $0.contains("is silent") }, "\(scene.text)")
+    }
+
+    @Test(arguments: [("n1 n2 n3", true), ("n1 n2 n3 n4 n5", false)])
+    mutating func `the risk says whether another voter may fail`(voters: String, isLast: Bool)
+        throws
+    {
+        try scene.play(["data ours; cluster \(voters) groups g1; policy join=open; wait 10s", .stopServer(of: "n3"), "wait 20s"])
+        let risk = try #require(scene.findings[0].lines.first { $0.hasPrefix("risk:") })
+        #expect(risk.contains("would not survive") == isLast)
+    }
+
+    @Test mutating func `a silent agent is named although no manager records it`() throws {
+        try scene.play(["\(IncidentScene.threeVoters)", "away; silence n3; contact n3; wait 1m"])
+        #expect(scene.problems == ["agentSilent n3", "decisionsLate"])
+    }
+
+    @Test mutating func `a waiting node is offered in place of a dead member`() throws {
+        try scene.play([
+            "data ours; cluster n1 n2 n3 groups g1; policy join=listed removalDelay=1h; wait 10s",
+            "up n4; silence n3; wait 1m",
+        ])
+        #expect(scene.problems == ["memberDown n3"])
+        #expect(scene.text.contains("`muster replace n3 --with n4`"), "\(scene.text)")
+    }
+
     @Test mutating func `a forced recovery is the last step`() throws {
         try scene.play([
             "\(IncidentScene.threeVoters)", .stopServer(of: "n2"), .stopServer(of: "n3"),

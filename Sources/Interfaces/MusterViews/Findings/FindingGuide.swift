@@ -278,8 +278,9 @@ extension FindingCode {
                 meaning: "A join, a removal or a move does not finish without help.",
                 risk: "the change does not finish, and can keep other changes waiting",
                 action:
-                    "Remove the cause that the finding names. Muster tries again by itself, and "
-                    + "`muster retry NODE --cluster NAME` does so at once.")
+                    "Remove the cause that the finding names. Muster tries again by itself. If it has "
+                    + "given a join or a removal up for now, `muster retry NODE --cluster NAME` repeats it at once."
+            )
         case .nodeAvoided:
             FindingGuide(
                 meaning:

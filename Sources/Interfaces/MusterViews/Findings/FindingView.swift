@@ -18,6 +18,12 @@ package struct FindingView: ResultObject {
     }
 
     private let finding: Finding<Problem>
+    private let outline: FindingOutline
+
+    private init(_ finding: Finding<Problem>) {
+        self.finding = finding
+        outline = FindingOutline(of: finding, by: \.symptom)
+    }
 
     /// The worst comes first.
     package static func all(among problems: [Problem]) -> [FindingView] {
@@ -47,17 +53,13 @@ package struct FindingView: ResultObject {
         return lines + remedies.map { "to do:  \($0.instruction)" }
     }
 
-    private var mayBeOlder: Bool { cause.since == nil && cause.firstSighting != nil }
-
-    private var isConfirmedOutage: Bool { cause.code == .nodesSilent && finding.severity == .loss }
-
     private var detail: String? {
         let parts = [
             finding.cause.wording.detail,
-            isConfirmedOutage
+            outline.isConfirmedOutage
                 ? "reports of the servers show that this is a real outage, and not only a silence of the agents"
                 : nil,
-            mayBeOlder ? "it may have begun before the time below" : nil,
+            outline.mayBeOlder ? "it may have begun before the time below" : nil,
         ]
         .compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
@@ -65,65 +67,39 @@ package struct FindingView: ResultObject {
 
     private var problems: [Problem] { [finding.cause] + finding.effects }
 
-    /// The sentence of an inferred cause sums up the symptoms from which it was inferred. Likewise, a group
-    /// with too few voters is fragile, and one without a majority is not changed.
-    private var effects: [Problem] {
-        var summedUp: [FindingCode] = cause.isInferred ? [.memberDown, .networkPartition] : []
-        if problems.contains(where: { $0.symptom.code == .tooFewVoters }) {
-            summedUp.append(.fragileGroup)
-        }
-        if isConfirmedOutage { summedUp.append(.removalsSuspended) }
-        return finding.effects.filter { !summedUp.contains($0.symptom.code) }
-    }
+    private var effects: [Problem] { finding.effects.filter { outline.lists($0.symptom) } }
 
     /// The steps against the cause, and then the other ways out of its effects.
     private var remedies: [Remedy] {
-        let ownNodes = Set(nodes)
-        // Other nodes with the same restored data are accepted together with the first one.
-        let effects = finding.effects.filter {
-            ($0.weight == .trouble || $0.symptom.code == .tooFewVoters && cause.advice.isEmpty)
-                && !($0.symptom.code == .foreignData && !cause.advice.isEmpty)
-        }
-        var ofEffects = effects.flatMap { effect in
-            // A forced recovery can lose writes, so the return of the other voters has to stand before it.
-            let needsOtherNodes = effect.isLoss && !ownNodes.isSuperset(of: effect.symptom.nodes)
-            // An agent does not know that its node has the wrong data, so its advice may contradict that of the cause.
-            let isOverruled =
-                effect.symptom.reportedProblem != nil
-                && [.lastCopyMissing, .foreignData].contains(cause.code)
-            return effect.wording.steps.filter {
-                (needsOtherNodes || !$0.isGuess) && (!isOverruled || $0.command != nil)
-            }
-        }
-        switch cause.condition {
-        case .node(let node, .down): ofEffects = ofEffects.map { $0.unlessReturning(node) }
-        // The other servers would end again if they were started first.
-        case .node(_, .hasDisplacedMajority): ofEffects = []
-        default: break
-        }
         // A lost majority repeats the report of each missing voter as a step.
         var seen = Set(problems.map(\.sentence))
-        let steps = (finding.cause.wording.steps + ofEffects).filter {
+        let steps = (finding.cause.wording.steps + finding.effects.flatMap(remedies)).filter {
             seen.insert($0.command ?? $0.instruction).inserted
         }
         return steps.sorted { $0.rank < $1.rank }
     }
 
-    private var risk: String? {
-        switch finding.severity {
-        case .loss: FindingCode.majorityLost.guide.risk
-        case .writesRefused:
-            "clients cannot write until the engine has space again and its alarm has ended"
-        case .trouble, .planned: finding.cause.wording.risk ?? cause.code.guide.risk
-        case .notice: Self.codesOfNotices.contains(cause.code) ? cause.code.guide.risk : nil
+    private func remedies(of effect: Problem) -> [Remedy] {
+        guard let choice = outline.steps(of: effect.symptom) else { return [] }
+        let steps = effect.wording.steps.filter {
+            (choice.includesGuesses || !$0.isGuess)
+                && (choice.includesHandwork || $0.command != nil)
         }
+        guard let node = choice.absentNode else { return steps }
+        return steps.map { $0.unlessReturning(node) }
     }
 
-    /// The guides of other codes describe the risk of a problem, which a notice does not have.
-    private static let codesOfNotices: [FindingCode] = [
-        .held, .paused, .approvalWaits, .groupGone, .nodeAvoided, .nodeOutside, .tooFewVoters,
-        .fragileGroup, .noServer,
-    ]
+    private var risk: String? {
+        switch outline.risk {
+        case .majorityLost: FindingCode.majorityLost.guide.risk
+        case .writesRefused:
+            "clients cannot write until the engine has space again and its alarm has ended"
+        case .noSpareVoter(let groups):
+            "\(Messages.names(groups)) still \(groups.count == 1 ? "accepts" : "accept") writes, but would not survive one more failure"
+        case .ofCause: finding.cause.wording.risk ?? cause.code.guide.risk
+        case .nothing: nil
+        }
+    }
 
     /// The last line of a finding in a terminal.
     private var label: String {
@@ -151,7 +127,7 @@ package struct FindingView: ResultObject {
             $0.cause.since ?? $0.cause.firstSighting
         },
         .init("mayBeOlder", "whether `since` is only the earliest sign that was read", .hidden) {
-            $0.mayBeOlder
+            $0.outline.mayBeOlder
         },
         .init("effects", "what follows from it, the worst first", title: "effect", path: "sentence")
         {

@@ -67,8 +67,7 @@ struct GroupWords {
             Wording(
                 "is degraded: it has \(counted(count, "voter")) and \(isTargetSize ? "had" : "should have") \(wanted)"
                     + (newVoter.map { "; Muster is adding \($0) as a voter" } ?? ""),
-                newVoter == nil ? waysToMoreVoters(despite: obstacle) : [],
-                detail: count <= 2 ? "one more failure stops the group" : nil)
+                newVoter == nil ? waysToMoreVoters(despite: obstacle) : [])
         case .evenSize(let count):
             Wording(
                 "has \(Proof.evenSize(count) ?? counted(count, "voter"))",

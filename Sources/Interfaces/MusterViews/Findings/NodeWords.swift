@@ -10,7 +10,7 @@ struct NodeWords {
     let node: NodeID
 
     private static let rejoining =
-        "a removed node that you add begins anew: Muster clears its old data, starts its server, and lets it copy the data of the others"
+        "a removed node that you add begins anew: Muster sets its old data aside, starts its server, and lets it copy the data of the others"
 
     private var symptom: Symptom { context.symptom }
     private var requests: [Remedy] { context.requests }
@@ -18,20 +18,8 @@ struct NodeWords {
 
     func wording(_ condition: NodeCondition) -> Wording {
         switch condition {
-        case .down(let liveness, let outlook): down(liveness, outlook)
-        case .agentSilent(let leader):
-            Wording(
-                "the agent of \(node) is silent, but its server works: "
-                    + (leader.map { "the leader \($0) reaches it" }
-                        ?? "it leads, and other members follow it"),
-                unlessPlanned(
-                    .guess(
-                        "start or restart its agent, and check that the agent reaches Muster's log")
-                ),
-                detail:
-                    "the agent is Muster's process beside the server, and the log is Muster's own database. "
-                    + "Leave the server running: Muster removes no node for silence while its server works"
-            )
+        case .down(let liveness, let outlook, let standby): down(liveness, outlook, standby)
+        case .agentSilent(let leader, let isBlocked): silentAgent(leader, isBlocked: isBlocked)
         case .neverHeard:
             Wording(
                 "member \(node) has never sent a heartbeat", [.guess("start its agent")] + requests,
@@ -125,7 +113,9 @@ struct NodeWords {
         }
     }
 
-    private func down(_ liveness: NodeState.Liveness, _ outlook: NodeCondition.Outlook) -> Wording {
+    private func down(
+        _ liveness: NodeState.Liveness, _ outlook: NodeCondition.Outlook, _ standby: [Advice]
+    ) -> Wording {
         var wording = Wording(
             "member \(node) is \(liveness.rawValue): its agent is silent, and no leader reports contact "
                 + "with its server" + Self.words(outlook),
@@ -133,11 +123,30 @@ struct NodeWords {
                 .guess(
                     "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
                 )), detail: detailOfDownMember)
+        wording.steps += Remedy.requests(standby, in: context.named).map {
+            $0.unlessReturning(node)
+        }
         if context.state.groups(of: node).isEmpty {
             wording.risk =
                 "it is in no group that Muster changes, but other data on it is unavailable"
         }
         return wording
+    }
+
+    /// - Parameter leader: a leader that reaches the node's server; nil if that server leads.
+    private func silentAgent(_ leader: NodeID?, isBlocked: Bool) -> Wording {
+        let proof =
+            leader.map { "the leader \($0) reaches it" } ?? "it leads, and other members follow it"
+        return Wording(
+            isBlocked
+                ? "the server of \(node) works: \(proof). Its agent sends no heartbeats while it cannot observe that server"
+                : "the agent of \(node) is silent, but its server works: \(proof)",
+            unlessPlanned(
+                .guess("start or restart its agent, and check that the agent reaches Muster's log")),
+            detail:
+                "the agent is Muster's process beside the server, and the log is Muster's own database. "
+                + "Leave the server running: Muster removes no node for silence while its server works"
+        )
     }
 
     private func permitted(_ permit: Permit) -> Wording {
@@ -245,7 +254,8 @@ struct NodeWords {
             }
             : requests
         var wording = Wording(
-            "\(reporters.spaced): \(problem.text)", steps, detail: detail(of: problem))
+            reporters.isEmpty ? problem.text : "\(reporters.spaced): \(problem.text)", steps,
+            detail: detail(of: problem))
         if problem.code == .certificateInvalid {
             wording.risk =
                 "whoever checks this certificate cannot connect, be it Muster's agent or another server"
@@ -263,7 +273,9 @@ struct NodeWords {
                 "Muster's agent questions the server with a login of its own, so clients need not be affected. That login is set in the "
                 + "options of the agent on that machine, or in its hooks; restart the agent after a change"
         }
-        guard !requests.isEmpty, problem.addressChange == nil else { return nil }
+        guard !requests.isEmpty, problem.addressChange == nil,
+            !context.state.groups(of: node).isEmpty
+        else { return nil }
         return
             "the machine and Muster's agent on it still run, so Muster neither removes the node nor moves its replicas. "
             + "If the server ends at each start, its disk may be damaged or set back to a snapshot"
@@ -286,10 +298,14 @@ struct NodeWords {
             then:
                 ", and do not start it as a new cluster again: Muster then treats it as a new node, and its agent starts it when it joins"
         )
+        let stop =
+            context.state.isServerDown(on: node)
+            ? "its server is stopped now, but its data is still that of the separate group. That server"
+            : "that server"
         return Wording(
             stray.refusal(of: node).sentence + outlook,
             requests + ["if that group is a mistake, \(repair)"],
-            detail: "that server was probably started as a new cluster, or was recovered by force"
+            detail: "\(stop) was probably started as a new cluster, or was recovered by force"
                 + originalOf(stray.group))
     }
 
@@ -303,7 +319,7 @@ struct NodeWords {
                     $0.prefixed(by: "only if you give up the writes that \(node) has not received")
                 },
             detail:
-                "a server may end when the forced one tells it that it was removed. \(voters) can have acknowledged writes that \(node) lacks, so Muster waits for your decision"
+                "\(node) tells the servers of \(voters) that they were removed, and they may end for that reason. They can have acknowledged writes that \(node) lacks, so Muster waits for your decision"
         )
     }
 
@@ -336,7 +352,12 @@ struct NodeWords {
     }
 
     private func foreignData(_ refusal: Refusal, isMember: Bool, _ disk: DiskClearance) -> Wording {
-        let cause = "\(isMember ? "member" : "node") \(node) does not count: \(refusal.sentence)"
+        // The detail of a member has both ids.
+        let isOfOtherCluster = refusal.text != context.state.engine?.cluster
+        let reason =
+            isMember && isOfOtherCluster
+            ? "its server has the data of another cluster" : refusal.sentence
+        let cause = "\(isMember ? "member" : "node") \(node) does not count: \(reason)"
         if !isMember {
             return Wording(
                 cause, ["no node with the known data is up, so start one if you can"] + requests)

@@ -112,7 +112,7 @@ extension Messages {
         case (.replace, .noReplacement): "first start another node, then send the request again"
         case (.demote, .floor): "first make another node a voter"
         case (.remove, .floor) where !advice.contains(where: \.isReplacement):
-            "first start another node, which can replace this one"
+            "first start and add another node, which can replace this one"
         default: nil
         }
     }

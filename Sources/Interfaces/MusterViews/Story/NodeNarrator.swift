@@ -27,7 +27,7 @@ struct NodeNarrator {
             [.sequel, .opens(.outside(node)), verbatim]
         case .logAccepted(let node), .strayEnded(let node, _), .strayAccepted(let node, _):
             [.closes(.outside(node)), verbatim]
-        case .identityConflict(let node, _) where context.open.contains(.silence(node)):
+        case .identityConflict(let node, _):
             [
                 .sequel, .opens(.conflict(node)),
                 .tells(
@@ -36,7 +36,6 @@ struct NodeNarrator {
                             "\(node) appeared with another disk or process, which does not count while the earlier one may still run",
                         refusal: .identityConflict)),
             ]
-        case .identityConflict(let node, _): [.sequel, .opens(.conflict(node)), verbatim]
         case .conflictEnded(let node): [.closes(.conflict(node)), verbatim]
         case .drained(let node, let person, _):
             [

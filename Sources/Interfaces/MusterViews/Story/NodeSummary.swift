@@ -26,7 +26,8 @@ package struct NodeSummary {
             return recordedState
         }
         let work = finding.cause.code == .changeStuck ? nil : change
-        let cause = finding.cause.reportedProblem.map { "its agent reports: \($0.text)" }
+        let ownReport = state.nodes[name] == nil ? nil : finding.cause.reportedProblem
+        let cause = ownReport.map { "its agent reports: \($0.text)" }
         let parts: [String?] = [
             "\(name) is \(roles)", cause ?? finding.headline, work, hold, drain,
         ]

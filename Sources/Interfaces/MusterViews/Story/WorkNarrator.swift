@@ -152,7 +152,7 @@ struct WorkNarrator {
         switch (move.oldNode, move.newNode) {
         case (let old?, let new?) where old != new:
             ("Muster began to move", " from \(old) to \(new)")
-        case (_, let new?): ("Muster began to copy", " to \(new)")
+        case (_, let new?): ("Muster began to add a replica of", " on \(new)")
         case (let old?, nil): ("Muster began to take", " off \(old)")
         case (nil, nil): ("Muster began to hand the leadership of", " to \(move.change.node)")
         }

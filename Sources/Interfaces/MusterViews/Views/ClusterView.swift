@@ -172,7 +172,8 @@ package struct ClusterHealth: ResultObject {
         .init("up", "number of nodes that are up", .hidden) { $0.state.agentsUpCount },
         .init("upLabel", "the same for people; absent: it is out of date", title: "agents up") {
             health -> Int? in
-            health.isUnknown && !health.isManaged ? nil : health.state.agentsUpCount
+            health.isUnknown && !health.isManaged || health.isLate
+                ? nil : health.state.agentsUpCount
         },
     ]
 
@@ -199,6 +200,9 @@ package struct ClusterHealth: ResultObject {
         return nodes.isEmpty ? nil : nodes.count
     }
 
+    /// Whether a silence is waiting for a manager that records it.
+    private var isLate: Bool { problems.contains { $0.symptom.code == .decisionsLate } }
+
     private var isManaged: Bool {
         !problems.contains { [.noManager, .decisionsLate].contains($0.symptom.code) }
     }
@@ -221,10 +225,14 @@ package struct ClusterHealth: ResultObject {
         guard isManaged else { return "no manager" }
         guard let policy = state.policy else { return "observes (no policy)" }
         if problems.contains(where: { $0.symptom.code == .paused }) { return "paused" }
-        let modes = Set(
-            Rule.allCases.filter { $0 != .placement || policy.replicas > 0 }.map(policy.mode))
-        if modes.contains(.act) { return modes.count == 1 ? "acts" : "acts in part" }
-        return modes.contains(.propose) ? "proposes" : "observes"
+        let rules = Rule.allCases.filter { $0 != .placement || policy.replicas > 0 }
+        let idle = rules.filter { policy.mode($0) != .act }
+        if idle.isEmpty { return "acts" }
+        if idle.count < rules.count {
+            let exceptions = idle.map { "\($0.rawValue): \(policy.mode($0).rawValue)" }
+            return "acts (\(exceptions.joined(separator: ", ")))"
+        }
+        return rules.contains { policy.mode($0) == .propose } ? "proposes" : "observes"
     }
 
     private static func automation(_ policy: Policy?) -> String {

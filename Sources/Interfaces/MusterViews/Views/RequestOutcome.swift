@@ -142,6 +142,14 @@ package struct RequestOutcome: ResultObject {
                 default: Messages.background(refusal, state)
                 }
         }
+        if word == .completed, case .add(let node, _, _, _) = request.action,
+            state.allocation.movesReplicasIndividually, state.groups(of: node).isEmpty
+        {
+            let placement = CommandText("placement", of: namesCluster ? cluster : nil)
+            background =
+                "\(node) can get replicas now. Its server joins the others when it gets the first one; "
+                + "`\(placement)` shows what moves next"
+        }
         guard let evidence else { return }
         if let group = refusal?.group, state.groups[group] != nil {
             let health = state.inspection(evidence: evidence, at: moment).health(of: group)

@@ -184,7 +184,9 @@ private struct WhyPage: ResultObject {
             ]
         }
         if episode.hasEnded(before: findings) {
-            lines += ["", "what follows began later, and has no decision of its own"]
+            lines += [
+                "", "the decisions above do not explain the problem below, which began after them",
+            ]
         }
         return lines + findings.flatMap { [""] + $0.lines }
     }

@@ -32,7 +32,7 @@ struct ClusterSymptoms {
 
     /// How long a decision may be due before it is reported as late. A working manager decides
     /// within seconds.
-    private static let decisionDelayMax: Duration = .seconds(20)
+    static let decisionDelayMax: Duration = .seconds(20)
 
     var symptomsOfSuspendedRemovals: [Symptom] {
         var found: [Symptom] = []

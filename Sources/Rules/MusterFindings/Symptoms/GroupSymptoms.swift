@@ -88,12 +88,21 @@ struct GroupSymptoms {
         switch symptom.condition {
         case .group(_, .unhealthyVoters):
             symptom.stoppedServers = symptom.nodes.filter(isStoppedInAllGroups)
-        case .group(_, .tooFewVoters(_, _, _, nil, let obstacle))
+        case .group(let group, .tooFewVoters(_, _, _, nil, let obstacle))
         where obstacle?.lacksNode ?? true:
             symptom.advice = examined.additionOfWaitingNode
+            if obstacle != nil { symptom.awaitedNodes = troubledMembers(outside: group) }
         default: break
         }
         return symptom
+    }
+
+    /// The members that could take a replica of the group if their agents reported no trouble.
+    private func troubledMembers(outside group: GroupID) -> [NodeID] {
+        state.nodes.filter { node, nodeState in
+            nodeState.reportsTrouble && state.isMember(node)
+                && state.groups[group]?.has(node) == false
+        }.map(\.key)
     }
 
     private func isStoppedInAllGroups(_ node: NodeID) -> Bool {

@@ -1,4 +1,4 @@
-internal import MusterCore
+package import MusterCore
 package import MusterModel
 internal import MusterState
 internal import MusterVerdicts
@@ -6,10 +6,12 @@ internal import MusterVerdicts
 /// What can be the matter with a node.
 package enum NodeCondition: Sendable {
     /// Neither the node's agent nor its server shows a sign of life.
-    case down(NodeState.Liveness, outlook: Outlook)
+    /// `standby` is the request that lets a waiting node take its place; empty if there is none.
+    case down(NodeState.Liveness, outlook: Outlook, standby: [Advice])
     /// The node's agent is silent, but its server works. `reachedBy` is a leader that reaches the
     /// server; nil if the server is itself a leader that others follow.
-    case agentSilent(reachedBy: NodeID?)
+    /// `isBlocked` says whether the agent has last reported that it cannot observe its server.
+    case agentSilent(reachedBy: NodeID?, isBlocked: Bool)
     /// A group lists the node as a member, but no agent has announced the node.
     case neverHeard
     /// Muster has forgotten the node, but it is a member and its agent sends heartbeats.
@@ -89,20 +91,53 @@ struct NodeSymptoms {
 
     private func symptomOfSilence(of nodeState: NodeState) -> Symptom? {
         let node = nodeState.identity.node
-        guard nodeState.liveness == .down || nodeState.liveness == .suspect, state.isMember(node)
-        else {
+        let isRecorded = nodeState.liveness == .down || nodeState.liveness == .suspect
+        guard state.isMember(node), isRecorded || isSilentWithoutRecord(nodeState) else {
             return nil
         }
         let leader = examined.inspection.leader(reaching: node)
         let hasWorkingServer = examined.isServerInContact(node)
+        let isBlocked = nodeState.problems.contains {
+            [.wrongServer, .accessRefused, .unobserved].contains($0.code)
+        }
         let condition: NodeCondition =
             hasWorkingServer
-            ? .agentSilent(reachedBy: leader)
-            : .down(nodeState.liveness, outlook: removalOutlook(of: nodeState))
+            ? .agentSilent(reachedBy: leader, isBlocked: isBlocked)
+            : .down(
+                isRecorded ? nodeState.liveness : .down, outlook: removalOutlook(of: nodeState),
+                standby: useOfWaitingNode(for: nodeState))
         return Symptom(
             hasWorkingServer ? .agentSilent : .memberDown, of: node, condition,
-            examined.severity(ofOutageOf: [node]), since: nodeState.startOfOutage
+            examined.severity(ofOutageOf: [node]),
+            since: isRecorded ? nodeState.startOfOutage : nodeState.lastHeard(examined.evidence)
         ).asking(for: [.startAgent(node)])
+    }
+
+    /// Whether the agent has long been silent, while no manager has recorded that. If half of the members are
+    /// silent, `InferredCauses` tells it for all of them.
+    private func isSilentWithoutRecord(_ nodeState: NodeState) -> Bool {
+        let silence = examined.healthTime - nodeState.lastHeard(examined.evidence)
+        guard nodeState.liveness == .up,
+            silence > state.lease * Policy.downLeases + ClusterSymptoms.decisionDelayMax
+        else {
+            return false
+        }
+        let members = state.nodes.keys.filter { state.isMember($0) }
+        return members.count(where: examined.isHeard) * 2 > members.count
+    }
+
+    /// It is no `advice` of the symptom, because only a person knows whether the node will return.
+    private func useOfWaitingNode(for nodeState: NodeState) -> [Advice] {
+        let node = nodeState.identity.node
+        guard nodeState.liveness == .down, !state.isHeld(node, at: examined.now) else { return [] }
+        if state.allocation.movesReplicasIndividually { return examined.additionOfWaitingNode }
+        guard state.changes[node] == nil else { return [] }
+        let requests = examined.waitingNodes.lazy.map {
+            Advice(
+                .replace(node: node, with: $0),
+                to: "let the waiting node \($0.text) take its place now")
+        }
+        return requests.first(where: examined.wouldBeAccepted).map { [$0] } ?? []
     }
 
     private func removalOutlook(of nodeState: NodeState) -> NodeCondition.Outlook {
@@ -218,8 +253,11 @@ struct NodeSymptoms {
         return nodeState.strays.map { stray in
             if let symptom = symptomOfDisplacedMajority(by: node, stray) { return symptom }
             let clearance = DiskClearance(of: node, in: state, examined.evidence)
+            let mayBeRecovery = state.recordedGroupMayHaveEvolved(into: stray, reportedBy: node)
+            let hasRightfulMajority =
+                mayBeRecovery && !state.intactMajority(omittedFrom: stray).isEmpty
             let acceptance: NodeCondition.ConditionForAcceptingStrayView =
-                if !state.recordedGroupMayHaveEvolved(into: stray, reportedBy: node) {
+                if !mayBeRecovery || hasRightfulMajority {
                     .request
                 } else if state.isOutsider(node, to: stray.group) {
                     .namedByMember
@@ -239,7 +277,8 @@ struct NodeSymptoms {
                 nodes: isOfRemovedMembers ? removed : [node], since: stray.since
             )
             .advising(
-                acceptance == .earlierVotersWithoutLeader ? [] : examined.advice(on: .stray(node))
+                acceptance == .earlierVotersWithoutLeader || hasRightfulMajority
+                    ? [] : examined.advice(on: .stray(node))
             )
             .asking(for: clearance.allowsEmptying ? [.emptyDisk(node)] : [])
             .blocking([], by: stray.refusal(of: node))
@@ -377,14 +416,5 @@ struct NodeSymptoms {
             conditions.insert(.held(hold), at: 0)
         }
         return conditions.map { Symptom(.held, of: nodeState.identity.node, $0, .notice) }
-    }
-}
-
-extension [NodeID] {
-    /// Each node once, in order.
-    var distinct: [NodeID] {
-        sorted().reduce(into: []) { result, node in
-            if result.last != node { result.append(node) }
-        }
     }
 }

@@ -37,6 +37,9 @@ struct ReportedSymptoms {
         switch problem.code {
         // Without its data, the server repairs nothing and can lose writes.
         case .serverDown where lacksItsData(nodeState): return ""
+        // Such a server can make the right ones end, by telling them that they were removed.
+        case .serverDown where !nodeState.strays.isEmpty:
+            return "leave it stopped while it has the data of a separate group"
         case .serverDown where isStartRepeated(on: node):
             return
                 "Muster has started it without success, and tries again; read the server's output, and correct the cause"
@@ -48,11 +51,10 @@ struct ReportedSymptoms {
     }
 
     private func isStartRepeated(on node: NodeID) -> Bool {
-        !state.allocation.movesReplicasIndividually
-            && state.seats.all.contains {
-                $0.node == node && $0.step.name == .start && $0.step.attempt > 1
-                    && state.isInProgress($0)
-            }
+        state.seats.all.contains {
+            $0.node == node && $0.step.name == .start && $0.step.attempt > 1
+                && state.isInProgress($0)
+        } && (state.nodes[node]?.blank == true || !state.allocation.movesReplicasIndividually)
     }
 
     /// Whether a group works only thanks to this voter, because another one is away.
@@ -68,10 +70,8 @@ struct ReportedSymptoms {
     }
 
     private func symptom(_ problem: NodeProblem, on nodes: [NodeID]) -> Symptom {
-        if let member = unstartedMember(explainedBy: problem, on: nodes[0]) {
-            return Symptom(
-                .diskLost, .node(nodes[0], .reported(problem)), nodes: nodes + [member],
-                since: problem.since)
+        if let member = memberWithoutAgent(namedBy: problem, of: nodes[0]) {
+            return symptom(problem, on: nodes, aboutUnstarted: member)
         }
         let keepsServersDown = nodes.allSatisfy {
             explainsStoppedVoter(problem, on: $0) || preventsJoin(problem, of: $0)
@@ -97,12 +97,21 @@ struct ReportedSymptoms {
         if problem.code == .accessRefused {
             symptom.stoppedServers = nodes.filter(isMissedByLeader)
         }
+        if problem.code == .serverDown {
+            symptom.awaitedNodes = problem.awaitedNodes.filter(isAbsent)
+        }
         let mayNeedRequest =
             problem.addressChange != nil || code == .serverDown
             || code == .serverSilent && state.allocation.movesReplicasIndividually
-        guard mayNeedRequest, severity == .trouble else { return symptom }
+        guard mayNeedRequest, severity == .trouble, symptom.awaitedNodes.isEmpty else {
+            return symptom
+        }
         return symptom.advising(
             nodes.lazy.map { examined.advice(on: .server($0)) }.first { !$0.isEmpty } ?? [])
+    }
+
+    private func isAbsent(_ node: NodeID) -> Bool {
+        state.nodes[node].map { $0.liveness != .up || state.isServerDown(on: node) } ?? false
     }
 
     /// Whether one of the node's groups works, and no member has contact with the node's server.
@@ -130,13 +139,31 @@ struct ReportedSymptoms {
             }
     }
 
-    /// The member without an agent that a removed node names in a warning about that member's group.
-    /// Somebody has then added the node's machine again, and its old data keeps the new member from starting.
-    private func unstartedMember(explainedBy problem: NodeProblem, on node: NodeID) -> NodeID? {
-        guard problem.code == .other, state.membership(of: node) == .removed,
+    /// The member without an agent that a warning is about; nil if there is none. The warning of a node that
+    /// was not removed has to begin with that member's name.
+    private func memberWithoutAgent(namedBy problem: NodeProblem, of reporter: NodeID) -> NodeID? {
+        guard problem.code == .other,
             let members = problem.group.flatMap({ state.groups[$0]?.configuration?.members })
         else { return nil }
-        return members.map(\.node).first { examined.hasNoAgent($0) && problem.mentions($0) }
+        let isRemoved = state.membership(of: reporter) == .removed
+        return members.map(\.node).filter(examined.hasNoAgent).first { member in
+            isRemoved ? problem.mentions(member) : problem.text.hasPrefix("\(member) ")
+        }
+    }
+
+    /// A removed node names the member if somebody has added its machine again. Its old data then keeps the new
+    /// member from starting. Any other node tells what the engine knows of the member.
+    private func symptom(_ problem: NodeProblem, on nodes: [NodeID], aboutUnstarted member: NodeID)
+        -> Symptom
+    {
+        let condition = Symptom.Condition.node(nodes[0], .reported(problem))
+        if state.membership(of: nodes[0]) == .removed {
+            return Symptom(.diskLost, condition, nodes: nodes + [member], since: problem.since)
+        }
+        let isVoter = problem.group.map { state.isVoter(member, in: $0) } ?? false
+        return Symptom(
+            .serverDown, condition, isVoter ? .trouble : .notice, nodes: [member],
+            since: problem.since)
     }
 
     private static func findingCode(of problem: NodeProblem) -> FindingCode {
@@ -211,6 +238,12 @@ struct ReportedSymptoms {
 }
 
 extension NodeProblem {
+    /// The names after "waits for" at the end of the text. The message has no member for them.
+    fileprivate var awaitedNodes: [NodeID] {
+        guard let words = text.ranges(of: " waits for ").last else { return [] }
+        return text[words.upperBound...].split(separator: " ").map { NodeID(unchecked: String($0)) }
+    }
+
     /// Whether the text has the node's name as a whole word. "91 % full" does not mention the node 1.
     fileprivate func mentions(_ node: NodeID) -> Bool {
         text.ranges(of: node.text).contains { range in

@@ -47,7 +47,8 @@ package struct GroupAvailability: RuleComponent {
     /// The voters that participate and are not known to lag, in node order. Empty if no leader has
     /// reported recently.
     package var workingVoters: [NodeID] {
-        // An agent that has fallen silent cannot withdraw its report of an outage.
+        // An agent that has fallen silent cannot withdraw its report of an outage. An agent that
+        // watches the wrong server falls silent too, and knows nothing about the right one.
         func isBackWithoutAgent(_ view: MemberView) -> Bool {
             guard let nodeState = nodes[view.member.node], nodeState.liveness != .up,
                 view.member.isOn(nodeState.identity.store),
@@ -55,7 +56,7 @@ package struct GroupAvailability: RuleComponent {
             else { return false }
             let failures = nodeState.problems.map(\.code).filter(\.meansServerFailure)
             return !failures.isEmpty
-                && failures.allSatisfy { $0 == .serverDown || $0 == .serverSilent }
+                && failures.allSatisfy { [.serverDown, .serverSilent, .wrongServer].contains($0) }
         }
         if freshLeaderReport == nil { return [] }
         return group.members.filter {

@@ -1,4 +1,4 @@
-package import MusterModel
+internal import MusterModel
 
 // Keeps the times at which conditions began, for the findings.
 //
@@ -6,13 +6,6 @@ package import MusterModel
 // if it is new, keeps its time if it lasts, and loses its time if it has ended.
 
 extension ClusterState {
-    /// The number of voters that a group should have: its target size, but at least the policy's
-    /// minimum.
-    package func votersWanted(in group: GroupID) -> Int {
-        if allocation.movesReplicasIndividually { return replicas(of: group) }
-        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
-    }
-
     mutating func updateOnsets(after event: Event) {
         switch event {
         case .cluster(.policyConfigured):

@@ -81,6 +81,13 @@ extension ClusterState {
         seats[node, group]?.step ?? legacyStep(node, group)
     }
 
+    /// The number of voters that a group should have: its target size, but at least the policy's
+    /// minimum.
+    package func votersWanted(in group: GroupID) -> Int {
+        if allocation.movesReplicasIndividually { return replicas(of: group) }
+        return max(Int(groups[group]?.desired ?? 0), Int(policy?.votersMin ?? 0))
+    }
+
     /// The minimum size of a group (rule 4.3).
     @inline(__always)
     package func minimumVoters(of group: GroupID) -> Int {
