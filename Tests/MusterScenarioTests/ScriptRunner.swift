@@ -98,7 +98,7 @@ struct ScriptRunner {
         case "compact": world.compacts = Int(words[0]) ?? 1
         case "truncate":
             for name in world.groups.keys {
-                world.groups.update(name) { $0.firstIndex = UInt64(words[0]) ?? 1 }
+                world.groups.update(name) { $0.firstIndex = UInt64(words[0]) }
             }
         case "carry": world.carriesOut = words == ["on"]
         case "fail": fail(words)

@@ -10,7 +10,8 @@ package struct ScriptedGroup: Sendable {
     package var term: UInt64 = 3
     package var versionIndex: UInt64 = 7
     package var commit: UInt64 = 1000
-    package var firstIndex: UInt64 = 1
+    /// Nil if the leader does not report where its log begins.
+    package var firstIndex: UInt64? = 1
     /// The number of replicas that the engine's settings ask for.
     package var replicas: UInt32?
     package var incarnation: GroupIncarnation?
@@ -137,7 +138,7 @@ package struct ScriptedGroup: Sendable {
         }
         let view = LeaderView(
             confirmed: isConfirmed, changePermitted: isConfirmed, pending: false, version: version,
-            commit: LogIndex(commit), firstIndex: LogIndex(firstIndex), members: views)
+            commit: LogIndex(commit), firstIndex: firstIndex.map { LogIndex($0) }, members: views)
         return GroupReport(
             group: name, state: .leader, term: Term(term), leader: leader,
             applied: LogIndex(commit), view: view, replicas: replicas, incarnation: incarnation)
