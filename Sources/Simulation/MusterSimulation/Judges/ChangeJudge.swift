@@ -137,9 +137,15 @@ struct ChangeJudge {
             let isUnseen =
                 model.progress[node].map { machines.now - $0.contact <= unnoticedFailureAge }
                 ?? false
-            if isRunning || isUnseen { result.living += 1 }
+            if isRunning || isUnseen || hasFailedWithinLease(node) { result.living += 1 }
         }
         return result
     }
 
+    /// Where the leader reports no contacts, only the end of the lease shows a failure. That also holds
+    /// for a voter that a new leader has not reached yet.
+    private func hasFailedWithinLease(_ node: NodeID) -> Bool {
+        guard options.missing[.contactAge], let worked = lastWorked[node] else { return false }
+        return machines.now - worked <= policy.lease
+    }
 }

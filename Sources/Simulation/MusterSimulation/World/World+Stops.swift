@@ -127,7 +127,7 @@ extension World {
 
     /// Notes which servers work. Called at each step of the groups.
     mutating func noteOutages() {
-        if operators.isEmpty && strayed.isEmpty { return }
+        if operators.isEmpty, strayed.isEmpty, !options.missing[.contactAge] { return }
         for group in groups.keys {
             for node in running(group).keys { outages.lastWorked[group, default: [:]][node] = now }
         }
