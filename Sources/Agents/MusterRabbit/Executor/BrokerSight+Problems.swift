@@ -17,7 +17,7 @@ extension BrokerSight {
                     .alarm,
                     "a partition of the network has cut the broker off from RabbitMQ's cluster. RabbitMQ does not end "
                         + "that state when the network works again, and the two sides keep separate metadata",
-                    advice: "once the network works, \(restart)"))
+                    advice: "first make sure that the network works. Then \(restart)"))
         }
         // A broker with an alarm gets no replicas, so only the first one reports what concerns all.
         if defects.contains(.startBlocker),

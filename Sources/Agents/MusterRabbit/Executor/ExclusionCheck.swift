@@ -32,7 +32,7 @@ final class ExclusionCheck: Sendable {
     static func problem(on disk: RabbitDisk) -> NodeProblem {
         NodeProblem(
             .serverDown,
-            "the broker does not run, and the other brokers do not have it in their cluster",
+            "the broker does not run, and the other brokers do not have it in their cluster, as after `rabbitmqctl forget_cluster_node`",
             advice:
                 "start it; if its log then says inconsistent_cluster, stop it and move the folder \(disk.brokerFolder) "
                 + "to another place, so that Muster can start it as a new broker")

@@ -18,6 +18,7 @@ package final class RabbitExecutor: Executor {
     private let protection = Mutex(ProtectionMemory())
     private let deletions = Mutex(DeletionWatch())
     private let exclusion = ExclusionCheck()
+    private let startTimer = StartTimer()
     private let cookies: CookieCheck
     let sizes = Mutex(Sizes())
     /// The start of the broker on this machine, for all commands that wait for it.
@@ -58,6 +59,7 @@ package final class RabbitExecutor: Executor {
             return try await unseen(error)
         }
         exclusion.reset()
+        startTimer.reset()
         cookies.reset()
         try checkDisk(sight)
         try await noteData()
@@ -225,11 +227,14 @@ package final class RabbitExecutor: Executor {
     private func unseen(
         _ failure: ErlangProblem
     ) async throws(ExecutorProblem) -> NodeObservation {
+        let isStarting = failure == .unfinishedStart
+        if !isStarting { startTimer.reset() }
         // Without the log, the general advice is still right.
-        let others = failure == .unfinishedStart ? try? await roster() : nil
+        let others = isStarting ? try? await roster() : nil
         let problem = UnseenBroker(
             options: options, isKnown: folder.mark.engine != nil, cookies: cookies,
-            roster: others ?? SortedMap()
+            roster: others ?? SortedMap(),
+            isStartSlow: isStarting && startTimer.noteStart(at: Self.now)
         ).problem(failure)
         switch failure {
         case .absent:

@@ -11,6 +11,8 @@ struct UnseenBroker {
     let cookies: CookieCheck
     /// The nodes that Muster has now; empty if they are not known.
     let roster: SortedMap<NodeID, MemberRecord>
+    /// As `StartTimer` has it.
+    let isStartSlow: Bool
 
     func problem(_ failure: ErlangProblem) -> NodeProblem {
         switch failure {
@@ -73,9 +75,10 @@ struct UnseenBroker {
             record.liveness == .up && !record.problems.contains(where: \.code.meansServerFailure)
         }
         if absent.isEmpty || isAnyWorking {
+            guard isStartSlow else { return NodeProblem(.serverDown, why, advice: "wait") }
             return NodeProblem(
-                .serverDown, why,
-                advice: "wait; if the start does not end, the broker's log says what it waits for")
+                .serverDown, "\(why), after more than two minutes",
+                advice: "if the broker's log shows no progress, restart it")
         }
         return NodeProblem(
             .serverDown,
