@@ -248,7 +248,8 @@ struct RequestTests {
         try await withRemovable { scene in
             try await scene.muster("configure", "--voters-min", "3")
             let alone = try await scene.muster("remove", "n3").out
-            #expect(alone.contains("first start another node, which can replace"), "\(alone)")
+            #expect(
+                alone.contains("first start and add another node, which can replace"), "\(alone)")
             let node = Scene.nodeUp(4).replacing(#""node":"n4""#, with: #""node":"n 4""#)
             try await scene.publish([node] + scene.beats)
             try await scene.muster("wait", "--for", "node/n 4=up")

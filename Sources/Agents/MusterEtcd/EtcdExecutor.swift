@@ -169,7 +169,10 @@ package final class EtcdExecutor: Executor {
             throw .unavailable(error.description)
         }
         return lastKnown(
-            .stopped, NodeProblem(.serverDown, group: options.group, silence, advice: "start etcd"))
+            .stopped,
+            NodeProblem(
+                .serverDown, group: options.group, silence,
+                advice: "start etcd; if it ends again, its log says why"))
     }
 
     /// What the node's folder says of its member, while no server can be asked.

@@ -55,6 +55,8 @@ package struct FindingOutline: Sendable {
         switch effect.code {
         // An inferred cause sums up the symptoms from which it was inferred.
         case .memberDown, .networkPartition: !cause.isInferred
+        // The agent says the same as the cause, in its own words.
+        case .wrongServer: cause.code != .foreignData
         case .fragileGroup: !([cause] + effects).contains { $0.code == .tooFewVoters }
         // A group without a majority is not changed anyway.
         case .removalsSuspended: !isConfirmedOutage

@@ -221,7 +221,7 @@ extension FindingCode {
             FindingGuide(
                 meaning:
                     "The engine or a hook reports a dangerous condition, such as a memory limit.",
-                risk: "the node does not do all of its work until that condition ends",
+                risk: "the node does not do all of its work",
                 action: "Do what the finding says. It ends when the engine reports it no longer.")
         case .reportContradicted:
             FindingGuide(

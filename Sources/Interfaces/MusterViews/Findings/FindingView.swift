@@ -59,7 +59,7 @@ package struct FindingView: ResultObject {
             outline.isConfirmedOutage
                 ? "reports of the servers show that this is a real outage, and not only a silence of the agents"
                 : nil,
-            outline.mayBeOlder ? "it may have begun before the time below" : nil,
+            outline.mayBeOlder ? "the problem may be older than the line `since` says" : nil,
         ]
         .compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: "; ")

@@ -10,7 +10,7 @@ struct NodeWords {
     let node: NodeID
 
     private static let rejoining =
-        "a removed node that you add begins anew: Muster sets its old data aside, starts its server, and lets it copy the data of the others"
+        "if you add a removed node again, Muster sets its old data aside, starts its server, and lets it copy the data of the others"
 
     private var symptom: Symptom { context.symptom }
     private var requests: [Remedy] { context.requests }
@@ -122,7 +122,7 @@ struct NodeWords {
             unlessPlanned(
                 .guess(
                     "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
-                )), detail: detailOfDownMember)
+                )), detail: detailOfDownMember(outlook))
         wording.steps += Remedy.requests(standby, in: context.named).map {
             $0.unlessReturning(node)
         }
@@ -165,7 +165,7 @@ struct NodeWords {
         )
     }
 
-    private var detailOfDownMember: String {
+    private func detailOfDownMember(_ outlook: NodeCondition.Outlook) -> String {
         let cause =
             "its machine is probably off or cut off: neither the server nor Muster's agent beside it is heard"
         guard let change = context.state.changes[node],
@@ -173,8 +173,7 @@ struct NodeWords {
         else {
             return
                 "\(cause). If it returns with its disk before it is removed, it stays a member. "
-                + "Muster removes it only if enough voters remain, or if another node takes its place. "
-                + "If it is gone for good, `\(CommandText("remove", node.text, options: ["--dry-run"], of: context.named))` shows what is possible now"
+                + prospect(outlook)
         }
         let returning =
             context.state.isPlaced && change.reason == .silence
@@ -182,6 +181,19 @@ struct NodeWords {
             : "if its removal completes nevertheless, Muster stops its server"
         return
             "\(cause). Muster has begun to remove \(node). It is safe to start it with its disk: \(returning)"
+    }
+
+    private func prospect(_ outlook: NodeCondition.Outlook) -> String {
+        let dryRun = CommandText("remove", node.text, options: ["--dry-run"], of: context.named)
+        let hold = CommandText("hold", node.text, options: ["--for", "1h"], of: context.named)
+        return switch outlook {
+        case .removal(_, isPossible: true):
+            "The other members can do without it. If you need more time for a repair, `\(hold)` delays the removal"
+        case .removal(_, isPossible: false):
+            "Its groups cannot do without it now, so Muster removes it only when another node can take its place. `\(dryRun)` shows the reason"
+        case .removalCancelled, .onlyByRequest, .open:
+            "If it is gone for good, `\(dryRun)` shows what is possible now"
+        }
     }
 
     /// The disk of a clone has the same id as the original, so only its machine tells the two apart.
@@ -231,7 +243,7 @@ struct NodeWords {
 
     private static func words(_ outlook: NodeCondition.Outlook) -> String {
         switch outlook {
-        case .removal(let due):
+        case .removal(let due, _):
             "; unless it returns, Muster tries to remove it at \(Messages.moment(due))"
         case .removalCancelled: "; it remains a member, because its removal was cancelled"
         case .onlyByRequest: "; Muster does not remove it without a request"
@@ -270,15 +282,14 @@ struct NodeWords {
     private func detail(of problem: NodeProblem) -> String? {
         if problem.code == .accessRefused {
             return
-                "Muster's agent questions the server with a login of its own, so clients need not be affected. That login is set in the "
+                "this concerns the access of Muster's agent, so clients need not be affected. The agent's login is set in the "
                 + "options of the agent on that machine, or in its hooks; restart the agent after a change"
         }
         guard !requests.isEmpty, problem.addressChange == nil,
             !context.state.groups(of: node).isEmpty
         else { return nil }
         return
-            "the machine and Muster's agent on it still run, so Muster neither removes the node nor moves its replicas. "
-            + "If the server ends at each start, its disk may be damaged or set back to a snapshot"
+            "only the server is down: the machine and Muster's agent on it still run. So Muster does not remove the node by itself"
     }
 
     private func wording(
@@ -311,15 +322,17 @@ struct NodeWords {
 
     private func displacement(of voters: String, by stray: Stray) -> Wording {
         Wording(
-            "the server of \(node) was forced to go on without \(voters), although they are a majority of \(stray.group) and still have their disks",
+            "somebody has forced a recovery on \(node), which now goes on alone, although \(voters) are a majority of \(stray.group) and still have their disks",
             [
-                "if that was a mistake, take a backup from \(node) in case clients have written there, stop its server, and only then start the servers of \(voters)"
+                "if that was a mistake, take a backup from \(node) in case clients have written there, stop its server, and only then start the servers of \(voters)",
+                "when they work again, move the data of \(node) away as `\(CommandText("status", of: context.named))` then describes, so that it can join them",
             ]
                 + requests.map {
-                    $0.prefixed(by: "only if you give up the writes that \(node) has not received")
+                    $0.prefixed(by: "only if you give up the writes that \(node) lacks")
                 },
             detail:
-                "\(node) tells the servers of \(voters) that they were removed, and they may end for that reason. They can have acknowledged writes that \(node) lacks, so Muster waits for your decision"
+                "\(node) accepts writes that the others do not get. While it runs, it tells the servers of \(voters) that they were removed, which can end them "
+                + "but leaves their data intact. They may have acknowledged writes that \(node) lacks, so Muster waits for your decision"
         )
     }
 
@@ -371,7 +384,7 @@ struct NodeWords {
             : "Its server was probably started as a new cluster, or restored from a backup alone"
         let detail =
             "the cluster id on \(alike.spaced) is \(Self.quoted(clusterID: refusal.text)), and Muster expects \(Self.quoted(clusterID: context.state.engine?.cluster ?? "")). "
-            + "\(origin), which gives another id or a higher epoch. "
+            + "\(origin). "
             + "Such a server may serve clients, but Muster does not manage it"
         if !requests.isEmpty {
             return Wording(

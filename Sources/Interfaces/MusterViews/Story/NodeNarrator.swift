@@ -71,7 +71,10 @@ struct NodeNarrator {
             } else {
                 (up.identity.start.value > 1 ? " again" : "") + (up.blank ? ", without data" : "")
             }
-        let told: [Happening] = [.closes(.silence(node)), .says("\(node) started\(how)")]
+        // A start on the same disk tells nothing about the server.
+        let subject =
+            up.identity.start.value > 1 && !hasOtherDisk ? "the agent of \(node)" : node.text
+        let told: [Happening] = [.closes(.silence(node)), .says("\(subject) started\(how)")]
         if context.scope.isOfGroup {
             return hasOtherDisk || context.open.contains(.silence(node)) ? told : []
         }

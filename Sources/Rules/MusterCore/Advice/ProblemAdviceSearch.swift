@@ -174,7 +174,7 @@ struct ProblemAdviceSearch {
             cluster.nodes[node]?.drained == nil
         else { return nil }
         return usesReplicaMoves
-            ? Advice(.drain(node: node), to: "let other nodes have its replicas")
+            ? Advice(.drain(node: node), to: "keep its replicas on other nodes")
             : Advice(.remove(node: node), to: "remove \(node.text)")
     }
 

@@ -51,7 +51,8 @@ package enum NodeCondition: Sendable {
 
     /// What Muster will do with a node that stays down.
     package enum Outlook: Sendable {
-        case removal(at: Timestamp)
+        /// `isPossible` says whether the rules would allow the removal now, without a successor.
+        case removal(at: Timestamp, isPossible: Bool)
         case removalCancelled
         case onlyByRequest
         /// No removal is scheduled yet, or another symptom says what prevents the removal.
@@ -150,7 +151,8 @@ struct NodeSymptoms {
             let wait = examined.verdicts[.removal(nodeState.identity.node)].wait,
             case .removalDelay = wait.reason, case .time(let due) = wait.until
         else { return .open }
-        return .removal(at: due)
+        let request = Advice(.remove(node: nodeState.identity.node), to: "")
+        return .removal(at: due, isPossible: examined.wouldBeAccepted(request))
     }
 
     private var symptomsOfMembersWithoutAgent: [Symptom] {
