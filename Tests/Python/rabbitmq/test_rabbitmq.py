@@ -568,6 +568,13 @@ class AdviceTests(Steps):
             self.second.control(advice[1], value)
         until("the alarms have ended", lambda: "blocks publishers" not in self.muster.status())
 
+    def test_a_stopped_virtual_host_is_named_with_the_command_that_starts_it(self):
+        self.second.evaluate('[begin catch exit(rabbit_vhost_msg_store:vhost_store_pid(<<"/">>, msg_store_persistent), kill), timer:sleep(300) end'
+                             ' || _ <- lists:seq(1, 10)]')
+        advice = self.finds(rf"a virtual host has stopped.*`rabbitmqctl -n {self.second.name} (\w+) --vhost NAME`")
+        self.second.control(advice[1], "--vhost", "/")
+        until("the problem has ended", lambda: "virtual host" not in self.muster.status())
+
     def test_a_frozen_broker_is_named_long_before_its_connection_ends(self):
         self.second.signal(signal.SIGSTOP)
         self.addCleanup(self.second.signal, signal.SIGCONT)

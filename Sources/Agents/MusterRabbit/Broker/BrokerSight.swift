@@ -39,6 +39,8 @@ package struct BrokerSight: Hashable, Sendable {
         case forgottenStream = "forgotten_stream"
         /// The folder of a quorum queue's member is missing, so no restart brings that member back.
         case memberWithoutFiles = "member_without_files"
+        /// A virtual host has stopped on this broker, which then refuses its clients.
+        case virtualHostDown = "virtual_host_down"
     }
 
     /// A stream, whose replicas Muster does not move.

@@ -32,6 +32,7 @@ extension BrokerSight {
                     "the broker runs, but its Raft subsystem has ended, as it does on a full disk",
                     advice: restart))
         }
+        if defects.contains(.virtualHostDown) { found.append(Self.problemOfVirtualHost(on: own)) }
         if reconciles {
             found.append(
                 NodeProblem(
@@ -64,7 +65,7 @@ extension BrokerSight {
         return found + [
             NodeProblem(
                 .alarm,
-                "the broker is in maintenance after `rabbitmq-upgrade drain`, so it takes no leaders "
+                "the broker is in maintenance after `rabbitmq-upgrade drain`, so it refuses clients, and takes no leaders "
                     + "and no replicas",
                 advice:
                     "when the work is done, run `\(own.command("rabbitmq-upgrade")) revive` on its machine"
@@ -89,7 +90,7 @@ extension BrokerSight {
             ? "see what its first replica waits for in `\(CommandText("placement", of: cluster))`"
             : "run `\(CommandText("add", own.text, of: cluster))` to use it"
         let join =
-            "\(step). Muster joins it to the cluster when it gets its first replica, and that deletes its own users and settings"
+            "\(step). It joins the cluster when it gets its first replica, and the join deletes its users and settings, but not those of the cluster"
         if ownQueues.isEmpty {
             return NodeProblem(.wrongServer, "the broker \(state)", advice: "\(mount) \(join)")
         }
@@ -99,6 +100,15 @@ extension BrokerSight {
             advice:
                 "\(mount) keep publishers away from it, let consumers empty its queues, and delete "
                 + "each of them there with `rabbitmqctl delete_queue`; then \(join)")
+    }
+
+    private static func problemOfVirtualHost(on node: NodeID) -> NodeProblem {
+        NodeProblem(
+            .alarm,
+            "a virtual host has stopped on this broker, which refuses its clients and does not serve its classic queues",
+            advice:
+                "`\(node.command("rabbitmq-diagnostics")) check_virtual_hosts` names it, and the broker's log has the cause; "
+                + "correct that, and run `\(node.rabbitmqctl) restart_vhost --vhost NAME`")
     }
 
     static let problemOfStartBlocker = NodeProblem(

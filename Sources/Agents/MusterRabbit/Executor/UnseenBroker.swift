@@ -20,7 +20,7 @@ struct UnseenBroker {
             NodeProblem(
                 .serverDown, "\(Self.absence): \(why)",
                 advice: isKnown
-                    ? "start it; if it ends again, its log says why"
+                    ? "start it; if it ends again, its log says why. If its data is damaged, treat its disk as lost, as Muster's guide to RabbitMQ describes"
                     : "start it, or correct --rabbitmq and --rabbitmq-port")
         case .starting(let why):
             problemOfRefusedStart

@@ -136,7 +136,12 @@ bytes(Measure) ->
 defects(All) ->
   [start_blocker || blocks_starts(All)] ++ [raft_ended || has_raft_ended()] ++
     [forgotten_stream || has_forgotten_stream(All)] ++
-    [member_without_files || lists:any(fun lacks_files/1, All)].
+    [member_without_files || lists:any(fun lacks_files/1, All)] ++
+    [virtual_host_down || has_stopped_virtual_host()].
+
+%% RabbitMQ gives a virtual host up on a broker if its message store fails again and again.
+has_stopped_virtual_host() ->
+  (catch lists:all(fun rabbit_vhost_sup_sup:is_vhost_alive/1, rabbit_vhost:list_names())) =:= false.
 
 %% After a crash, Ra's list of members can name a folder that does not exist. Such a member fails
 %% at every start of the broker.
@@ -147,8 +152,9 @@ lacks_files(Q) ->
       _ -> false
     end.
 
+%% A member that was killed leaves its last state in Ra's table.
 here(Q, Name) ->
-  case ets:lookup(ra_state, Name) of
+  case [Each || is_pid(whereis(Name)), Each <- ets:lookup(ra_state, Name)] of
     [{_, State}] -> [{Q, {Name, State, voter}}];
     [Entry] -> [{Q, Entry}];
     [] -> [{Q, {Name, noproc, voter}} || lists:member(node(), recorded(Q))]
