@@ -44,7 +44,10 @@ import Testing
     mutating func `the risk says whether another voter may fail`(voters: String, isLast: Bool)
         throws
     {
-        try scene.play(["data ours; cluster \(voters) groups g1; policy join=open; wait 10s", .stopServer(of: "n3"), "wait 20s"])
+        try scene.play([
+            "data ours; cluster \(voters) groups g1; policy join=open; wait 10s",
+            .stopServer(of: "n3"), "wait 20s",
+        ])
         let risk = try #require(scene.findings[0].lines.first { $0.hasPrefix("risk:") })
         #expect(risk.contains("would not survive") == isLast)
     }
@@ -61,6 +64,16 @@ import Testing
         ])
         #expect(scene.problems == ["memberDown n3"])
         #expect(scene.text.contains("`muster replace n3 --with n4`"), "\(scene.text)")
+    }
+
+    @Test mutating func `a working voter with a wrong address is part of the majority`() throws {
+        let typo = NodeProblem(.addressWrong, group: group, "the list has another address")
+        try scene.play([
+            "\(IncidentScene.threeVoters)", .report(typo, on: "n2"), .stopServer(of: "n3"),
+            "wait 20s",
+        ])
+        #expect(scene.problems == ["addressWrong n2", "serverDown n3"])
+        #expect(scene.findings.allSatisfy { $0.severity != .outage }, "\(scene.text)")
     }
 
     @Test mutating func `a forced recovery is the last step`() throws {

@@ -47,22 +47,27 @@ package struct GroupAvailability: RuleComponent {
     /// The voters that participate and are not known to lag, in node order. Empty if no leader has
     /// reported recently.
     package var workingVoters: [NodeID] {
-        // An agent that has fallen silent cannot withdraw its report of an outage. An agent that
-        // watches the wrong server falls silent too, and knows nothing about the right one.
-        func isBackWithoutAgent(_ view: MemberView) -> Bool {
-            guard let nodeState = nodes[view.member.node], nodeState.liveness != .up,
-                view.member.isOn(nodeState.identity.store),
-                view.contactAge.map({ $0 <= policy.lease }) == true
-            else { return false }
-            let failures = nodeState.problems.map(\.code).filter(\.meansServerFailure)
-            return !failures.isEmpty
-                && failures.allSatisfy { [.serverDown, .serverSilent, .wrongServer].contains($0) }
-        }
         if freshLeaderReport == nil { return [] }
         return group.members.filter {
-            $0.member.role == .voter && (group.isParticipating($0) || isBackWithoutAgent($0))
+            $0.member.role == .voter && (group.isParticipating($0) || worksDespiteReport($0))
                 && group.isCaughtUp($0) != false
         }.map(\.member.node)
+    }
+
+    /// Whether the leader is in contact with a member that no proof counts because of its agent's report.
+    ///
+    /// A server with a wrong address in the list still works over the connections that it opens itself. An agent
+    /// that has fallen silent cannot withdraw its report of an outage. One that watches the wrong server falls
+    /// silent too, and knows nothing about the right one.
+    private func worksDespiteReport(_ view: MemberView) -> Bool {
+        guard let nodeState = nodes[view.member.node], view.member.isOn(nodeState.identity.store),
+            view.contactAge.map({ $0 <= policy.lease }) == true
+        else { return false }
+        let harmless: [NodeProblem.Code] =
+            nodeState.liveness == .up
+            ? [.addressWrong] : [.serverDown, .serverSilent, .wrongServer]
+        let failures = nodeState.problems.map(\.code).filter(\.meansServerFailure)
+        return !failures.isEmpty && failures.allSatisfy(harmless.contains)
     }
 
     /// The voters whose agents say that their servers run, in node order.
