@@ -34,8 +34,8 @@ extension EtcdExecutor {
             .unobserved, group: options.group,
             "etcd runs on this node's data, but does not listen at \(options.endpoint)",
             advice:
-                "if its --listen-client-urls have changed, correct --etcd of this agent, or change them back; "
-                + "otherwise etcd is just stopping")
+                "check etcd's --listen-client-urls, because clients cannot reach it there either; "
+                + "only if they were changed on purpose, correct --etcd of this agent")
     }
 
     private func problemOfReaddedMember() async -> NodeProblem? {

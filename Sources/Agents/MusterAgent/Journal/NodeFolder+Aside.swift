@@ -90,8 +90,8 @@ extension NodeFolder {
     private static func problem(ofKept folder: String) -> NodeProblem {
         NodeProblem(
             .other,
-            "its old data is kept, because Muster has not proved that the other members have all its writes; "
-                + "after a forced recovery they may not",
+            "its old data is kept as a precaution, because Muster has not proved that the other members have all its writes. "
+                + "They usually do, unless somebody has forced a recovery",
             advice: "if no client misses a write, delete the folder \(folder)")
     }
 

@@ -192,7 +192,7 @@ extension FindingCode {
                 meaning:
                     "The engine lists a member at an address where its server does not listen, or "
                     + "two nodes announce one address.",
-                risk: "the member is of no use in the next election",
+                risk: "the other members may fail to reach it, so Muster does not count on it",
                 action:
                     "Correct the server's settings, or the engine's list with the command in the "
                     + "finding.")

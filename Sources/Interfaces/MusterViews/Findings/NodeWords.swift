@@ -20,14 +20,18 @@ struct NodeWords {
         switch condition {
         case .down(let liveness, let outlook, let standby): down(liveness, outlook, standby)
         case .agentSilent(let leader, let isBlocked): silentAgent(leader, isBlocked: isBlocked)
+        case .neverHeard where requests.isEmpty:
+            Wording("member \(node) has never sent a heartbeat", [.guess("start its agent")])
         case .neverHeard:
             Wording(
-                "member \(node) has never sent a heartbeat", [.guess("start its agent")] + requests,
-                detail: requests.isEmpty
-                    ? nil
-                    : "it is a learner that its leader does not reach, and it can keep other nodes from joining. "
-                        + "The engine's own list of members has the address at which the leader looks for it"
-            )
+                "member \(node) is a learner that its leader does not reach, and it has never sent a heartbeat",
+                [
+                    .guess(
+                        "if it is wanted, start its server at the address in the engine's list of members, and an agent beside it"
+                    )
+                ]
+                    + requests,
+                detail: "Muster has not added this learner. It can keep other nodes from joining")
         case .forgottenAfterRemoval:
             Wording(
                 "\(node) was removed from the cluster, but sends heartbeats again",
@@ -121,7 +125,7 @@ struct NodeWords {
                 + "with its server" + Self.words(outlook),
             unlessPlanned(
                 .guess(
-                    "check the machine and the network of \(node), start or restart its agent, and start its server if that is stopped"
+                    "check the machine, the disk and the network of \(node), start or restart its agent, and start its server if that is stopped"
                 )), detail: detailOfDownMember(outlook))
         wording.steps += Remedy.requests(standby, in: context.named).map {
             $0.unlessReturning(node)
@@ -167,7 +171,7 @@ struct NodeWords {
 
     private func detailOfDownMember(_ outlook: NodeCondition.Outlook) -> String {
         let cause =
-            "its machine is probably off or cut off: neither the server nor Muster's agent beside it is heard"
+            "neither the server nor Muster's agent beside it is heard, so the machine is probably off, cut off, or has a failed disk"
         guard let change = context.state.changes[node],
             change.kind.isRemoval || change.kind == .replace
         else {
@@ -243,7 +247,9 @@ struct NodeWords {
 
     private static func words(_ outlook: NodeCondition.Outlook) -> String {
         switch outlook {
-        case .removal(let due, _):
+        case .removal(let due, isPossible: false):
+            "; unless it returns, Muster looks for a node to replace it from \(Messages.moment(due)) on"
+        case .removal(let due, isPossible: true):
             "; unless it returns, Muster tries to remove it at \(Messages.moment(due))"
         case .removalCancelled: "; it remains a member, because its removal was cancelled"
         case .onlyByRequest: "; Muster does not remove it without a request"

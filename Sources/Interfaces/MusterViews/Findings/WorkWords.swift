@@ -129,7 +129,8 @@ struct WorkWords {
 
     private func name(_ work: StuckWork) -> String {
         switch work.workItem {
-        case .liveness, .placement: return "the cluster"
+        case .liveness: return "the cluster"
+        case .placement: return "the balancing of replicas and leaders"
         case .removal(let node): return "the removal of \(node.text)"
         case .hold(let node): return "the hold of \(node.text)"
         case .request(let id): return "the request \(id.text)"

@@ -153,7 +153,7 @@ struct NodeNarrator {
         guard context.open.contains(.problem(node)) else { return [] }
         return [
             .closes(.problem(node)),
-            .says("the agent of \(node) reported that this problem had ended"),
+            .says("the agent of \(node) stopped reporting that problem"),
         ]
     }
 

@@ -22,7 +22,10 @@ package struct NodeSummary {
 
     package var sentence: String {
         // The recorded liveness is that of the agent. It misleads if the server's condition differs.
-        guard let finding, view.record.liveness == .up || finding.cause.code == .agentSilent else {
+        guard let finding,
+            view.record.liveness == .up
+                || finding.symptoms.contains(where: { $0.code == .agentSilent })
+        else {
             return recordedState
         }
         let work = finding.cause.code == .changeStuck ? nil : change
@@ -55,7 +58,8 @@ package struct NodeSummary {
     private var liveness: String {
         let since = Messages.moment(view.record.livenessSince)
         let cause =
-            state.nodes[name]?.stopAnnounced == true ? "it was stopped" : "its agent is silent"
+            state.nodes[name]?.stopAnnounced == true
+            ? "its agent was stopped" : "its agent is silent"
         return switch view.record.liveness {
         case .unknown: "its agent was never heard"
         case .up: "its agent is recorded as up since \(since)"

@@ -147,7 +147,7 @@ package struct RequestOutcome: ResultObject {
         {
             let placement = CommandText("placement", of: namesCluster ? cluster : nil)
             background =
-                "\(node) can get replicas now. Its server joins the others when it gets the first one; "
+                "Muster has accepted \(node), which has no replica yet. Its server joins the others when it gets the first one; "
                 + "`\(placement)` shows what moves next"
         }
         guard let evidence else { return }

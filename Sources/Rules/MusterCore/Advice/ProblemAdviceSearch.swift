@@ -147,7 +147,7 @@ struct ProblemAdviceSearch {
         of node: NodeID
     ) -> [Advice] {
         if cluster.nodes[node]?.addressChange != nil {
-            let purpose = "write the address at which its server listens to the list"
+            let purpose = "correct the engine's list of members"
             return [Advice(.readdress(node: node), to: purpose)].filter(adviser.wouldBeAccepted)
         }
         guard hasBrokenServer(node), let drainOrRemoval = adviceToDrainOrRemove(node: node) else {
