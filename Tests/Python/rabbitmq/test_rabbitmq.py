@@ -220,7 +220,7 @@ class Steps(unittest.TestCase):
         """RabbitMQ's own drain stops the members of a broker. The advice is to end that, and not to restart the broker."""
         # The tool rabbitmq-upgrade calls these two functions, and needs seconds to start.
         broker.evaluate("rabbit_maintenance:drain()")
-        self.names(muster, "run `rabbitmq-upgrade revive`")
+        self.names(muster, " revive` on its machine")
         self.assertEqual([each["problem"] for each in muster.node(broker)["problems"] if "streams" not in each["sentence"]], ["alarm"])
         self.assertNotIn("restart it", muster.status())
         broker.evaluate("rabbit_maintenance:revive()")
@@ -445,7 +445,8 @@ class BrokerTests(Steps):
     def is_cut_off_and_emptied(self, muster, cluster, broker):
         """A broker that does not work is named. Its replicas move when somebody asks for that, also if an agent is killed meanwhile."""
         broker.evaluate("[erlang:disconnect_node(Node) || Node <- nodes()]")
-        self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster; restart it when `muster hold")
+        self.names(muster, "a partition of the network has cut the broker off from RabbitMQ's cluster")
+        self.names(muster, f"`muster hold {broker.name} --until-back")
         broker.kill()
         self.names(muster, f"run `muster drain {broker.name}`")
         count = len(muster.events("commandIssued"))
