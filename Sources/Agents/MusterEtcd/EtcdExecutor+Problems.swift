@@ -20,8 +20,8 @@ extension EtcdExecutor {
             return NodeProblem(
                 .serverSilent, group: options.group, text,
                 advice:
-                    "read this server's output, and restart it. Only if no majority of the members runs, start "
-                    + "the others first: until then, a restarted etcd does not answer"
+                    "read this server's output, and restart it. If most members are down, start "
+                    + "them first, because a restarted etcd does not answer without a majority"
             )
         default: return NodeProblem(.other, group: options.group, text)
         }

@@ -57,6 +57,8 @@ package struct FindingOutline: Sendable {
         case .memberDown, .networkPartition: !cause.isInferred
         // The agent says the same as the cause, in its own words.
         case .wrongServer: cause.code != .foreignData
+        // A node that is away takes no replicas or leaders anyway.
+        case .nodeAvoided: ![.memberDown, .serverDown].contains(cause.code)
         case .fragileGroup: !([cause] + effects).contains { $0.code == .tooFewVoters }
         // A group without a majority is not changed anyway.
         case .removalsSuspended: !isConfirmedOutage
@@ -112,7 +114,8 @@ package struct FindingOutline: Sendable {
     /// Whether the only risk of the cause is that groups have one voter less.
     private var takesVoterAway: Bool {
         let codes: [FindingCode] = [
-            .diskLost, .memberDown, .serverDown, .serverSilent, .voterUnhealthy, .nodeOutside,
+            .held, .diskLost, .memberDown, .serverDown, .serverSilent, .voterUnhealthy,
+            .nodeOutside,
             .tooFewVoters,
         ]
         return codes.contains(cause.code) || !cause.stoppedServers.isEmpty

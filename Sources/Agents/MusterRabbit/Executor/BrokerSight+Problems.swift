@@ -58,7 +58,7 @@ extension BrokerSight {
             let repair =
                 defects.contains(.memberWithoutFiles)
                 ? Self.adviceToCopyAgain(to: own, in: roster[own]?.cluster)
-                : "the broker is at fault, so \(restart)"
+                : "if the queue is still in use, \(restart)"
             return found + problemsOfQueues(after: memory, repair: repair)
         }
         // RabbitMQ has stopped its members on purpose.
@@ -105,7 +105,7 @@ extension BrokerSight {
     private static func problemOfVirtualHost(on node: NodeID) -> NodeProblem {
         NodeProblem(
             .alarm,
-            "a virtual host has stopped on this broker, which refuses its clients and does not serve its classic queues",
+            "a virtual host has stopped on this broker, so the broker refuses the clients of that virtual host, and does not serve its classic queues",
             advice:
                 "`\(node.command("rabbitmq-diagnostics")) check_virtual_hosts` names it, and the broker's log has the cause; "
                 + "correct that, and run `\(node.rabbitmqctl) restart_vhost --vhost NAME`")
@@ -170,7 +170,7 @@ extension BrokerSight {
                     + (stopped.count > 1
                         ? ", nor that of \(counted(stopped.count - 1, "other queue"))" : ""),
                 advice:
-                    "if a client was deleting the queue, delete it again; otherwise \(repair)"
+                    "\(repair). Only if a client was just deleting the queue, delete it again instead"
             )
         }
     }

@@ -31,7 +31,9 @@ struct NodeWords {
                     )
                 ]
                     + requests,
-                detail: "Muster has not added this learner. It can keep other nodes from joining")
+                detail:
+                    "somebody has added this learner outside of Muster. It can keep other nodes from joining"
+            )
         case .forgottenAfterRemoval:
             Wording(
                 "\(node) was removed from the cluster, but sends heartbeats again",
@@ -194,7 +196,7 @@ struct NodeWords {
         case .removal(_, isPossible: true):
             "The other members can do without it. If you need more time for a repair, `\(hold)` delays the removal"
         case .removal(_, isPossible: false):
-            "Its groups cannot do without it now, so Muster removes it only when another node can take its place. `\(dryRun)` shows the reason"
+            "Its groups cannot do without it now, so Muster removes it only when another node can take its place. It uses a waiting node without a request only if the policy admits that node. `\(dryRun)` shows the reason"
         case .removalCancelled, .onlyByRequest, .open:
             "If it is gone for good, `\(dryRun)` shows what is possible now"
         }
